@@ -23,7 +23,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.commons.lang3.tuple.MutablePair;
-import org.apache.pulsar.broker.namespace.NamespaceService;
 import org.apache.pulsar.broker.service.BrokerServiceException.NotAllowedException;
 import org.apache.pulsar.broker.service.BrokerServiceException.ServiceUnitNotReadyException;
 import org.apache.pulsar.broker.service.Dispatcher;
@@ -36,8 +35,6 @@ import org.apache.pulsar.client.api.SubscriptionType;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.api.proto.TxnAction;
-import org.apache.pulsar.common.naming.NamespaceBundle;
-import org.apache.pulsar.common.naming.TopicName;
 import org.apache.pulsar.common.util.FutureUtil;
 import org.apache.pulsar.transaction.common.exception.TransactionConflictException;
 import org.junit.jupiter.api.AutoClose;
@@ -339,13 +336,11 @@ class MessageLossIT {
         broker.client().subscribe(topic).close();
         Transaction transaction = broker.client().begin();
         broker.client().produce(topic, transaction, 0, MESSAGES);
-        NamespaceService namespaces = broker.broker().getNamespaceService();
-        NamespaceBundle bundle = namespaces.getBundle(TopicName.get(topic));
-        namespaces.getOwnershipCache().updateBundleState(bundle, false).get(15, TimeUnit.SECONDS);
+        broker.setBundleActive(topic, false);
         CompletableFuture<Void> commit = transaction.commit();
         CompletableFuture.anyOf(commit, CompletableFuture.runAsync(() -> {}, AFTER_FIRST_ATTEMPT))
                 .get(15, TimeUnit.SECONDS);
-        namespaces.getOwnershipCache().updateBundleState(bundle, true).get(15, TimeUnit.SECONDS);
+        broker.setBundleActive(topic, true);
         commit.get(15, TimeUnit.SECONDS);
         return topic;
     }

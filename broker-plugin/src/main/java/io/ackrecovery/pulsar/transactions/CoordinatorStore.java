@@ -89,7 +89,7 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
         config.setManagedLedgerInterceptor(ids);
         tracker = new Tracker(recovered);
         store = new TransactionStore(id, this, timeouts, ids, maxActive);
-        topics = new TopicOwners(broker.getNamespaceService(), store);
+        topics = new TopicOwners(broker, store);
     }
 
     /** Receives the replayed records. */
@@ -126,8 +126,9 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
             return super.append(record);
         }
         TxnID transaction = new TxnID(record.getTxnidMostBits(), record.getTxnidLeastBits());
-        if (record.getNewStatus() == TxnStatus.COMMITTED || record.getNewStatus() == TxnStatus.ABORTED) {
-            return topics.confirm(transaction).thenCompose(confirmed -> super.append(record));
+        boolean commit = record.getNewStatus() == TxnStatus.COMMITTED;
+        if (commit || record.getNewStatus() == TxnStatus.ABORTED) {
+            return topics.confirm(transaction, commit).thenCompose(confirmed -> super.append(record));
         }
         topics.begin(transaction);
         return super.append(record);

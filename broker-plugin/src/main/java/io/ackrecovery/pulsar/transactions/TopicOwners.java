@@ -1,5 +1,6 @@
 package io.ackrecovery.pulsar.transactions;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -8,71 +9,95 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.apache.bookkeeper.mledger.ManagedLedgerException;
+import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.namespace.NamespaceEphemeralData;
 import org.apache.pulsar.broker.namespace.NamespaceService;
+import org.apache.pulsar.client.api.transaction.TransactionBufferClient;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.naming.TopicName;
 import org.apache.pulsar.transaction.coordinator.TransactionMetadataStore;
 import org.apache.pulsar.transaction.coordinator.TransactionSubscription;
 import org.apache.pulsar.transaction.coordinator.TxnMeta;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Detects that a topic changed its owner while a transaction was ending, so that its end-transaction request may be lost. Pulsar treats a topic
+ * Detects that a topic changed its owner while a transaction was ending, and then sends the end-transaction requests again. Pulsar treats a topic
  * whose bundle is being unloaded as deleted and skips the request. The topic later aborts the transaction, although it was committed.
  */
 final class TopicOwners {
-    private static final Logger LOG = LoggerFactory.getLogger(TopicOwners.class);
 
-    /** The broker retries once per second. After the last attempt, a topic without an owner is treated as deleted. */
-    private static final int ATTEMPTS = 20;
+    private static final String NO_OWNER = "";
 
-    private final NamespaceService namespaces;
+    private final PulsarService broker;
     private final TransactionMetadataStore coordinator;
-    private final Map<TxnID, Attempt> attempts = new ConcurrentHashMap<>();
+    /** By transaction and topic: the owner before the requests were sent. */
+    private final Map<TxnID, CompletableFuture<Map<String, String>>> ending = new ConcurrentHashMap<>();
 
-    /** @param owners by topic, before the requests were sent; empty for a topic without one */
-    private record Attempt(int number, CompletableFuture<Map<String, String>> owners) {}
-
-    TopicOwners(NamespaceService namespaces, TransactionMetadataStore coordinator) {
-        this.namespaces = namespaces;
+    TopicOwners(PulsarService broker, TransactionMetadataStore coordinator) {
+        this.broker = broker;
         this.coordinator = coordinator;
     }
 
     /** Must be called before the first end-transaction request is sent. */
     void begin(TxnID transaction) {
-        attempts.put(transaction, new Attempt(1, owners(transaction)));
+        ending.put(transaction, coordinator.getTxnMeta(transaction).thenCompose(this::owners));
     }
 
-    /** Must be called when all requests have succeeded. Fails if one may be lost; the broker then retries all of them. */
-    CompletableFuture<Void> confirm(TxnID transaction) {
-        CompletableFuture<Map<String, String>> current = owners(transaction);
-        // After a restart of the coordinator, it is unknown who owned the topics.
-        Attempt attempt =
-                attempts.getOrDefault(transaction, new Attempt(1, CompletableFuture.completedFuture(Map.of("", ""))));
-        return attempt.owners()
-                .thenCombine(current, (before, now) -> {
-                    boolean unchanged = before.equals(now) && !now.containsValue("");
-                    if (unchanged || attempt.number() == ATTEMPTS) {
-                        attempts.remove(transaction);
-                        if (!unchanged) {
-                            LOG.warn(
-                                    "Ending transaction {} although a topic may have missed the request: owners={}",
-                                    transaction,
-                                    now);
-                        }
-                        return CompletableFuture.<Void>completedFuture(null);
-                    }
-                    attempts.put(transaction, new Attempt(attempt.number() + 1, current));
-                    return CompletableFuture.<Void>failedFuture(
-                            new ManagedLedgerException("a topic of transaction " + transaction + " is being moved"));
-                })
-                .thenCompose(result -> result);
+    /** Must be called when all requests have succeeded. Fails if a topic cannot be reached; the broker then retries all of them after a second. */
+    CompletableFuture<Void> confirm(TxnID id, boolean commit) {
+        // Null after a restart of the coordinator, and after a confirmation has failed.
+        CompletableFuture<Map<String, String>> earlier = ending.remove(id);
+        return coordinator
+                .getTxnMeta(id)
+                .thenCompose(transaction -> earlier == null
+                        ? sendAgain(transaction, commit)
+                        : earlier.thenCombine(
+                                        owners(transaction),
+                                        (before, now) -> before.equals(now) && !now.containsValue(NO_OWNER))
+                                .thenCompose(unchanged -> unchanged
+                                        ? CompletableFuture.completedFuture(null)
+                                        : sendAgain(transaction, commit)));
     }
 
-    private CompletableFuture<Map<String, String>> owners(TxnID transaction) {
-        return coordinator.getTxnMeta(transaction).thenCompose(this::owners);
+    private CompletableFuture<Void> sendAgain(TxnMeta transaction, boolean commit) {
+        TransactionBufferClient client = broker.getTransactionBufferClient();
+        long most = transaction.id().getMostSigBits();
+        long least = transaction.id().getLeastSigBits();
+        long lowWaterMark = coordinator.getLowWaterMark();
+        List<CompletableFuture<Void>> requests = new ArrayList<>();
+        for (String topic : transaction.producedPartitions()) {
+            requests.add(failIfSkipped(
+                    topic,
+                    commit
+                            ? client.commitTxnOnTopic(topic, most, least, lowWaterMark)
+                            : client.abortTxnOnTopic(topic, most, least, lowWaterMark)));
+        }
+        for (TransactionSubscription acked : transaction.ackedPartitions()) {
+            String topic = acked.getTopic();
+            String name = acked.getSubscription();
+            requests.add(failIfSkipped(
+                    topic,
+                    commit
+                            ? client.commitTxnOnSubscription(topic, name, most, least, lowWaterMark)
+                            : client.abortTxnOnSubscription(topic, name, most, least, lowWaterMark)));
+        }
+        return CompletableFuture.allOf(requests.toArray(CompletableFuture[]::new));
+    }
+
+    /** The result of a skipped request is null. An unload can take any time, so only the metadata store can show that the topic was deleted. */
+    private CompletableFuture<Void> failIfSkipped(String topic, CompletableFuture<TxnID> request) {
+        return request.thenCompose(
+                        result -> result == null ? mayExist(topic) : CompletableFuture.completedFuture(false))
+                .thenCompose(missed -> missed
+                        ? CompletableFuture.failedFuture(
+                                new ManagedLedgerException("topic " + topic + " is being moved"))
+                        : CompletableFuture.completedFuture(null));
+    }
+
+    private CompletableFuture<Boolean> mayExist(String topic) {
+        return broker.getPulsarResources()
+                .getTopicResources()
+                .persistentTopicExists(TopicName.get(topic))
+                .exceptionally(unknown -> true);
     }
 
     private CompletableFuture<Map<String, String>> owners(TxnMeta transaction) {
@@ -92,12 +117,13 @@ final class TopicOwners {
     }
 
     private CompletableFuture<String> owner(String topic) {
+        NamespaceService namespaces = broker.getNamespaceService();
         return CompletableFuture.completedFuture(topic)
                 .thenCompose(name -> namespaces.getBundleAsync(TopicName.get(name)))
                 .thenCompose(namespaces::getOwnerAsync)
                 .thenApply((Optional<NamespaceEphemeralData> owner) -> owner.filter(data -> !data.isDisabled())
                         .map(Object::toString)
-                        .orElse(""))
-                .exceptionally(unknown -> "");
+                        .orElse(NO_OWNER))
+                .exceptionally(unknown -> NO_OWNER);
     }
 }

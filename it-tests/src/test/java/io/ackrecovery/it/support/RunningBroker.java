@@ -6,10 +6,13 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.pulsar.broker.PulsarServerException;
 import org.apache.pulsar.broker.PulsarService;
+import org.apache.pulsar.broker.namespace.NamespaceService;
 import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.PulsarClientException;
+import org.apache.pulsar.common.naming.NamespaceBundle;
+import org.apache.pulsar.common.naming.TopicName;
 import org.apache.pulsar.common.policies.data.ManagedLedgerInternalStats.LedgerInfo;
 
 /** A running broker with a client, and with intercepted BookKeeper requests. Blocking; every call has a timeout. */
@@ -100,6 +103,13 @@ public final class RunningBroker implements AutoCloseable {
         long lost = ledgers.get(ledgers.size() / 2);
         broker.getBookKeeperClient().deleteLedger(lost);
         return lost;
+    }
+
+    /** A bundle is not active while it is being unloaded. */
+    public void setBundleActive(String topic, boolean active) throws Exception {
+        NamespaceService namespaces = broker.getNamespaceService();
+        NamespaceBundle bundle = namespaces.getBundle(TopicName.get(topic));
+        namespaces.getOwnershipCache().updateBundleState(bundle, active).get(15, TimeUnit.SECONDS);
     }
 
     @Override
