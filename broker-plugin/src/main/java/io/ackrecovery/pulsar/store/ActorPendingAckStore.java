@@ -63,6 +63,10 @@ final class ActorPendingAckStore extends MLPendingAckStore {
 
     private volatile long committedAt;
     private final RecentAborts aborts;
+    /** The last transaction that has kept out another one; null if there is none. This and the next belong to the handle's thread. */
+    private TxnID conflicting;
+
+    private long conflictCheckedAt;
     private final AtomicBoolean askingCoordinator = new AtomicBoolean();
     private final AtomicReference<TopicPosition> highestAcked = new AtomicReference<>(TopicPosition.EARLIEST);
 
@@ -164,11 +168,14 @@ final class ActorPendingAckStore extends MLPendingAckStore {
 
     /**
      * The handle refuses this transaction if another one has acknowledged cumulatively. In a log of a stock broker, that one may have ended long ago, and
-     * its end may precede the acknowledgement. Then this aborts it again, and the next transaction is accepted. Called on the handle's thread.
+     * its end may be missing or precede the acknowledgement. Then this aborts it again, and the next transaction is accepted. Called on the handle's thread.
      */
     private void releaseEnded(TxnID next) {
         Pair<TxnID, Position> held = StockInternals.cumulativeAck(checkpointed.handle());
-        if (held == null || held.getKey().equals(next) || !askingCoordinator.compareAndSet(false, true)) {
+        if (held == null
+                || held.getKey().equals(next)
+                || !isCheckDue(held.getKey())
+                || !askingCoordinator.compareAndSet(false, true)) {
             return;
         }
         load.subscription()
@@ -185,6 +192,19 @@ final class ActorPendingAckStore extends MLPendingAckStore {
                         },
                         handleExecutor)
                 .whenComplete((none, failure) -> askingCoordinator.set(false));
+    }
+
+    /** Most conflicts end within moments, and each check occupies a web thread of the coordinator's broker. */
+    private boolean isCheckDue(TxnID holder) {
+        boolean known = holder.equals(conflicting);
+        if (known
+                && ticker.nanos() - conflictCheckedAt
+                        < load.settings().conflictCheckInterval().toNanos()) {
+            return false;
+        }
+        conflicting = holder;
+        conflictCheckedAt = ticker.nanos();
+        return known;
     }
 
     /** An abort during the append released nothing, because the handle holds the messages only after it. Then they are released now. */
@@ -250,7 +270,8 @@ final class ActorPendingAckStore extends MLPendingAckStore {
     private boolean isStoringMarkDelete() {
         return committed != null
                 && committed == StockInternals.cumulativeAck(checkpointed.handle())
-                && ticker.nanos() - committedAt < load.markDeleteTimeout().toNanos();
+                && ticker.nanos() - committedAt
+                        < load.settings().markDeleteTimeout().toNanos();
     }
 
     /**

@@ -30,6 +30,7 @@ import org.apache.commons.lang3.StringUtils;
  * @param config the merged configuration of all modules
  * @param watchInterval how often to check whether a handle, or the broker, was closed
  * @param markDeleteTimeout how long to wait until a subscription's mark-delete position is stored
+ * @param conflictCheckInterval how often to ask whether a transaction that keeps out others has ended
  */
 record BrokerSettings(
         Config config,
@@ -40,7 +41,8 @@ record BrokerSettings(
         DiscoverySettings discovery,
         CheckpointSettings checkpoints,
         Duration watchInterval,
-        Duration markDeleteTimeout) {
+        Duration markDeleteTimeout,
+        Duration conflictCheckInterval) {
 
     private static final String ROOT = "ack-recovery";
     private static final String PREFIX = "ackRecovery";
@@ -84,16 +86,19 @@ record BrokerSettings(
                 plugin.discovery,
                 SettingsBinder.read(config, CheckpointSettings.class),
                 plugin.watchInterval,
-                plugin.markDeleteTimeout);
+                plugin.markDeleteTimeout,
+                plugin.conflictCheckInterval);
     }
 
     @Section("ack-recovery.broker")
     private record PluginSettings(
             @Bounds(min = "10ms", max = "1m") Duration watchInterval,
             @Bounds(min = "1s", max = "1h") Duration markDeleteTimeout,
+            @Bounds(min = "100ms", max = "1h") Duration conflictCheckInterval,
             DiscoverySettings discovery) {
         PluginSettings {
-            SettingsBinder.check(PluginSettings.class, watchInterval, markDeleteTimeout, discovery);
+            SettingsBinder.check(
+                    PluginSettings.class, watchInterval, markDeleteTimeout, conflictCheckInterval, discovery);
         }
     }
 

@@ -252,8 +252,8 @@ public final class BrokerSupervision {
         return settings.recovery();
     }
 
-    Duration markDeleteTimeout() {
-        return settings.markDeleteTimeout();
+    BrokerSettings brokerSettings() {
+        return settings;
     }
 
     public BatchReads batches() {

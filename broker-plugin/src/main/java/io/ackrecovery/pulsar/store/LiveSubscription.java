@@ -15,11 +15,14 @@ import org.apache.pulsar.broker.service.Topic;
 import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
 import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl;
+import org.apache.pulsar.client.admin.PulsarAdminException.NotFoundException;
 import org.apache.pulsar.client.admin.Transactions;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.naming.SystemTopicNames;
 import org.apache.pulsar.common.naming.TopicDomain;
 import org.apache.pulsar.common.naming.TopicName;
+import org.apache.pulsar.common.util.FutureUtil;
+import org.apache.pulsar.transaction.coordinator.exceptions.CoordinatorException.TransactionNotFoundException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -71,23 +74,31 @@ record LiveSubscription(PersistentSubscription subscription) {
         return stored != null && stored.compareTo(cursor.getManagedLedger().getLastConfirmedEntry()) >= 0;
     }
 
-    /**
-     * Whether a transaction is no longer open, as its coordinator reports it. Like Pulsar's low watermark, this does not notice the end before all older
-     * transactions have ended. False if the coordinator cannot be asked.
-     */
+    /** Whether the coordinator of a transaction no longer has it. False if the coordinator cannot be asked. */
     CompletableFuture<Boolean> hasEnded(TxnID transaction) {
         return Stages.call(this::transactions)
-                .thenCompose(transactions ->
-                        transactions.getCoordinatorStatsByIdAsync(Math.toIntExact(transaction.getMostSigBits())))
-                .thenApply(coordinator -> {
-                    boolean noneOpen = coordinator.lowWaterMark == 0 && coordinator.ongoingTxnSize == 0;
-                    long allEnded = noneOpen ? coordinator.leastSigBits : coordinator.lowWaterMark;
-                    return coordinator.state.equals("Ready") && transaction.getLeastSigBits() <= allEnded;
-                })
+                .thenCompose(admin -> admin.getTransactionMetadataAsync(transaction)
+                        .thenApply(open -> false)
+                        .exceptionallyCompose(failure -> isNotFound(transaction, failure)
+                                ? wasAssigned(admin, transaction)
+                                : CompletableFuture.failedFuture(failure)))
                 .exceptionally(failure -> {
                     LOG.warn("Cannot check whether transaction {} has ended: {}", transaction, Causes.text(failure));
                     return false;
                 });
+    }
+
+    /** A coordinator or topic that is not loaded has the same status code, so only the reason shows that the transaction itself is missing. */
+    private static boolean isNotFound(TxnID transaction, Throwable failure) {
+        return FutureUtil.unwrapCompletionException(failure) instanceof NotFoundException missing
+                && new TransactionNotFoundException(transaction).getMessage().equals(missing.getHttpError());
+    }
+
+    /** A coordinator that is closed has no transactions, and one that another broker has taken over lacks the newer ones. */
+    private static CompletableFuture<Boolean> wasAssigned(Transactions admin, TxnID transaction) {
+        return admin.getCoordinatorStatsByIdAsync(Math.toIntExact(transaction.getMostSigBits()))
+                .thenApply(coordinator ->
+                        coordinator.state.equals("Ready") && transaction.getLeastSigBits() <= coordinator.leastSigBits);
     }
 
     private CompletableFuture<Transactions> transactions() {

@@ -192,8 +192,8 @@ final class SubscriptionLoadRequest implements LoadRequest {
         subscription.reloadTopic();
     }
 
-    Duration markDeleteTimeout() {
-        return recovery.markDeleteTimeout();
+    BrokerSettings settings() {
+        return recovery.brokerSettings();
     }
 
     /** Checks whether the log was fenced. */

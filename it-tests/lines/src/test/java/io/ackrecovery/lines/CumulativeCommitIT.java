@@ -3,8 +3,10 @@ package io.ackrecovery.lines;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.Interception;
+import io.ackrecovery.it.support.LogLines;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.SharedCluster;
@@ -20,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.bookkeeper.mledger.AsyncCallbacks.MarkDeleteCallback;
 import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.bookkeeper.mledger.ManagedLedgerException;
+import org.apache.pulsar.broker.ServiceConfiguration;
 import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.Message;
@@ -61,8 +64,7 @@ class CumulativeCommitIT {
             TransactionClient.commit(acknowledgePartOfFirstBatch(ours, topic));
 
             ours.unload(topic);
-            try (Consumer<Integer> consumer =
-                    ours.client().subscribeToBatches(topic, SubscriptionType.Failover)) {
+            try (Consumer<Integer> consumer = ours.client().subscribeToBatches(topic, SubscriptionType.Failover)) {
                 assertThat(ours.client().deliveredBeforeNext(consumer)).containsExactly(4, 5, 6, 7, 8, 9);
             }
         }
@@ -83,12 +85,14 @@ class CumulativeCommitIT {
             Queue<Runnable> stored = new ConcurrentLinkedQueue<>();
             Interception.wrapField(PersistentSubscription.class, "cursor", subscription, holdMarkDeletes(stored));
 
-            SubscriptionRequests.acknowledge(subscription, first, messages.get(3)).get(15, TimeUnit.SECONDS);
+            SubscriptionRequests.acknowledge(subscription, first, messages.get(3))
+                    .get(15, TimeUnit.SECONDS);
             CompletableFuture<Void> commit = SubscriptionRequests.end(subscription, first, TxnAction.COMMIT);
             Pause.until(() -> stored.size() == 1);
             CompletableFuture<Void> repeated = SubscriptionRequests.end(subscription, first, TxnAction.COMMIT);
             Pause.until(() -> repeated.isDone() || stored.size() == 2);
-            CompletableFuture<Void> acknowledged = SubscriptionRequests.acknowledge(subscription, next, messages.get(7));
+            CompletableFuture<Void> acknowledged =
+                    SubscriptionRequests.acknowledge(subscription, next, messages.get(7));
             Pause.of(Duration.ofMillis(500));
             stored.remove().run();
             commit.get(15, TimeUnit.SECONDS);
@@ -124,18 +128,15 @@ class CumulativeCommitIT {
         };
     }
 
-    /**
-     * A log of a stock broker can contain such an acknowledgement. Has its own cluster, because a coordinator with older open transactions does not report
-     * that this one has ended.
-     */
+    /** A log of a stock broker can contain such an acknowledgement. */
     @Test
-    void anAcknowledgementAfterTheEndOfItsTransaction() throws Exception {
+    void anAcknowledgementAfterTheEndOfItsTransaction(BrokerCluster cluster) throws Exception {
         String topic = "persistent://public/default/ended";
-        try (BrokerCluster cluster = new BrokerCluster();
-                RunningBroker ours = cluster.run(BrokerCluster.OURS);
+        try (RunningBroker ours = cluster.run(BrokerCluster.OURS, CumulativeCommitIT::checkConflictsOften);
                 Consumer<Integer> consumer = ours.client().subscribe(topic, SubscriptionType.Failover)) {
             ours.client().produce(topic, 1);
             Message<Integer> message = consumer.receive(15, TimeUnit.SECONDS);
+            Transaction older = ours.client().begin();
             Transaction ended = ours.client().begin();
             ended.abort().get(15, TimeUnit.SECONDS);
             PersistentSubscription subscription = ours.subscription(topic);
@@ -143,7 +144,37 @@ class CumulativeCommitIT {
                     .get(15, TimeUnit.SECONDS);
 
             Pause.until(() -> acknowledgesInNewTransaction(ours, consumer, message));
+            TransactionClient.abort(older);
         }
+    }
+
+    /** Pulsar fails to describe a transaction if one of its topics is not loaded. That does not mean that it has ended. */
+    @Test
+    void anOpenTransactionKeepsItsAcknowledgement(BrokerCluster cluster) throws Exception {
+        String topic = "persistent://public/default/open";
+        String unloaded = "persistent://public/default/open-unloaded";
+        try (RunningBroker ours = cluster.run(BrokerCluster.OURS, CumulativeCommitIT::checkConflictsOften);
+                Consumer<Integer> consumer = ours.client().subscribe(topic, SubscriptionType.Failover);
+                LogLines lines = new LogLines()) {
+            ours.client().produce(topic, 2);
+            List<Message<Integer>> messages = TransactionClient.receive(consumer, 2);
+            Transaction open = acknowledge(ours, consumer, messages.get(0));
+            ours.client().produce(unloaded, open, 0, 1);
+            ours.unload(unloaded);
+
+            Pause.until(() -> {
+                assertThat(acknowledgesInNewTransaction(ours, consumer, messages.get(1)))
+                        .isFalse();
+                return lines.at(Level.WARN).stream().anyMatch(line -> line.startsWith("Cannot check whether"));
+            });
+            TransactionClient.commit(open);
+            ours.unload(topic);
+            assertThat(ours.client().deliveredBeforeNext(consumer)).containsExactly(1);
+        }
+    }
+
+    private static void checkConflictsOften(ServiceConfiguration conf) {
+        conf.getProperties().setProperty("ackRecoveryBrokerConflictCheckInterval", "100ms");
     }
 
     private static boolean acknowledgesInNewTransaction(
