@@ -140,6 +140,18 @@
     </testResources>
     <plugins>
       <plugin>
+        <groupId>com.diffplug.spotless</groupId>
+        <artifactId>spotless-maven-plugin</artifactId>
+        <configuration>
+          <java>
+            <!-- By default the testSourceDirectory, which is ignored because it is outside the module. -->
+            <includes>
+              <include>src/test/java/**/*.java</include>
+            </includes>
+          </java>
+        </configuration>
+      </plugin>
+      <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
         <version>3.6.1</version>
@@ -176,7 +188,7 @@
             <testInclude>io/ackrecovery/faults/**</testInclude>
           </testIncludes>
           <testExcludes>
-            <testExclude>**/CheckerTest.java</testExclude>
+            <testExclude>io/ackrecovery/faults/*Test.java</testExclude>
           </testExcludes>
         </configuration>
       </plugin>

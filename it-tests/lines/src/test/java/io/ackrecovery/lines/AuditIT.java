@@ -59,7 +59,10 @@ class AuditIT {
             AuditDocument audit = audit(cluster, 2);
 
             assertThat(audit.damageOf(TOPIC)).isEqualTo(damaged);
-            assertThat(audit.logsOf(TOPIC).get(TransactionClient.SUBSCRIPTION).get("entries").asInt())
+            assertThat(audit.logsOf(TOPIC)
+                            .get(TransactionClient.SUBSCRIPTION)
+                            .get("entries")
+                            .asInt())
                     .isEqualTo(15);
         }
     }
@@ -103,9 +106,7 @@ class AuditIT {
 
     private AuditDocument audit(BrokerCluster cluster, int exitCode) throws Exception {
         try (JavaProcess process = JavaProcess.audit(
-                Files.createTempDirectory(folder, "audit"),
-                "--metadata-url",
-                cluster.metadataUrl())) {
+                Files.createTempDirectory(folder, "audit"), "--metadata-url", cluster.metadataUrl())) {
             assertThat(process.awaitExit()).isEqualTo(exitCode);
             return AuditDocument.of(process.out());
         }

@@ -56,7 +56,9 @@ class ScalableTopicIT {
             try (PulsarService restarted = cluster.start(provider, conf -> {});
                     PulsarClient client = client(restarted);
                     QueueConsumer<Integer> consumer = subscribe(client)) {
-                assertThat(delivered(consumer, left.size())).as("after a restart").isEqualTo(left);
+                assertThat(delivered(consumer, left.size()))
+                        .as("after a restart")
+                        .isEqualTo(left);
             }
         }
     }
@@ -79,8 +81,7 @@ class ScalableTopicIT {
     }
 
     /** Acknowledges a third of the messages and returns them. */
-    private static Set<Integer> acknowledge(QueueConsumer<Integer> consumer, Transaction transaction)
-            throws Exception {
+    private static Set<Integer> acknowledge(QueueConsumer<Integer> consumer, Transaction transaction) throws Exception {
         Set<Integer> acknowledged = new TreeSet<>();
         for (int i = 0; i < MESSAGES / 3; i++) {
             Message<Integer> message = consumer.receive(Duration.ofSeconds(15));
