@@ -188,7 +188,7 @@ final class Charts {
         panels.put("accepted", "Subscriptions that accept a consumer within 5 s, percent");
         panels.put("received", "Messages that the application receives, per second");
         panels.put("redelivered", "Messages that it receives again, per second");
-        panels.put("packets", "Packets from the bookies, per second");
+        panels.put("reads", "Read requests at the bookies, per second");
         panels.put("logLines", "Lines in the brokers' logs, per second");
         int height = 90;
         int distance = height + 44;
@@ -239,7 +239,8 @@ final class Charts {
 
     private void steps(JsonNode values, String color, double width, int top, int height, double highest) {
         StringBuilder path = new StringBuilder();
-        for (int i = 0; i < values.size(); i++) {
+        // A run is longer than the other one if its faults were late.
+        for (int i = 0; i < Math.min(values.size(), Math.round(PLOT_WIDTH / width)); i++) {
             double y = top + height * (1 - values.get(i).asDouble() / highest);
             path.append(i == 0 ? format("M%d %.1f", LEFT, y) : format("V%.1f", y));
             path.append(format("H%.1f", LEFT + width * (i + 1)));

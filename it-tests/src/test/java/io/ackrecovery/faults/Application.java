@@ -5,7 +5,9 @@ import io.ackrecovery.faults.Event.What;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.Message;
@@ -44,6 +46,9 @@ public final class Application {
     private final PulsarClient client;
     private final History history;
     private final long seed;
+    /** By subscription: the time of the last {@link What#CONNECTED}. */
+    private final Map<String, Long> connected = new ConcurrentHashMap<>();
+
     private volatile boolean ending;
 
     private Application(PulsarClient client, History history, long seed) {
@@ -162,6 +167,7 @@ public final class Application {
     private void acknowledgeSingle(String topic) throws Exception {
         String where = Event.subscription(topic, SINGLE);
         SplittableRandom random = new SplittableRandom(seed ^ where.hashCode());
+        recordConnection(where, System.currentTimeMillis());
         try (Consumer<String> consumer = subscribe(client, topic, SINGLE);
                 Producer<String> results = client.newProducer(Schema.STRING)
                         .topic(RESULTS)
@@ -204,6 +210,7 @@ public final class Application {
     private void acknowledgeCumulative(String topic) throws Exception {
         String where = Event.subscription(topic, CUMULATIVE);
         SplittableRandom random = new SplittableRandom(seed ^ where.hashCode());
+        recordConnection(where, System.currentTimeMillis());
         try (Consumer<String> consumer = subscribe(client, topic, CUMULATIVE)) {
             while (!ending) {
                 List<Message<String>> messages = receive(consumer, where, 2 * MOST_PER_TRANSACTION);
@@ -233,13 +240,25 @@ public final class Application {
     private List<Message<String>> receive(Consumer<String> consumer, String where, int most)
             throws PulsarClientException {
         List<Message<String>> messages = new ArrayList<>();
-        for (Message<String> next = consumer.receive(500, TimeUnit.MILLISECONDS);
-                next != null;
-                next = messages.size() < most ? consumer.receive(500, TimeUnit.MILLISECONDS) : null) {
+        while (messages.size() < most) {
+            // In this order: a consumer clears its queue before it counts as connected again.
+            long disconnected = consumer.getLastDisconnectedTimestamp();
+            if (disconnected > connected.get(where) && consumer.isConnected()) {
+                recordConnection(where, disconnected);
+            }
+            Message<String> next = consumer.receive(500, TimeUnit.MILLISECONDS);
+            if (next == null) {
+                break;
+            }
             messages.add(next);
             history.addMessage(What.RECEIVED, where, MessageKey.of(next.getMessageId()), next.getValue());
         }
         return messages;
+    }
+
+    private void recordConnection(String where, long since) {
+        connected.put(where, since);
+        history.addConnection(where, since);
     }
 
     static Transaction begin(PulsarClient client) throws Exception {

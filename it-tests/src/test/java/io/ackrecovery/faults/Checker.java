@@ -2,13 +2,16 @@ package io.ackrecovery.faults;
 
 import io.ackrecovery.faults.Event.What;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Compares what the subscriptions deliver after all transactions have ended with what the application was told. A message with an unknown
@@ -43,8 +46,10 @@ final class Checker {
     /** @param transaction that was not treated as it should, or null */
     record Violation(Rule rule, String where, String detail, String transaction) {}
 
+    private final List<Event> history;
     private final Map<String, Set<MessageKey>> sent = new HashMap<>();
-    private final Set<String> committed = new HashSet<>();
+    /** By transaction: when the application got the answer to its commit. */
+    private final Map<String, Long> committed = new HashMap<>();
     /** Transactions whose commit got no answer. */
     private final Set<String> unknown = new HashSet<>();
     /** By subscription and message: the committed and unknown transactions that have acknowledged it. */
@@ -57,19 +62,20 @@ final class Checker {
     private final Map<String, Set<Boolean>> effects = new TreeMap<>();
 
     Checker(List<Event> history) {
+        this.history = history;
         for (Event event : history) {
             if (event.what() == What.COMMITTING) {
                 unknown.add(event.transaction());
             } else if (event.what() == What.COMMITTED) {
-                committed.add(event.transaction());
+                committed.put(event.transaction(), event.at());
             }
         }
-        unknown.removeAll(committed);
+        unknown.removeAll(committed.keySet());
         history.forEach(this::add);
     }
 
     private void add(Event event) {
-        boolean effective = committed.contains(event.transaction()) || unknown.contains(event.transaction());
+        boolean effective = committed.containsKey(event.transaction()) || unknown.contains(event.transaction());
         if (event.what() == What.SENT && event.transaction() == null) {
             sent.computeIfAbsent(event.where(), topic -> new TreeSet<>()).add(event.message());
         } else if (event.what() == What.SENT && effective) {
@@ -95,7 +101,7 @@ final class Checker {
         Set<MessageKey> expected = new TreeSet<>(sent.getOrDefault(topic, Set.of()));
         expected.removeIf(message -> acks.containsKey(message) || message.compareTo(last) <= 0);
         results.getOrDefault(topic, Map.of()).forEach((message, transaction) -> {
-            if (committed.contains(transaction)) {
+            if (committed.containsKey(transaction)) {
                 expected.add(message);
             }
         });
@@ -113,7 +119,7 @@ final class Checker {
         boolean isResult = topic.equals(Application.RESULTS);
         for (MessageKey message : expected(topic, subscription)) {
             if (!delivered.containsKey(message)) {
-                String transaction = results.getOrDefault(topic, Map.of()).get(message);
+                String transaction = isResult ? results.get(topic).get(message) : splitBatch(where, message);
                 violations.add(
                         new Violation(isResult ? Rule.RESULT_LOST : Rule.LOST, where, message.toString(), transaction));
             }
@@ -122,8 +128,10 @@ final class Checker {
             checkResults(where, topic, delivered, violations);
         }
         acknowledged.getOrDefault(where, Map.of()).forEach((message, transactions) -> {
-            List<String> certain =
-                    transactions.stream().filter(committed::contains).distinct().toList();
+            List<String> certain = transactions.stream()
+                    .filter(committed::containsKey)
+                    .distinct()
+                    .toList();
             if (certain.size() > 1) {
                 violations.add(
                         new Violation(Rule.ACKNOWLEDGED_TWICE, where, message + " by " + certain, certain.get(0)));
@@ -136,7 +144,7 @@ final class Checker {
             }
         });
         upTo.getOrDefault(where, Map.of()).entrySet().stream()
-                .filter(ack -> committed.contains(ack.getKey()))
+                .filter(ack -> committed.containsKey(ack.getKey()))
                 .max(Map.Entry.comparingByValue())
                 .ifPresent(last -> delivered.keySet().stream()
                         .filter(message -> message.compareTo(last.getValue()) <= 0)
@@ -149,7 +157,7 @@ final class Checker {
             String where, String topic, Map<MessageKey, String> delivered, List<Violation> violations) {
         delivered.forEach((message, value) -> {
             String transaction = value.substring(0, value.indexOf(' '));
-            if (!committed.contains(transaction) && !unknown.contains(transaction)) {
+            if (!committed.containsKey(transaction) && !unknown.contains(transaction)) {
                 violations.add(new Violation(Rule.RESULT_OF_ABORTED, where, message.toString(), transaction));
             }
         });
@@ -170,6 +178,64 @@ final class Checker {
                 .filter(effect -> effect.getValue().size() > 1)
                 .map(effect -> new Violation(Rule.HALF_COMMITTED, "transaction", "its parts differ", effect.getKey()))
                 .toList();
+    }
+
+    /**
+     * Checks what the application received during the faults, because later acknowledgements can hide a mistake. A message that was already on its
+     * way may arrive after the commit that acknowledges it, but not on a connection that was opened later.
+     */
+    List<Violation> checkReceived() {
+        List<Violation> violations = new ArrayList<>();
+        Map<String, Long> connected = new HashMap<>();
+        Map<String, Set<MessageKey>> received = new HashMap<>();
+        for (Event event : history) {
+            if (event.what() == What.CONNECTED) {
+                connected.put(event.where(), event.at());
+            } else if (event.what() == What.RECEIVED) {
+                received.computeIfAbsent(event.where(), where -> new HashSet<>())
+                        .add(event.message());
+                firstCommit(event.where(), event.message())
+                        .filter(transaction -> committed.get(transaction) < connected.get(event.where()))
+                        .ifPresent(transaction -> violations.add(new Violation(
+                                Rule.DELIVERED_AGAIN,
+                                event.where(),
+                                "%s at %tT".formatted(event.message(), event.at()),
+                                transaction)));
+            }
+        }
+        sent.forEach((topic, messages) -> {
+            String where = Event.subscription(topic, Application.CUMULATIVE);
+            for (MessageKey message : messages) {
+                if (!received.getOrDefault(where, Set.of()).contains(message)
+                        && firstCommit(where, message).isPresent()) {
+                    violations.add(
+                            new Violation(Rule.LOST, where, message + " was skipped", splitBatch(where, message)));
+                }
+            }
+        });
+        return violations;
+    }
+
+    /** The last transaction whose cumulative acknowledgement ends before this message, in the same batch; null if there is none. */
+    private String splitBatch(String where, MessageKey message) {
+        MessageKey first = new MessageKey(message.ledger(), message.entry(), 0);
+        return upTo.getOrDefault(where, Map.of()).entrySet().stream()
+                .filter(ack ->
+                        ack.getValue().compareTo(first) >= 0 && ack.getValue().compareTo(message) < 0)
+                .max(Map.Entry.comparingByValue())
+                .map(Map.Entry::getKey)
+                .orElse(null);
+    }
+
+    /** The first committed transaction that has acknowledged this message. */
+    private Optional<String> firstCommit(String where, MessageKey message) {
+        Stream<String> single = acknowledged.getOrDefault(where, Map.of()).getOrDefault(message, List.of()).stream();
+        Stream<String> cumulative = upTo.getOrDefault(where, Map.of()).entrySet().stream()
+                .filter(ack -> ack.getValue().compareTo(message) >= 0)
+                .map(Map.Entry::getKey);
+        return Stream.concat(single, cumulative)
+                .filter(committed::containsKey)
+                .min(Comparator.comparing(committed::get));
     }
 
     /** What was checked, to show that it was not nothing. */

@@ -9,8 +9,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CheckerTest {
 
@@ -85,6 +88,63 @@ class CheckerTest {
                 .containsExactly(Rule.RESULT_OF_ABORTED);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {Application.SINGLE, Application.CUMULATIVE})
+    void findsAnAcknowledgedMessageOnALaterConnection(String subscription) {
+        acknowledged("commits", 0);
+        acknowledgedUpTo("commits", 1);
+        connected(subscription);
+        committed("commits");
+        received(subscription, 0);
+        connected(subscription);
+        received(subscription, 2);
+        assertThat(checkReceived()).isEmpty();
+
+        received(subscription, 0);
+        assertThat(checkReceived()).containsExactly(Rule.DELIVERED_AGAIN);
+    }
+
+    @Test
+    void findsASkippedMessageBeforeACumulativeAcknowledgement() {
+        sent(TOPIC, 0, 1, 2, 3);
+        connected(Application.CUMULATIVE);
+        received(Application.CUMULATIVE, 0);
+        received(Application.CUMULATIVE, 2);
+        acknowledgedUpTo("commits", 2);
+        assertThat(checkReceived()).isEmpty();
+
+        committed("commits");
+        assertThat(checkReceived()).containsExactly(Rule.LOST);
+    }
+
+    @Test
+    void blamesAStockBrokerOnlyForTheRestOfABatchThatItCanHaveReplayed() {
+        sent(TOPIC, 0, 1);
+        add(What.SENT, TOPIC, new MessageKey(1, 0, 1), null);
+        long before = history.size();
+        acknowledgedUpTo("commits", 0);
+        committed("commits");
+        List<Violation> lost = new Checker(history).check(TOPIC, Application.CUMULATIVE, Map.of());
+
+        assertThat(lost)
+                .map(new KnownDefects(history, history.size())::causeOf)
+                .containsExactly(Optional.of(KnownDefects.Defect.REST_OF_BATCH), Optional.empty());
+        assertThat(lost).map(new KnownDefects(history, before)::causeOf).containsOnly(Optional.empty());
+    }
+
+    private void connected(String subscription) {
+        add(What.CONNECTED, Event.subscription(TOPIC, subscription), null, null);
+    }
+
+    private void received(String subscription, long entry) {
+        add(What.RECEIVED, Event.subscription(TOPIC, subscription), new MessageKey(1, entry, 0), null);
+    }
+
+    private List<Rule> checkReceived() {
+        return new Checker(history)
+                .checkReceived().stream().map(Violation::rule).toList();
+    }
+
     private void sent(String topic, long... entries) {
         for (long entry : entries) {
             add(What.SENT, topic, new MessageKey(1, entry, 0), null);
@@ -109,7 +169,7 @@ class CheckerTest {
     }
 
     private void add(What what, String where, MessageKey message, String transaction) {
-        history.add(new Event(0, what, where, message, null, transaction, 0));
+        history.add(new Event(history.size(), what, where, message, null, transaction, 0));
     }
 
     private List<Rule> check(String subscription, long... delivered) {

@@ -30,6 +30,8 @@ record Event(
     enum What {
         /** The broker has stored a message. */
         SENT,
+        /** The broker has sent all further messages of this subscription after the time of this event, on a new connection. */
+        CONNECTED,
         /** A consumer has received a message. */
         RECEIVED,
         /** The broker has accepted an acknowledgement of one message in a transaction. */
@@ -67,6 +69,10 @@ record Event(
             add(what, where, null, null, null, milliseconds);
         }
 
+        void addConnection(String where, long since) {
+            add(new Event(since, What.CONNECTED, where, null, null, null, 0));
+        }
+
         void addMessage(What what, String where, MessageKey message, String value) {
             add(what, where, message, value, null, 0);
         }
@@ -79,9 +85,12 @@ record Event(
             add(what, null, null, null, transaction, 0);
         }
 
-        private synchronized void add(
+        private void add(
                 What what, String where, MessageKey message, String value, String transaction, long milliseconds) {
-            Event event = new Event(System.currentTimeMillis(), what, where, message, value, transaction, milliseconds);
+            add(new Event(System.currentTimeMillis(), what, where, message, value, transaction, milliseconds));
+        }
+
+        private synchronized void add(Event event) {
             try {
                 writer.write(JSON.writeValueAsString(event) + "\n");
                 writer.flush();

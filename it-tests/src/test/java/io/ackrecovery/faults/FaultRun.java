@@ -1,5 +1,7 @@
 package io.ackrecovery.faults;
 
+import static io.ackrecovery.faults.PulsarCluster.RECOVERY;
+
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -7,26 +9,23 @@ import io.ackrecovery.faults.Checker.Rule;
 import io.ackrecovery.faults.Checker.Violation;
 import io.ackrecovery.faults.Event.History;
 import io.ackrecovery.faults.Event.What;
-import io.ackrecovery.faults.Faults.Fault;
 import java.io.File;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.pulsar.client.admin.PulsarAdmin;
 import org.apache.pulsar.client.admin.PulsarAdminException;
 import org.apache.pulsar.client.api.Consumer;
@@ -37,7 +36,6 @@ import org.apache.pulsar.client.api.PulsarClient;
 import org.apache.pulsar.client.api.PulsarClientException;
 import org.apache.pulsar.client.api.Schema;
 import org.apache.pulsar.client.api.transaction.Transaction;
-import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 
 /**
@@ -46,75 +44,50 @@ import org.awaitility.core.ConditionTimeoutException;
  */
 public final class FaultRun {
 
-    /** What must work again after the last fault does so within this time. */
-    private static final Duration RECOVERY = Duration.ofMinutes(2);
-
     private static final List<String> RESULT_READERS = List.of("reader-1", "reader-2");
 
     private static final ObjectMapper JSON = new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
 
     private final Path folder;
-    private final Map<String, String> options;
-    private final long seed;
+    private final Options options;
     private final PulsarCluster cluster;
     private final PulsarClient client;
     private final PulsarAdmin admin;
     private final History history;
-    private final Set<String> kinds;
 
-    private FaultRun(PulsarCluster cluster, Path folder, Map<String, String> options) throws Exception {
+    private FaultRun(PulsarCluster cluster, Options options) throws Exception {
         this.cluster = cluster;
-        this.folder = folder;
         this.options = options;
-        seed = Long.parseLong(options.get("--seed"));
-        kinds = Arrays.stream(options.get("--faults").split(","))
-                .filter(name -> !name.isBlank())
-                .collect(Collectors.toCollection(TreeSet::new));
+        folder = options.folder();
         client = Application.client(cluster.serviceUrl());
         admin = PulsarAdmin.builder()
-                .serviceHttpUrl(cluster.webUrl(PulsarCluster.BROKERS.get(0)))
+                .serviceHttpUrl(cluster.webServiceUrl())
                 .readTimeout(30, TimeUnit.SECONDS)
                 .build();
         history = new History(folder.resolve("test.json"));
     }
 
     public static void main(String[] arguments) throws Exception {
-        Map<String, String> options = new LinkedHashMap<>(Map.of(
-                "--provider", "ours",
-                "--minutes", "3",
-                "--seed", "1",
-                "--faults", "",
-                "--subscriptions", "200",
-                "--json", "",
-                "--out", "target/fault-test"));
-        for (int i = 0; i < arguments.length; i += 2) {
-            if (!options.containsKey(arguments[i]) || i + 1 == arguments.length) {
-                System.err.println("Unknown option or no value: " + arguments[i] + ". Options: " + options.keySet());
-                System.exit(2);
-            }
-            options.put(arguments[i], arguments[i + 1]);
-        }
-        if (!List.of("ours", "stock").contains(options.get("--provider"))) {
-            System.err.println("--provider " + options.get("--provider") + ": use ours or stock");
+        Options options;
+        try {
+            options = Options.parse(Hosts.ISOLATED, arguments);
+        } catch (IllegalArgumentException invalid) {
+            System.err.println(invalid.getMessage());
             System.exit(2);
+            return;
         }
-        Path folder = Path.of(options.get("--out"), options.get("--provider") + "-" + options.get("--seed"))
-                .toAbsolutePath();
+        Path folder = options.folder();
         if (Files.exists(folder)) {
             System.err.println(folder + " exists: delete it, or choose another folder with --out");
             System.exit(2);
         }
         Files.createDirectories(folder);
-        PulsarCluster cluster =
-                new PulsarCluster(folder, name -> say("%s has ended or hangs, and is started again", name));
+        PulsarCluster cluster = new PulsarCluster(folder, reason -> say("%s, and is started again", reason));
         int status = 1;
         try {
-            cluster.startAll(options.get("--provider"));
-            FaultRun test = new FaultRun(cluster, folder, options);
-            List<Violation> violations = test.run(
-                    Duration.ofSeconds((long) (Double.parseDouble(options.get("--minutes")) * 60)),
-                    Integer.parseInt(options.get("--subscriptions")));
-            status = test.report(violations) ? 0 : 1;
+            cluster.startAll(options.provider());
+            FaultRun test = new FaultRun(cluster, options);
+            status = test.report(test.run()) ? 0 : 1;
         } catch (Exception | Error failed) {
             failed.printStackTrace();
         } finally {
@@ -123,7 +96,7 @@ public final class FaultRun {
         }
     }
 
-    private List<Violation> run(Duration time, int subscriptions) throws Exception {
+    private List<Violation> run() throws Exception {
         for (String reader : RESULT_READERS) {
             Application.subscribe(client, Application.RESULTS, reader).close();
         }
@@ -131,21 +104,24 @@ public final class FaultRun {
             Application.subscribe(client, topic, Application.SINGLE).close();
             Application.subscribe(client, topic, Application.CUMULATIVE).close();
         }
-        IdleSubscriptions idle = new IdleSubscriptions(client, history, seed, subscriptions);
-        ReplayedLog replayed = new ReplayedLog(cluster, admin);
+        IdleSubscriptions idle = new IdleSubscriptions(client, history, options.seed(), options.subscriptions());
+        LongTransaction open = new LongTransaction(cluster, admin);
         Path application = folder.resolve("application.json");
         cluster.runApplication(
-                Application.class.getName(), cluster.serviceUrl(), application.toString(), Long.toString(seed));
-        say("The cluster runs with %,d idle subscriptions.", subscriptions);
+                Application.class.getName(),
+                cluster.serviceUrl(),
+                application.toString(),
+                Long.toString(options.seed()));
+        say("The cluster runs with %,d idle subscriptions.", options.subscriptions());
 
-        inject(time, idle, replayed);
+        injectAll(open, idle);
         cluster.awaitReady();
         say("All servers run again.");
 
         List<Violation> violations = new ArrayList<>();
         idle.notAccepting(RECOVERY)
                 .forEach(name -> violations.add(new Violation(Rule.NOT_SUBSCRIBED, name, "within " + RECOVERY, null)));
-        violations.addAll(replayed.check());
+        violations.addAll(open.replayed().check());
         cluster.endApplication();
         violations.addAll(awaitEndOfTransactions());
 
@@ -158,52 +134,38 @@ public final class FaultRun {
         cluster.awaitReady();
         Checker checker = new Checker(events);
         violations.addAll(check(checker, "after a restart"));
+        violations.addAll(checker.checkReceived());
+        violations.addAll(open.commitAndCheck());
         say("Checked: %s.", checker.summary());
         return violations;
     }
 
-    private void inject(Duration time, IdleSubscriptions idle, ReplayedLog replayed) throws Exception {
-        Set<String> random = new TreeSet<>(kinds);
-        random.remove("lose-ledger");
-        Faults faults =
-                random.isEmpty() && !kinds.isEmpty() ? null : new Faults(cluster, admin, replayed, seed, random);
-        Measurements measurements = new Measurements(cluster, folder.resolve("seconds.json"), idle);
+    /** If a fault ends late, the next pauses are shorter. The faults themselves are not. */
+    private void injectAll(LongTransaction open, IdleSubscriptions idle) throws Exception {
+        Faults faults = new Faults(cluster, admin, open.replayed(), open.damaged());
+        Measurements measurements = new Measurements(cluster, folder.resolve("seconds.json"), idle, open.damaged());
         try {
-            long end = System.nanoTime() + time.toNanos();
-            if (kinds.contains("lose-ledger")) {
-                history.add(What.FAULT, "lose-ledger");
-                replayed.loseLedger();
+            long start = System.nanoTime();
+            for (Fault fault : Schedule.of(options.seed(), options.kinds(), options.time())) {
+                waitUntil(start + TimeUnit.SECONDS.toNanos(fault.at()));
+                inject(faults, fault);
             }
-            // With the same seed, faults come at the same times, whatever the cluster makes of them.
-            long next = System.nanoTime();
-            while (next < end) {
-                if (faults == null) {
-                    waitUntil(end);
-                    break;
-                }
-                next += TimeUnit.SECONDS.toNanos(faults.pause());
-                waitUntil(next);
-                Fault fault = faults.next();
-                next += TimeUnit.SECONDS.toNanos(fault.seconds());
-                inject(fault, next);
-            }
+            waitUntil(start + options.time().toNanos());
         } finally {
             measurements.end();
         }
     }
 
-    private void inject(Fault fault, long end) throws Exception {
-        String name = fault.name() + " " + fault.target();
-        say("%s, %d s", name, fault.seconds());
-        history.add(What.FAULT, name);
+    private void inject(Faults faults, Fault fault) throws Exception {
+        say("%s, %d s", fault.name(), fault.seconds());
+        history.add(What.FAULT, fault.name());
         try {
-            fault.begin().run();
-            waitUntil(end);
+            faults.inject(fault);
         } catch (PulsarAdminException refused) {
             say("Not possible now: %s", refused.getMessage());
-        } finally {
-            fault.end().run();
-            history.add(What.HEALED, name);
+        }
+        if (fault.kind() != Fault.Kind.LOSE_LEDGER) {
+            history.add(What.HEALED, fault.name());
         }
     }
 
@@ -213,11 +175,7 @@ public final class FaultRun {
 
     private List<Violation> awaitEndOfTransactions() {
         try {
-            Awaitility.await()
-                    .atMost(RECOVERY)
-                    .pollInterval(Duration.ofSeconds(1))
-                    .ignoreExceptions()
-                    .until(() -> openTransactions().isEmpty());
+            PulsarCluster.awaitRecovery().until(() -> openTransactions().isEmpty());
             return List.of();
         } catch (ConditionTimeoutException endless) {
             return openAfterTimeout();
@@ -237,8 +195,11 @@ public final class FaultRun {
         }
     }
 
-    /** Transactions of the application. The log that loses a ledger has one with a longer timeout. */
+    /** Transactions of the application, without the {@link LongTransaction}. */
     private List<String> openTransactions() throws PulsarAdminException {
+        // Pulsar cannot list a transaction unless its topics are loaded.
+        admin.topics().getStats(ReplayedLog.TOPIC);
+        admin.topics().getStats(DamagedLog.TOPIC);
         return admin.transactions().getSlowTransactions(0, TimeUnit.SECONDS).values().stream()
                 .filter(transaction ->
                         transaction.timeoutAt <= TimeUnit.SECONDS.toMillis(Application.TRANSACTION_SECONDS))
@@ -301,16 +262,12 @@ public final class FaultRun {
             next = producer.send("next");
         }
         try {
-            Awaitility.await()
-                    .atMost(RECOVERY)
-                    .pollInterval(Duration.ofSeconds(1))
-                    .ignoreExceptions()
-                    .until(() -> {
-                        Transaction transaction = Application.begin(client);
-                        consumer.acknowledgeCumulativeAsync(next, transaction).get(10, TimeUnit.SECONDS);
-                        transaction.abort().get(10, TimeUnit.SECONDS);
-                        return true;
-                    });
+            PulsarCluster.awaitRecovery().until(() -> {
+                Transaction transaction = Application.begin(client);
+                consumer.acknowledgeCumulativeAsync(next, transaction).get(10, TimeUnit.SECONDS);
+                transaction.abort().get(10, TimeUnit.SECONDS);
+                return true;
+            });
             return true;
         } catch (ConditionTimeoutException refused) {
             return false;
@@ -334,13 +291,18 @@ public final class FaultRun {
 
     /** Returns whether all rules hold, apart from what known defects of Pulsar have broken. */
     private boolean report(List<Violation> violations) throws IOException {
-        Map<String, PulsarDefect> defects = PulsarDefect.find(cluster.brokerLogs());
+        KnownDefects defects = new KnownDefects(History.read(folder.resolve("application.json")), cluster.stockUntil());
+        for (Path log : cluster.brokerLogs()) {
+            try (Stream<String> lines = Files.lines(log, StandardCharsets.ISO_8859_1)) {
+                defects.read(lines);
+            }
+        }
         Map<String, List<Violation>> byCause = violations.stream()
                 .collect(Collectors.groupingBy(
                         violation -> violation.rule()
-                                + (defects.containsKey(violation.transaction())
-                                        ? " because of " + defects.get(violation.transaction())
-                                        : ""),
+                                + defects.causeOf(violation)
+                                        .map(defect -> " because of " + defect)
+                                        .orElse(""),
                         TreeMap::new,
                         Collectors.toList()));
         byCause.forEach((cause, found) -> {
@@ -349,10 +311,13 @@ public final class FaultRun {
                     .limit(5)
                     .forEach(each -> say("  %s: %s, transaction %s", each.where(), each.detail(), each.transaction()));
         });
-        boolean good = violations.stream().allMatch(violation -> defects.containsKey(violation.transaction()));
-        JSON.writeValue(folder.resolve("result.json").toFile(), Map.of("options", options, "violations", violations));
-        if (!options.get("--json").isEmpty()) {
-            writeTimeline(new File(options.get("--json")));
+        boolean good = violations.stream()
+                .allMatch(violation -> defects.causeOf(violation).isPresent());
+        JSON.writeValue(
+                folder.resolve("result.json").toFile(),
+                Map.of("command", System.getProperty("faults.command"), "violations", violations));
+        if (options.json().isPresent()) {
+            writeTimeline(options.json().get().toFile());
         }
         say(
                 violations.isEmpty()
@@ -368,7 +333,7 @@ public final class FaultRun {
         ObjectNode document = file.exists() ? (ObjectNode) JSON.readTree(file) : JSON.createObjectNode();
         document.put("command", System.getProperty("faults.command"));
         document.set(
-                options.get("--provider"),
+                options.provider(),
                 JSON.valueToTree(Timeline.of(
                         History.read(folder.resolve("test.json")),
                         History.read(folder.resolve("application.json")),

@@ -15,8 +15,8 @@ import java.util.Map;
  */
 final class Hosts {
 
-    /** Set if this process has network and mount namespaces of its own. They end with it. */
-    private static final boolean ISOLATED = Boolean.getBoolean("faults.isolated");
+    /** Set if this process has network and mount namespaces of its own. They end with it. Only then {@link #cut} works, and file systems can be mounted. */
+    static final boolean ISOLATED = Boolean.getBoolean("faults.isolated");
 
     private static final String NETWORK = "10.99.0.";
     /** A MAC address without a host, so that packets to it are dropped. */
@@ -48,11 +48,6 @@ final class Hosts {
         }
     }
 
-    /** Whether {@link #cut} works, and file systems can be mounted. */
-    boolean areIsolated() {
-        return ISOLATED;
-    }
-
     String address(String host) {
         return ISOLATED ? NETWORK + numbers.get(host) : "127.0.0.1";
     }
@@ -71,10 +66,14 @@ final class Hosts {
         return ISOLATED ? List.of("setsid", "ip", "netns", "exec", host) : List.of();
     }
 
-    /** Loses everything that these hosts send to each other. */
-    void cut(String one, String other) throws IOException, InterruptedException {
-        lose(one, other);
-        lose(other, one);
+    /** Drops all packets between these groups. */
+    void cut(List<String> group, List<String> others) throws IOException, InterruptedException {
+        for (String one : group) {
+            for (String other : others) {
+                lose(one, other);
+                lose(other, one);
+            }
+        }
     }
 
     private void lose(String from, String to) throws IOException, InterruptedException {

@@ -9,16 +9,22 @@ import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -28,6 +34,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pulsar.PulsarClusterMetadataSetup;
 import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
 
 /**
  * ZooKeeper, three bookies and two brokers, each a process on a host of its own. A process that ends or hangs is started again within seconds, as by an
@@ -39,6 +46,12 @@ final class PulsarCluster implements AutoCloseable {
     static final List<String> BOOKIES = List.of("bookie-1", "bookie-2", "bookie-3");
     static final List<String> BROKERS = List.of("broker-1", "broker-2");
     static final String APPLICATION = "application";
+    static final List<String> HOSTS = Stream.of(List.of(ZOOKEEPER), BOOKIES, BROKERS, List.of(APPLICATION))
+            .flatMap(List::stream)
+            .toList();
+
+    /** What must work again after the last fault does so within this time. */
+    static final Duration RECOVERY = Duration.ofMinutes(2);
 
     /** The size of a bookie's disk if the hosts are isolated. */
     static final int DISK_MEBIBYTES = 512;
@@ -46,38 +59,30 @@ final class PulsarCluster implements AutoCloseable {
     /** Time for a process to start on a busy machine. */
     static final Duration START = Duration.ofMinutes(4);
 
-    /**
-     * After a lost session with ZooKeeper, Pulsar can repeat this many times per second, for minutes: a bookie registers and removes itself, and a
-     * broker that has missed changes of a ledger tries to close it. The documentation explains both.
-     */
-    private static final List<String> ENDLESS_LOOP = List.of("was invalidated", "conflict writing metadata");
-
     private static final HttpClient HTTP =
             HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(2)).build();
 
     private final Path folder;
     private final Hosts hosts;
     private final Map<String, JavaProcess> processes = new ConcurrentHashMap<>();
+    private final Map<JavaProcess, SessionDefects> defects = new WeakHashMap<>();
     private final Set<String> stopped = new HashSet<>();
     private final Map<String, String> providers = new HashMap<>();
     private final Map<String, Integer> generations = new HashMap<>();
     private final Consumer<String> restarted;
     private final ScheduledExecutorService operator = Executors.newSingleThreadScheduledExecutor();
     private String[] application;
+    private long providerChanged;
 
     /**
      * @param folder for the data and the logs of all processes
-     * @param restarted receives the name of a process that has ended or hangs, and is started again
+     * @param restarted receives which process is started again, and why
      */
     PulsarCluster(Path folder, Consumer<String> restarted) throws Exception {
         this.folder = folder;
         this.restarted = restarted;
-        List<String> names = new ArrayList<>(List.of(ZOOKEEPER));
-        names.addAll(BOOKIES);
-        names.addAll(BROKERS);
-        names.add(APPLICATION);
-        hosts = new Hosts(names);
-        for (String name : names) {
+        hosts = new Hosts(HOSTS);
+        for (String name : HOSTS) {
             Files.createDirectories(folder.resolve(name));
         }
     }
@@ -109,7 +114,7 @@ final class PulsarCluster implements AutoCloseable {
             "--initial-num-transaction-coordinators", "2"
         });
         for (String bookie : BOOKIES) {
-            if (hosts.areIsolated()) {
+            if (Hosts.ISOLATED) {
                 Files.createDirectories(data(bookie));
                 Hosts.run(
                         "mount",
@@ -208,6 +213,10 @@ final class PulsarCluster implements AutoCloseable {
         return "http://" + hosts.address(server) + ":" + webPort(server);
     }
 
+    String brokerId(String broker) {
+        return hosts.address(broker) + ":" + webPort(broker);
+    }
+
     /** The broker whose service has this URL. */
     String brokerOf(String serviceUrl) {
         return BROKERS.stream()
@@ -222,6 +231,10 @@ final class PulsarCluster implements AutoCloseable {
                 .collect(Collectors.joining(",", "pulsar://", ""));
     }
 
+    String webServiceUrl() {
+        return BROKERS.stream().map(this::brokerId).collect(Collectors.joining(",", "http://", ""));
+    }
+
     Hosts hosts() {
         return hosts;
     }
@@ -233,6 +246,12 @@ final class PulsarCluster implements AutoCloseable {
     /** For the next start of this broker. */
     void use(String broker, String provider) {
         providers.put(broker, provider);
+        providerChanged = System.currentTimeMillis();
+    }
+
+    /** When the last stock broker ended, in milliseconds since 1970; 0 if there was none. */
+    long stockUntil() {
+        return providers.containsValue("stock") ? Long.MAX_VALUE : providerChanged;
     }
 
     /** The folder with the ledgers and the journal of a bookie. */
@@ -295,6 +314,7 @@ final class PulsarCluster implements AutoCloseable {
                 httpServerClass=org.apache.bookkeeper.http.vertx.VertxHttpServer
                 httpServerHost=%4$s
                 httpServerPort=%7$d
+                statsProviderClass=org.apache.pulsar.broker.stats.prometheus.metrics.PrometheusMetricsProvider
                 journalDirectory=data/journal
                 ledgerDirectories=data/ledgers
                 journalPreAllocSizeMB=1
@@ -307,6 +327,7 @@ final class PulsarCluster implements AutoCloseable {
                 minUsableSizeForIndexFileCreation=1000000
                 minUsableSizeForEntryLogCreation=1000000
                 autoRecoveryDaemonEnabled=true
+                auditorPeriodicCheckInterval=0
                 lostBookieRecoveryDelay=0
                 """.formatted(
                         bookie,
@@ -357,17 +378,21 @@ final class PulsarCluster implements AutoCloseable {
 
     private void check(String name, JavaProcess process) {
         try {
-            if (!process.isAlive() || isClosed(name) || loopsEndlessly(process)) {
-                restart(name, process);
+            Optional<String> reason = !process.isAlive() || isClosed(name)
+                    ? Optional.of("has ended")
+                    : defects.computeIfAbsent(process, unused -> new SessionDefects())
+                            .check(process.newOut(), Instant.now());
+            if (reason.isPresent()) {
+                restart(name, process, reason.get());
             }
         } catch (IOException failed) {
             failed.printStackTrace();
         }
     }
 
-    private synchronized void restart(String name, JavaProcess process) throws IOException {
+    private synchronized void restart(String name, JavaProcess process, String reason) throws IOException {
         if (!stopped.contains(name) && processes.get(name) == process) {
-            restarted.accept(name);
+            restarted.accept(name + " " + reason);
             process.close();
             launch(name);
         }
@@ -378,18 +403,6 @@ final class PulsarCluster implements AutoCloseable {
         return BOOKIES.contains(name) && readiness(name) == 503;
     }
 
-    /** Whether the process writes the same line of {@link #ENDLESS_LOOP} again and again. */
-    private static boolean loopsEndlessly(JavaProcess process) throws IOException {
-        return process
-                .lastOut(32_768)
-                .lines()
-                .filter(line -> ENDLESS_LOOP.stream().anyMatch(line::contains))
-                .collect(Collectors.groupingBy(line -> line.substring(line.indexOf(' ')), Collectors.counting()))
-                .values()
-                .stream()
-                .anyMatch(count -> count > 10);
-    }
-
     /** Waits until all servers answer. */
     void awaitReady() {
         Awaitility.await()
@@ -398,6 +411,20 @@ final class PulsarCluster implements AutoCloseable {
                 .until(() -> listens(ZOOKEEPER)
                         && Stream.concat(BOOKIES.stream(), BROKERS.stream())
                                 .allMatch(server -> readiness(server) == 200));
+    }
+
+    /** Waits for something that may fail until the cluster has recovered. */
+    static ConditionFactory awaitRecovery() {
+        return Awaitility.await()
+                .atMost(RECOVERY)
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofSeconds(1))
+                .ignoreExceptions();
+    }
+
+    /** Repeats a request until it succeeds, for at most {@link #RECOVERY}. */
+    static <T> T retry(Callable<T> request) {
+        return awaitRecovery().until(request, result -> true);
     }
 
     private void awaitPort(String host) {
@@ -416,18 +443,18 @@ final class PulsarCluster implements AutoCloseable {
     /** The status of the response to a health check, or 0 without one. */
     private int readiness(String server) {
         String check = BOOKIES.contains(server) ? "/api/v1/bookie/is_ready" : "/admin/v2/brokers/ready";
-        try {
-            return HTTP.send(
-                            HttpRequest.newBuilder(URI.create(webUrl(server) + check))
-                                    .timeout(Duration.ofSeconds(1))
-                                    .build(),
-                            BodyHandlers.ofString())
-                    .statusCode();
-        } catch (IOException notYet) {
-            return 0;
-        } catch (InterruptedException interrupted) {
-            throw new IllegalStateException(interrupted);
-        }
+        return get(server, check)
+                .thenApply(HttpResponse::statusCode)
+                .exceptionally(notYet -> 0)
+                .join();
+    }
+
+    /** Fails if the server does not answer within a second. */
+    CompletableFuture<HttpResponse<String>> get(String server, String path) {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(webUrl(server) + path))
+                .timeout(Duration.ofSeconds(1))
+                .build();
+        return HTTP.sendAsync(request, BodyHandlers.ofString());
     }
 
     /** The output of the brokers. */

@@ -20,7 +20,7 @@ import java.util.function.DoubleUnaryOperator;
  * @param accepted percentage of consumers that were accepted within {@link #PROMPT}
  * @param received messages per second that the application got
  * @param redelivered messages per second that the application got again
- * @param packets per second from the bookies
+ * @param reads per second at the bookies
  * @param logLines per second in the logs of the brokers
  */
 record Timeline(
@@ -29,7 +29,7 @@ record Timeline(
         List<Double> accepted,
         List<Double> received,
         List<Double> redelivered,
-        List<Double> packets,
+        List<Double> reads,
         List<Double> logLines) {
 
     static final int STEP = 5;
@@ -80,10 +80,10 @@ record Timeline(
                 redelivered.add(event.at(), known.add(event.where() + event.message()) ? 0 : 1);
             }
         }
-        Series packets = new Series(start, steps);
+        Series reads = new Series(start, steps);
         Series logLines = new Series(start, steps);
         for (Second second : seconds) {
-            packets.add(second.at() - 500, second.packets());
+            reads.add(second.at() - 500, second.reads());
             logLines.add(second.at() - 500, second.logLines());
         }
         return new Timeline(
@@ -92,7 +92,7 @@ record Timeline(
                 accepted.percentOf(probes),
                 received.rates(),
                 redelivered.rates(),
-                packets.rates(),
+                reads.rates(),
                 logLines.rates());
     }
 

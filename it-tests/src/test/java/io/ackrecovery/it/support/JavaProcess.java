@@ -2,7 +2,7 @@ package io.ackrecovery.it.support;
 
 import java.io.File;
 import java.io.IOException;
-import java.io.RandomAccessFile;
+import java.io.InputStream;
 import java.lang.ProcessBuilder.Redirect;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
@@ -27,8 +27,8 @@ public final class JavaProcess implements AutoCloseable {
     private final Path temporary;
     private final Path out;
     private final Path err;
-    /** The length of the output of earlier processes in the same folder. */
-    private final long outStart;
+    /** Where {@link #newOut} continues. The file may begin with the output of earlier processes. */
+    private long outRead;
 
     private final Process process;
 
@@ -109,7 +109,7 @@ public final class JavaProcess implements AutoCloseable {
         temporary = Files.createDirectories(folder.resolve("tmp"));
         out = folder.resolve("out");
         err = folder.resolve("err");
-        outStart = out.toFile().length();
+        outRead = out.toFile().length();
         List<String> command = new ArrayList<>(prefix);
         command.add(ProcessHandle.current().info().command().orElse("java"));
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
@@ -185,13 +185,13 @@ public final class JavaProcess implements AutoCloseable {
         return Files.readAllLines(out);
     }
 
-    /** What this process has written last to its output, at most this number of bytes. */
-    public String lastOut(int bytes) throws IOException {
-        try (RandomAccessFile file = new RandomAccessFile(out.toFile(), "r")) {
-            byte[] last = new byte[(int) Math.min(bytes, file.length() - outStart)];
-            file.seek(file.length() - last.length);
-            file.readFully(last);
-            return new String(last, StandardCharsets.ISO_8859_1);
+    /** What this process has written to its output since the last call. */
+    public String newOut() throws IOException {
+        try (InputStream file = Files.newInputStream(out)) {
+            file.skipNBytes(outRead);
+            byte[] added = file.readAllBytes();
+            outRead += added.length;
+            return new String(added, StandardCharsets.ISO_8859_1);
         }
     }
 

@@ -1,0 +1,33 @@
+package io.ackrecovery.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.ackrecovery.faults.Fault.Kind;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class OptionsTest {
+
+    @Test
+    void aRunHasAllFaultsThatItsHostsAllow() {
+        assertThat(Options.parse(true).kinds()).containsExactlyInAnyOrder(Kind.values());
+        assertThat(Options.parse(false).kinds()).contains(Kind.KILL).doesNotContain(Kind.PARTITION, Kind.FULL_DISK);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            --faults kill,freze     | --faults freze: use some of [kill, freeze,
+            --faults kill,partition | --faults partition: needs network namespaces
+            --minutes ten           | --minutes ten: use a whole number
+            --subscriptions 0       | --subscriptions 0: use a whole number
+            --provider other        | --provider other: use ours or stock
+            --seed                  | Unknown option or no value: --seed
+            """)
+    void aMistakeIsNamed(String arguments, String message) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Options.parse(false, arguments.split(" ")))
+                .withMessageStartingWith(message);
+    }
+}

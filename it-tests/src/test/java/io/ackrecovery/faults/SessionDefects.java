@@ -1,0 +1,57 @@
+package io.ackrecovery.faults;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Recognizes in the log of one process that Pulsar's metadata client has not recovered from a lost ZooKeeper session. Such a server needs a restart,
+ * with or without the plug-in. The documentation explains the defects.
+ */
+final class SessionDefects {
+
+    /** A bookie registers and removes itself, and a broker that has missed changes of a ledger tries to close it. */
+    private static final List<String> LOOPS = List.of("was invalidated", "conflict writing metadata");
+
+    /** It is a loop if the last characters of the log have the same line more often than this. */
+    private static final int REPETITIONS = 10;
+
+    private static final int LAST_CHARACTERS = 32_768;
+
+    private static final String WATCH_LOST = "Failed to recreate persistent watch";
+    private static final String WATCH_RENEWED = "session has been re-established";
+
+    /** A client that still tries to renew its watch does so about once per session timeout. */
+    private static final Duration RENEWAL = Duration.ofSeconds(20);
+
+    private String last = "";
+    /** Null while the client has a watch. */
+    private Instant watchLost;
+
+    /** Takes what was logged since the last call, and returns the reason for a restart. */
+    Optional<String> check(String added, Instant now) {
+        int lost = added.lastIndexOf(WATCH_LOST);
+        int renewed = added.lastIndexOf(WATCH_RENEWED);
+        if (lost != renewed) {
+            watchLost = lost > renewed ? now : null;
+        }
+        last += added;
+        last = last.substring(Math.max(0, last.length() - LAST_CHARACTERS));
+        if (watchLost != null && now.isAfter(watchLost.plus(RENEWAL))) {
+            return Optional.of("has lost its watch in ZooKeeper");
+        }
+        return loops() ? Optional.of("is in an endless loop") : Optional.empty();
+    }
+
+    private boolean loops() {
+        return last
+                .lines()
+                .filter(line -> LOOPS.stream().anyMatch(line::contains))
+                .collect(Collectors.groupingBy(line -> line.substring(line.indexOf(' ')), Collectors.counting()))
+                .values()
+                .stream()
+                .anyMatch(count -> count > REPETITIONS);
+    }
+}

@@ -1,0 +1,45 @@
+package io.ackrecovery.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Instant;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class SessionDefectsTest {
+
+    private static final String LOST = "00:20:03.995 ERROR Failed to recreate persistent watch on ZooKeeper\n";
+    private static final String RENEWED = "00:20:04.004 INFO Metadata store session has been re-established.\n";
+    private static final String RECONNECTED = "00:20:04.004 INFO Metadata store connection has been re-established.\n";
+
+    private final SessionDefects defects = new SessionDefects();
+
+    @Test
+    void aServerThatReconnectsWithoutItsWatchNeedsARestart() {
+        assertThat(check(RENEWED + LOST + RECONNECTED, 0)).isEmpty();
+        assertThat(check("", 30)).contains("has lost its watch in ZooKeeper");
+    }
+
+    @Test
+    void aServerThatStillTriesOrSucceedsIsLeftAlone() {
+        assertThat(check(LOST, 0)).isEmpty();
+        assertThat(check(LOST, 15)).isEmpty();
+        assertThat(check("", 30)).isEmpty();
+        assertThat(check(LOST + RENEWED, 31)).isEmpty();
+        assertThat(check("", 100)).isEmpty();
+    }
+
+    @Test
+    void onlyTheSameLineIsALoop() {
+        for (int i = 0; i < 20; i++) {
+            assertThat(check("00:20:04.004 INFO Lock on bundle-" + i + " was invalidated\n", i))
+                    .isEmpty();
+        }
+        assertThat(check("00:20:04.004 INFO Lock on bookie-1 was invalidated\n".repeat(20), 20))
+                .contains("is in an endless loop");
+    }
+
+    private Optional<String> check(String added, int second) {
+        return defects.check(added, Instant.ofEpochSecond(second));
+    }
+}
