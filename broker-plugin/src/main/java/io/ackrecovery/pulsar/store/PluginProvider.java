@@ -2,6 +2,7 @@ package io.ackrecovery.pulsar.store;
 
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.logs.HandleExceptions;
+import io.ackrecovery.supervisor.policy.Causes;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -12,6 +13,8 @@ import org.apache.pulsar.broker.ServiceConfiguration;
 import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
 import org.apache.pulsar.broker.transaction.pendingack.PendingAckStore;
 import org.apache.pulsar.broker.transaction.pendingack.TransactionPendingAckStoreProvider;
+import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl;
+import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleState.State;
 
 /**
  * Creates the pending-ack stores of a broker's subscriptions. Failures are mapped by {@link HandleExceptions}, so that a handle retries
@@ -47,13 +50,32 @@ public final class PluginProvider
                 return stock.checkInitializedBefore(subscription);
             }
             return Stages.withTimeout(
-                    recovery.get().settings().store().openTimeout(),
-                    Stages.call(log::find)
-                            .thenCompose(found -> withoutIdle(found, recovery.get(), !live.hasStoredAll()))
-                            .thenApply(found -> recovery.get().found().keep(subscription, found)),
-                    () -> HandleExceptions.transientFailure(
-                            "Could not check whether log " + log.name() + " exists: timed out", null));
+                            recovery.get().settings().store().openTimeout(),
+                            Stages.call(log::find),
+                            () -> HandleExceptions.transientFailure(
+                                    "Could not check whether log " + log.name() + " exists: timed out", null))
+                    .thenCompose(found -> withoutIdle(found, recovery.get(), !live.hasStoredAll()))
+                    .thenApply(found -> recovery.get().found().keep(subscription, found))
+                    .exceptionallyCompose(failure -> failUnlessLoading(live, Causes.unwrap(failure)));
         });
+    }
+
+    /**
+     * The request of a transaction makes a handle load its log without waiting for the lookup. A failed lookup would then reset the handle, which would
+     * refuse the replay and stay failed, or replay its log twice. The state must be checked and the failure reported in one task of the handle, so the
+     * returned future, whose failure would arrive in a later one, is left incomplete.
+     */
+    private static CompletableFuture<Boolean> failUnlessLoading(LiveSubscription live, Throwable failure) {
+        PendingAckHandleImpl handle = live.handle();
+        if (handle == null) {
+            return CompletableFuture.failedFuture(failure);
+        }
+        handle.getInternalPinnedExecutor().execute(() -> {
+            if (!answerIfClosed(live.subscription()) && handle.getState() == State.None) {
+                handle.exceptionHandleFuture(failure);
+            }
+        });
+        return new CompletableFuture<>();
     }
 
     /**
