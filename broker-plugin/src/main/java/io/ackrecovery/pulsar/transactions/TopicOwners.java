@@ -65,7 +65,7 @@ final class TopicOwners {
         long lowWaterMark = coordinator.getLowWaterMark();
         List<CompletableFuture<Void>> requests = new ArrayList<>();
         for (String topic : transaction.producedPartitions()) {
-            requests.add(failIfSkipped(
+            requests.add(deliveredOrDeleted(
                     topic,
                     commit
                             ? client.commitTxnOnTopic(topic, most, least, lowWaterMark)
@@ -74,7 +74,7 @@ final class TopicOwners {
         for (TransactionSubscription acked : transaction.ackedPartitions()) {
             String topic = acked.getTopic();
             String name = acked.getSubscription();
-            requests.add(failIfSkipped(
+            requests.add(deliveredOrDeleted(
                     topic,
                     commit
                             ? client.commitTxnOnSubscription(topic, name, most, least, lowWaterMark)
@@ -84,13 +84,12 @@ final class TopicOwners {
     }
 
     /** The result of a skipped request is null. An unload can take any time, so only the metadata store can show that the topic was deleted. */
-    private CompletableFuture<Void> failIfSkipped(String topic, CompletableFuture<TxnID> request) {
-        return request.thenCompose(
-                        result -> result == null ? mayExist(topic) : CompletableFuture.completedFuture(false))
-                .thenCompose(missed -> missed
-                        ? CompletableFuture.failedFuture(
-                                new ManagedLedgerException("topic " + topic + " is being moved"))
-                        : CompletableFuture.completedFuture(null));
+    private CompletableFuture<Void> deliveredOrDeleted(String topic, CompletableFuture<TxnID> request) {
+        CompletableFuture<Void> delivered = request.thenCompose(result -> result == null
+                ? CompletableFuture.failedFuture(new ManagedLedgerException("topic " + topic + " is being moved"))
+                : CompletableFuture.completedFuture(null));
+        return delivered.exceptionallyCompose(failure ->
+                mayExist(topic).thenCompose(exists -> exists ? delivered : CompletableFuture.completedFuture(null)));
     }
 
     private CompletableFuture<Boolean> mayExist(String topic) {
