@@ -45,13 +45,17 @@ final class LightProtoMetadata implements ManagedLedgerMetadata {
     public CompletableFuture<Cursor> cursor(MetaStore store, String log, String cursor) {
         MetaStoreAnswer<ManagedCursorInfo> answer = new MetaStoreAnswer<>();
         store.asyncGetCursorInfo(log, cursor, answer);
-        return answer.thenApply(info -> new Cursor(
+        return answer.thenApply(LightProtoMetadata::cursor);
+    }
+
+    private static Cursor cursor(ManagedCursorInfo info) {
+        return new Cursor(
                 info.getCursorsLedgerId(),
                 new CursorState(
                         PositionFactory.create(info.getMarkDeleteLedgerId(), info.getMarkDeleteEntryId()),
                         ranges(info.getIndividualDeletedMessagesList()),
                         remaining(info.getBatchedEntryDeletionIndexInfosList()),
-                        properties(info.getPropertiesList()))));
+                        properties(info.getPropertiesList())));
     }
 
     @Override
@@ -59,10 +63,7 @@ final class LightProtoMetadata implements ManagedLedgerMetadata {
         MetaStoreAnswer<ManagedCursorInfo> found = new MetaStoreAnswer<>();
         store.asyncGetCursorInfo(log, cursor, found);
         return found.thenCompose(info -> {
-            if (info.getCursorsLedgerId() != -1) {
-                return CompletableFuture.failedFuture(
-                        new IllegalStateException("cursor " + cursor + " of " + log + " is open"));
-            }
+            cursor(info).checkMove(log, markDelete);
             MetaStoreAnswer<Void> written = new MetaStoreAnswer<>();
             store.asyncUpdateCursorInfo(
                     log,

@@ -15,6 +15,7 @@ import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.LogRefused;
 import io.ackrecovery.log.PendingAckLog;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -105,6 +106,28 @@ class ManagedLedgerLogTest {
         PendingAckLog log = logs.open(name);
         assertThat(Answers.positions(Answers.readAll(log))).containsExactly(written.get(19));
         Answers.of(log.trim(written.get(19)));
+        Answers.of(log.close());
+    }
+
+    @Test
+    void aLateTrimOfAClosedLogDoesNotBringBackEntries() throws Exception {
+        List<LogPosition> written;
+        try (Writer owner = logs.writer(name)) {
+            written = owner.append(20);
+            owner.cursor().markDelete(Positions.toManagedLedger(written.get(18)));
+        }
+
+        assertThat(StoredMetadata.FORMAT.move(
+                        logs.factory.getMetaStore(),
+                        name,
+                        ManagedLedgerLogs.CURSOR,
+                        Positions.toManagedLedger(written.get(16))))
+                .failsWithin(Duration.ofSeconds(30))
+                .withThrowableThat()
+                .withMessageContaining("is already at");
+
+        PendingAckLog log = logs.open(name);
+        assertThat(Answers.positions(Answers.readAll(log))).containsExactly(written.get(19));
         Answers.of(log.close());
     }
 

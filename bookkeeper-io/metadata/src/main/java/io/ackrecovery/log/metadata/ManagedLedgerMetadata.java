@@ -42,7 +42,18 @@ public interface ManagedLedgerMetadata {
      *
      * @param ledgerId the ledger with its later states; -1 after a clean close, when {@code state} is current
      */
-    record Cursor(long ledgerId, CursorState state) {}
+    record Cursor(long ledgerId, CursorState state) {
+
+        /** @throws IllegalStateException unless the cursor is closed and before {@code markDelete} */
+        public void checkMove(String log, Position markDelete) {
+            if (ledgerId != -1) {
+                throw new IllegalStateException("the cursor of " + log + " is open");
+            }
+            if (state.markDelete().compareTo(markDelete) >= 0) {
+                throw new IllegalStateException("the cursor of " + log + " is already at " + state.markDelete());
+            }
+        }
+    }
 
     /**
      * The entries that a cursor no longer needs.
@@ -75,11 +86,7 @@ public interface ManagedLedgerMetadata {
     /** Fails with {@code MetadataNotFoundException} if the cursor does not exist. */
     CompletableFuture<Cursor> cursor(MetaStore store, String log, String cursor);
 
-    /**
-     * Moves a cursor that is closed, as its owner would. Fails if an owner has opened it, or changes it meanwhile.
-     *
-     * @param markDelete an entry after the cursor's position
-     */
+    /** Moves a closed cursor forward, as its owner would. Fails if an owner has opened it, has moved it that far, or changes it meanwhile. */
     CompletableFuture<Void> move(MetaStore store, String log, String cursor, Position markDelete);
 
     /** The ledgers of an open managed ledger. Makes no remote call. */

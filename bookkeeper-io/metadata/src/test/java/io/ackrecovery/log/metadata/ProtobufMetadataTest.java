@@ -168,7 +168,7 @@ class ProtobufMetadataTest {
     }
 
     @Test
-    void movesOnlyAClosedCursor() {
+    void movesOnlyAClosedCursorAndOnlyForward() {
         ManagedCursorInfo closed = ManagedCursorInfo.newBuilder()
                 .setCursorsLedgerId(-1)
                 .setMarkDeleteLedgerId(3)
@@ -184,6 +184,8 @@ class ProtobufMetadataTest {
                         "log",
                         "cursor",
                         PositionFactory.create(3, 13)))
+                .isCompletedExceptionally();
+        assertThat(metadata.move(store(closed, written), "log", "cursor", PositionFactory.create(3, 8)))
                 .isCompletedExceptionally();
 
         assertThat(written)
