@@ -47,6 +47,8 @@ final class Faults {
                 cluster.wipe(fault.target());
                 awaitEnd(fault);
                 cluster.start(fault.target());
+                // If its first start is interrupted, a bookie can have its cookie on disk only, and never starts again.
+                cluster.awaitPort(fault.target());
             }
             case FULL_DISK -> fillDisk(fault);
             case PARTITION -> {

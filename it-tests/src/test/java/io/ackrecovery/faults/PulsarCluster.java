@@ -427,7 +427,7 @@ final class PulsarCluster implements AutoCloseable {
         return awaitRecovery().until(request, result -> true);
     }
 
-    private void awaitPort(String host) {
+    void awaitPort(String host) {
         Awaitility.await().atMost(START).pollInterval(Duration.ofMillis(200)).until(() -> listens(host));
     }
 
