@@ -43,8 +43,16 @@ final class Checker {
         LOSS_NOT_REPORTED
     }
 
-    /** @param transaction that was not treated as it should, or null */
-    record Violation(Rule rule, String where, String detail, String transaction) {}
+    /**
+     * @param transaction that was not treated as it should, or null
+     * @param receivedAt when the application got a message again, in milliseconds since 1970; null for all other violations
+     */
+    record Violation(Rule rule, String where, String detail, String transaction, Long receivedAt) {
+
+        Violation(Rule rule, String where, String detail, String transaction) {
+            this(rule, where, detail, transaction, null);
+        }
+    }
 
     private final List<Event> history;
     private final Map<String, Set<MessageKey>> sent = new HashMap<>();
@@ -200,7 +208,8 @@ final class Checker {
                                 Rule.DELIVERED_AGAIN,
                                 event.where(),
                                 "%s at %tT".formatted(event.message(), event.at()),
-                                transaction)));
+                                transaction,
+                                event.at())));
             }
         }
         sent.forEach((topic, messages) -> {

@@ -294,7 +294,7 @@ public final class FaultRun {
         KnownDefects defects = new KnownDefects(History.read(folder.resolve("application.json")), cluster.stockUntil());
         for (Path log : cluster.brokerLogs()) {
             try (Stream<String> lines = Files.lines(log, StandardCharsets.ISO_8859_1)) {
-                defects.read(lines);
+                defects.read(log.getParent().getFileName().toString(), lines);
             }
         }
         Map<String, List<Violation>> byCause = violations.stream()

@@ -3,6 +3,9 @@ package io.ackrecovery.faults;
 import io.ackrecovery.faults.Checker.Rule;
 import io.ackrecovery.faults.Checker.Violation;
 import io.ackrecovery.faults.Event.What;
+import java.time.Instant;
+import java.time.LocalTime;
+import java.time.ZoneId;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -18,7 +21,7 @@ import java.util.stream.Stream;
 /** Attributes violations to defects of Pulsar. The documentation explains them. */
 final class KnownDefects {
 
-    /** The plug-in avoids all but the last, so they explain only what a stock broker has done. */
+    /** The plug-in avoids all but the last two, so they explain only what a stock broker has done. */
     enum Defect {
         /** A topic never learns that a transaction was committed, because its bundle was being unloaded. Later, it aborts the transaction. */
         COMMIT_NOT_SENT,
@@ -27,7 +30,9 @@ final class KnownDefects {
         /** A replay takes a cumulative acknowledgement inside a batch for one of the whole batch. Nothing is logged. */
         REST_OF_BATCH,
         /** A topic is loaded while the bookies of a subscription's cursor are down. The subscription returns to an old position. */
-        CURSOR_REWOUND
+        CURSOR_REWOUND,
+        /** A broker has not noticed yet that another one has taken over a topic, and delivers what has been acknowledged there. */
+        FORMER_OWNER
     }
 
     private static final Pattern ABORTED_BY_TOPIC =
@@ -39,6 +44,7 @@ final class KnownDefects {
 
     private final Map<String, Defect> byTransaction = new HashMap<>();
     private final Set<String> rewoundSubscriptions = new HashSet<>();
+    private final Ownership ownership = new Ownership();
     /** Transactions whose cumulative acknowledgement a stock broker can have replayed. */
     private final Set<String> replayedByStock;
 
@@ -51,7 +57,7 @@ final class KnownDefects {
     }
 
     /** Takes the log of a broker, with all its starts. It can be large, so a pattern is tried only on lines with a fixed text. */
-    void read(Stream<String> log) {
+    void read(String broker, Stream<String> log) {
         boolean stock = true;
         String previous = "";
         for (Iterator<String> lines = log.iterator(); lines.hasNext(); ) {
@@ -68,6 +74,7 @@ final class KnownDefects {
                         .forEach(cursor -> rewoundSubscriptions.add(
                                 Event.subscription("persistent://public/default/" + cursor.group(1), cursor.group(2))));
             }
+            ownership.read(broker, line);
             previous = line;
         }
     }
@@ -83,6 +90,12 @@ final class KnownDefects {
         if ((rule == Rule.DELIVERED_AGAIN || rule == Rule.ACKNOWLEDGED_TWICE)
                 && rewoundSubscriptions.contains(violation.where())) {
             return Optional.of(Defect.CURSOR_REWOUND);
+        }
+        if (violation.receivedAt() != null
+                && ownership.isServedByFormerOwner(
+                        violation.where(),
+                        LocalTime.ofInstant(Instant.ofEpochMilli(violation.receivedAt()), ZoneId.systemDefault()))) {
+            return Optional.of(Defect.FORMER_OWNER);
         }
         if (rule == Rule.LOST && replayedByStock.contains(violation.transaction())) {
             return Optional.of(Defect.REST_OF_BATCH);
