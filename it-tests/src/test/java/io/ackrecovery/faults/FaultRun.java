@@ -292,9 +292,9 @@ public final class FaultRun {
     /** Returns whether all rules hold, apart from what known defects of Pulsar have broken. */
     private boolean report(List<Violation> violations) throws IOException {
         KnownDefects defects = new KnownDefects(History.read(folder.resolve("application.json")), cluster.stockUntil());
-        for (Path log : cluster.brokerLogs()) {
-            try (Stream<String> lines = Files.lines(log, StandardCharsets.ISO_8859_1)) {
-                defects.read(log.getParent().getFileName().toString(), lines);
+        for (String broker : PulsarCluster.BROKERS) {
+            try (Stream<String> lines = Files.lines(cluster.log(broker), StandardCharsets.ISO_8859_1)) {
+                defects.read(broker, lines);
             }
         }
         Map<String, List<Violation>> byCause = violations.stream()

@@ -82,7 +82,7 @@ final class Measurements {
     private long logLines() throws IOException {
         long lines = 0;
         for (int i = 0; i < read.length; i++) {
-            try (InputStream log = Files.newInputStream(cluster.brokerLogs().get(i))) {
+            try (InputStream log = Files.newInputStream(cluster.log(PulsarCluster.BROKERS.get(i)))) {
                 log.skipNBytes(read[i]);
                 byte[] added = log.readAllBytes();
                 read[i] += added.length;

@@ -457,11 +457,9 @@ final class PulsarCluster implements AutoCloseable {
         return HTTP.sendAsync(request, BodyHandlers.ofString());
     }
 
-    /** The output of the brokers. */
-    List<Path> brokerLogs() {
-        return BROKERS.stream()
-                .map(broker -> folder.resolve(broker).resolve("out"))
-                .toList();
+    /** The output of a broker, with all its starts. */
+    Path log(String broker) {
+        return folder.resolve(broker).resolve("out");
     }
 
     @Override

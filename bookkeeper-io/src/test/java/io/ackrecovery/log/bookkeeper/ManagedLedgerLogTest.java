@@ -15,10 +15,11 @@ import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.LogRefused;
 import io.ackrecovery.log.PendingAckLog;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
 import org.apache.bookkeeper.mledger.Position;
@@ -117,14 +118,12 @@ class ManagedLedgerLogTest {
             owner.cursor().markDelete(Positions.toManagedLedger(written.get(18)));
         }
 
-        assertThat(StoredMetadata.FORMAT.move(
-                        logs.factory.getMetaStore(),
-                        name,
-                        ManagedLedgerLogs.CURSOR,
-                        Positions.toManagedLedger(written.get(16))))
-                .failsWithin(Duration.ofSeconds(30))
-                .withThrowableThat()
-                .withMessageContaining("is already at");
+        CompletableFuture<Void> move = StoredMetadata.FORMAT.move(
+                logs.factory.getMetaStore(),
+                name,
+                ManagedLedgerLogs.CURSOR,
+                Positions.toManagedLedger(written.get(16)));
+        assertThat(Answers.failure(move, CompletionException.class)).hasMessageContaining("is already at");
 
         PendingAckLog log = logs.open(name);
         assertThat(Answers.positions(Answers.readAll(log))).containsExactly(written.get(19));
