@@ -3,6 +3,7 @@ package io.ackrecovery.faults;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /**
  * One fault of a {@link Schedule}.
@@ -29,12 +30,10 @@ record Fault(Kind kind, int at, int seconds, List<String> targets, List<String> 
         ROLLING_RESTART,
         CHANGE_PROVIDER;
 
-        static Kind parse(String name) {
+        static Optional<Kind> named(String name) {
             return Arrays.stream(values())
                     .filter(kind -> kind.toString().equals(name))
-                    .findFirst()
-                    .orElseThrow(() -> new IllegalArgumentException(
-                            "--faults " + name + ": use some of " + Arrays.toString(values())));
+                    .findFirst();
         }
 
         boolean needsIsolatedHosts() {

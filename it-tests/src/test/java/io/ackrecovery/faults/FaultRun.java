@@ -85,7 +85,7 @@ public final class FaultRun {
         PulsarCluster cluster = new PulsarCluster(folder, reason -> say("%s, and is started again", reason));
         int status = 1;
         try {
-            cluster.startAll(options.provider());
+            cluster.startAll(options.provider(), options.settings());
             FaultRun test = new FaultRun(cluster, options);
             status = test.report(test.run()) ? 0 : 1;
         } catch (Exception | Error failed) {
@@ -146,7 +146,7 @@ public final class FaultRun {
         Measurements measurements = new Measurements(cluster, folder.resolve("seconds.json"), idle, open.damaged());
         try {
             long start = System.nanoTime();
-            for (Fault fault : Schedule.of(options.seed(), options.kinds(), options.time())) {
+            for (Fault fault : options.faults()) {
                 waitUntil(start + TimeUnit.SECONDS.toNanos(fault.at()));
                 inject(faults, fault);
             }

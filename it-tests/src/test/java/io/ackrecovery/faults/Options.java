@@ -14,6 +14,9 @@ import java.util.stream.Collectors;
 /**
  * The options of one run. The documentation describes them.
  *
+ * @param kinds from which the seed chooses
+ * @param skipped kinds that are left out after this choice
+ * @param settings further lines of {@code broker.conf}
  * @param folder for the logs and histories of this run
  */
 record Options(
@@ -21,7 +24,9 @@ record Options(
         long seed,
         Duration time,
         Set<Kind> kinds,
+        Set<Kind> skipped,
         int subscriptions,
+        List<String> settings,
         Optional<Path> json,
         Path folder) {
 
@@ -35,7 +40,9 @@ record Options(
                 "--minutes", "3",
                 "--seed", "1",
                 "--faults", "",
+                "--skip", "",
                 "--subscriptions", "200",
+                "--settings", "",
                 "--json", "",
                 "--out", "target/fault-test"));
         for (int i = 0; i < arguments.length; i += 2) {
@@ -51,12 +58,20 @@ record Options(
                 provider,
                 seed,
                 Duration.ofMinutes(positive(values, "--minutes")),
-                kinds(values.get("--faults"), isolated),
+                possible(kinds(values, "--faults"), isolated),
+                kinds(values, "--skip"),
                 positive(values, "--subscriptions"),
+                settings(values),
                 Optional.of(values.get("--json"))
                         .filter(file -> !file.isEmpty())
                         .map(Path::of),
                 Path.of(values.get("--out"), provider + "-" + seed).toAbsolutePath());
+    }
+
+    List<Fault> faults() {
+        return Schedule.of(seed, kinds, time).stream()
+                .filter(fault -> !skipped.contains(fault.kind()))
+                .toList();
     }
 
     private static int positive(Map<String, String> values, String option) {
@@ -65,17 +80,33 @@ record Options(
         return Integer.parseInt(value);
     }
 
-    private static Set<Kind> kinds(String names, boolean isolated) {
+    private static List<String> list(Map<String, String> values, String option) {
+        String value = values.get(option);
+        return value.isEmpty() ? List.of() : List.of(value.split(",", -1));
+    }
+
+    private static List<String> settings(Map<String, String> values) {
+        List<String> lines = list(values, "--settings");
+        lines.forEach(line -> require(line.indexOf('=') > 0, "--settings " + line + ": use key=value"));
+        return lines;
+    }
+
+    private static Set<Kind> kinds(Map<String, String> values, String option) {
+        return list(values, option).stream()
+                .map(name -> Kind.named(name)
+                        .orElseThrow(() -> new IllegalArgumentException(
+                                option + " " + name + ": use some of " + List.of(Kind.values()))))
+                .collect(Collectors.toSet());
+    }
+
+    /** The kinds that the user has chosen, or else all that the hosts allow. */
+    private static Set<Kind> possible(Set<Kind> chosen, boolean isolated) {
         Set<Kind> possible = Arrays.stream(Kind.values())
                 .filter(kind -> isolated || !kind.needsIsolatedHosts())
                 .collect(Collectors.toSet());
-        if (names.isEmpty()) {
-            return possible;
-        }
-        Set<Kind> kinds = Arrays.stream(names.split(",", -1)).map(Kind::parse).collect(Collectors.toSet());
-        kinds.forEach(kind -> require(
+        chosen.forEach(kind -> require(
                 possible.contains(kind), "--faults " + kind + ": needs network namespaces, so run the test as root"));
-        return kinds;
+        return chosen.isEmpty() ? possible : chosen;
     }
 
     private static void require(boolean condition, String message) {

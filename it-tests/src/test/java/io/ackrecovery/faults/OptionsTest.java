@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.ackrecovery.faults.Fault.Kind;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -16,10 +17,22 @@ class OptionsTest {
         assertThat(Options.parse(false).kinds()).contains(Kind.KILL).doesNotContain(Kind.PARTITION, Kind.FULL_DISK);
     }
 
+    @Test
+    void skippingFaultsLeavesTheOthersAsTheyWere() {
+        List<Fault> all = Options.parse(true, "--seed", "11").faults();
+
+        assertThat(Options.parse(true, "--seed", "11", "--skip", "kill").faults())
+                .hasSizeLessThan(all.size())
+                .isEqualTo(
+                        all.stream().filter(fault -> fault.kind() != Kind.KILL).toList());
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             --faults kill,freze     | --faults freze: use some of [kill, freeze,
             --faults kill,partition | --faults partition: needs network namespaces
+            --skip freze            | --skip freze: use some of [kill, freeze,
+            --settings a=1,b        | --settings b: use key=value
             --minutes ten           | --minutes ten: use a whole number
             --subscriptions 0       | --subscriptions 0: use a whole number
             --provider other        | --provider other: use ours or stock

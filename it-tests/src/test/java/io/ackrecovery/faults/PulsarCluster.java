@@ -91,8 +91,9 @@ final class PulsarCluster implements AutoCloseable {
      * Starts all processes, and waits until they are ready.
      *
      * @param provider of pending-ack stores, {@code stock} or {@code ours}
+     * @param settings lines of {@code broker.conf} that override the test's own
      */
-    void startAll(String provider) throws Exception {
+    void startAll(String provider, List<String> settings) throws Exception {
         Files.writeString(
                 folder.resolve(ZOOKEEPER).resolve("zoo.cfg"), """
                 dataDir=data
@@ -129,14 +130,14 @@ final class PulsarCluster implements AutoCloseable {
         }
         BOOKIES.forEach(this::awaitPort);
         for (String broker : BROKERS) {
-            installBroker(broker);
+            installBroker(broker, settings);
             providers.put(broker, provider);
             launch(broker);
         }
         awaitReady();
     }
 
-    private void installBroker(String broker) throws Exception {
+    private void installBroker(String broker, List<String> settings) throws Exception {
         List<String> lines =
                 new ArrayList<>(List.of("""
                 bindAddress=%1$s
@@ -156,6 +157,7 @@ final class PulsarCluster implements AutoCloseable {
                 ackRecoveryCheckpointMinEntries=200
                 ackRecoveryCheckpointInterval=2s
                 """.formatted(hosts.address(broker)).split("\n")));
+        lines.addAll(settings);
         Path home = folder.resolve(broker);
         BrokerHome.install(home, metadataUrl(), port(broker), webPort(broker), lines);
         Path libraries = Path.of("target", "broker-libraries");
