@@ -3,13 +3,13 @@ package io.ackrecovery.pulsar.transactions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.apache.bookkeeper.mledger.ManagedLedgerException;
 import org.apache.pulsar.broker.PulsarService;
+import org.apache.pulsar.broker.loadbalance.extensions.ExtensibleLoadManagerImpl;
 import org.apache.pulsar.broker.namespace.NamespaceEphemeralData;
 import org.apache.pulsar.broker.namespace.NamespaceService;
 import org.apache.pulsar.client.api.transaction.TransactionBufferClient;
@@ -25,12 +25,10 @@ import org.apache.pulsar.transaction.coordinator.TxnMeta;
  */
 final class TopicOwners {
 
-    private static final String NO_OWNER = "";
-
     private final PulsarService broker;
     private final TransactionMetadataStore coordinator;
-    /** By transaction and topic: the owner before the requests were sent. */
-    private final Map<TxnID, CompletableFuture<Map<String, String>>> ending = new ConcurrentHashMap<>();
+    /** By transaction and topic: the owner before the requests were sent, or null if there was none. */
+    private final Map<TxnID, CompletableFuture<Map<String, NamespaceEphemeralData>>> ending = new ConcurrentHashMap<>();
 
     TopicOwners(PulsarService broker, TransactionMetadataStore coordinator) {
         this.broker = broker;
@@ -45,17 +43,30 @@ final class TopicOwners {
     /** Must be called when all requests have succeeded. Fails if a topic cannot be reached; the broker then retries all of them after a second. */
     CompletableFuture<Void> confirm(TxnID id, boolean commit) {
         // Null after a restart of the coordinator, and after a confirmation has failed.
-        CompletableFuture<Map<String, String>> earlier = ending.remove(id);
+        CompletableFuture<Map<String, NamespaceEphemeralData>> earlier = ending.remove(id);
         return coordinator
                 .getTxnMeta(id)
                 .thenCompose(transaction -> earlier == null
                         ? sendAgain(transaction, commit)
-                        : earlier.thenCombine(
-                                        owners(transaction),
-                                        (before, now) -> before.equals(now) && !now.containsValue(NO_OWNER))
+                        : earlier.thenCombine(owners(transaction), this::isUnchanged)
                                 .thenCompose(unchanged -> unchanged
                                         ? CompletableFuture.completedFuture(null)
                                         : sendAgain(transaction, commit)));
+    }
+
+    private boolean isUnchanged(Map<String, NamespaceEphemeralData> before, Map<String, NamespaceEphemeralData> now) {
+        return now.keySet().stream().allMatch(topic -> isSameOwnership(before.get(topic), now.get(topic)));
+    }
+
+    /**
+     * The ownership cache creates a new object whenever a bundle is acquired, so identity also shows that the same broker has loaded it again. The
+     * extensible load manager creates one for each lookup, where this would double every request.
+     */
+    private boolean isSameOwnership(NamespaceEphemeralData before, NamespaceEphemeralData now) {
+        return now != null
+                && (ExtensibleLoadManagerImpl.isLoadManagerExtensionEnabled(broker)
+                        ? now.equals(before)
+                        : now == before);
     }
 
     private CompletableFuture<Void> sendAgain(TxnMeta transaction, boolean commit) {
@@ -99,13 +110,14 @@ final class TopicOwners {
                 .exceptionally(unknown -> true);
     }
 
-    private CompletableFuture<Map<String, String>> owners(TxnMeta transaction) {
+    private CompletableFuture<Map<String, NamespaceEphemeralData>> owners(TxnMeta transaction) {
         List<String> topics = Stream.concat(
                         transaction.producedPartitions().stream(),
                         transaction.ackedPartitions().stream().map(TransactionSubscription::getTopic))
                 .distinct()
                 .toList();
-        CompletableFuture<Map<String, String>> owners = CompletableFuture.completedFuture(new TreeMap<>());
+        CompletableFuture<Map<String, NamespaceEphemeralData>> owners =
+                CompletableFuture.completedFuture(new TreeMap<>());
         for (String topic : topics) {
             owners = owners.thenCombine(owner(topic), (found, owner) -> {
                 found.put(topic, owner);
@@ -115,14 +127,12 @@ final class TopicOwners {
         return owners;
     }
 
-    private CompletableFuture<String> owner(String topic) {
+    private CompletableFuture<NamespaceEphemeralData> owner(String topic) {
         NamespaceService namespaces = broker.getNamespaceService();
         return CompletableFuture.completedFuture(topic)
                 .thenCompose(name -> namespaces.getBundleAsync(TopicName.get(name)))
                 .thenCompose(namespaces::getOwnerAsync)
-                .thenApply((Optional<NamespaceEphemeralData> owner) -> owner.filter(data -> !data.isDisabled())
-                        .map(Object::toString)
-                        .orElse(NO_OWNER))
-                .exceptionally(unknown -> NO_OWNER);
+                .thenApply(owner -> owner.filter(data -> !data.isDisabled()).orElse(null))
+                .exceptionally(unknown -> null);
     }
 }

@@ -220,8 +220,12 @@ public final class BrokerCluster implements AutoCloseable {
         TenantInfo tenant =
                 TenantInfo.builder().allowedClusters(Set.of(CLUSTER)).build();
         for (String namespace : Set.of(NamespaceName.SYSTEM_NAMESPACE.toString(), NAMESPACE)) {
-            admin.tenants().createTenant(namespace.substring(0, namespace.indexOf('/')), tenant);
-            admin.namespaces().createNamespace(namespace, Set.of(CLUSTER));
+            String name = NamespaceName.get(namespace).getTenant();
+            // The extensible load manager has created the system namespace.
+            if (!admin.tenants().getTenants().contains(name)) {
+                admin.tenants().createTenant(name, tenant);
+                admin.namespaces().createNamespace(namespace, Set.of(CLUSTER));
+            }
         }
         broker.getPulsarResources()
                 .getNamespaceResources()
