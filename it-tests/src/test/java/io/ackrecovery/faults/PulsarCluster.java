@@ -65,7 +65,7 @@ final class PulsarCluster implements AutoCloseable {
     private final Path folder;
     private final Hosts hosts;
     private final Map<String, JavaProcess> processes = new ConcurrentHashMap<>();
-    private final Map<JavaProcess, SessionDefects> defects = new WeakHashMap<>();
+    private final Map<JavaProcess, ServerDefects> defects = new WeakHashMap<>();
     private final Set<String> stopped = new HashSet<>();
     private final Map<String, String> providers = new HashMap<>();
     private final Map<String, Integer> generations = new HashMap<>();
@@ -382,7 +382,7 @@ final class PulsarCluster implements AutoCloseable {
         try {
             Optional<String> reason = !process.isAlive() || isClosed(name)
                     ? Optional.of("has ended")
-                    : defects.computeIfAbsent(process, unused -> new SessionDefects())
+                    : defects.computeIfAbsent(process, unused -> new ServerDefects())
                             .check(process.newOut(), Instant.now());
             if (reason.isPresent()) {
                 restart(name, process, reason.get());

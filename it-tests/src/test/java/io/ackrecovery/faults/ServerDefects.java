@@ -7,10 +7,10 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Recognizes in the log of one process that Pulsar's metadata client has not recovered from a lost ZooKeeper session. Such a server needs a restart,
+ * Recognizes in the log of one process that it has not recovered from a lost ZooKeeper session, or has closed without ending. Such a server needs a restart,
  * with or without the plug-in. The documentation explains the defects.
  */
-final class SessionDefects {
+final class ServerDefects {
 
     /** A bookie registers and removes itself, and a broker that has missed changes of a ledger tries to close it. */
     private static final List<String> LOOPS = List.of("was invalidated", "conflict writing metadata");
@@ -20,6 +20,7 @@ final class SessionDefects {
 
     private static final int LAST_CHARACTERS = 32_768;
 
+    private static final String BOOKIE_CLOSED = "Closed component bookie-server in shutdown hook";
     private static final String WATCH_LOST = "Failed to recreate persistent watch";
     private static final String WATCH_RENEWED = "session has been re-established";
 
@@ -38,6 +39,9 @@ final class SessionDefects {
             watchLost = lost > renewed ? now : null;
         }
         last += added;
+        if (last.contains(BOOKIE_CLOSED)) {
+            return Optional.of("has shut down");
+        }
         last = last.substring(Math.max(0, last.length() - LAST_CHARACTERS));
         if (watchLost != null && now.isAfter(watchLost.plus(RENEWAL))) {
             return Optional.of("has lost its watch in ZooKeeper");

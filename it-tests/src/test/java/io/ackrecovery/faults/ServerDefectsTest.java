@@ -6,13 +6,13 @@ import java.time.Instant;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-class SessionDefectsTest {
+class ServerDefectsTest {
 
     private static final String LOST = "00:20:03.995 ERROR Failed to recreate persistent watch on ZooKeeper\n";
     private static final String RENEWED = "00:20:04.004 INFO Metadata store session has been re-established.\n";
     private static final String RECONNECTED = "00:20:04.004 INFO Metadata store connection has been re-established.\n";
 
-    private final SessionDefects defects = new SessionDefects();
+    private final ServerDefects defects = new ServerDefects();
 
     @Test
     void aServerThatReconnectsWithoutItsWatchNeedsARestart() {
@@ -27,6 +27,12 @@ class SessionDefectsTest {
         assertThat(check("", 30)).isEmpty();
         assertThat(check(LOST + RENEWED, 31)).isEmpty();
         assertThat(check("", 100)).isEmpty();
+    }
+
+    @Test
+    void aBookieThatHasClosedNeedsARestart() {
+        assertThat(check("10:59:26.445 INFO Closed component bookie-server in shutdown hook successfully.\n", 0))
+                .contains("has shut down");
     }
 
     @Test
