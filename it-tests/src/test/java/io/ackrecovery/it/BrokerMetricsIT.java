@@ -6,7 +6,6 @@ import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.Metrics;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RunningBroker;
-import io.ackrecovery.it.support.SharedCluster;
 import io.ackrecovery.it.support.TransactionClient;
 import java.util.List;
 import java.util.Map;
@@ -18,10 +17,8 @@ import org.assertj.core.api.ThrowingConsumer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The plug-in's metrics on the broker's own port. OpenTelemetry is disabled in this JVM, as it is in a broker by default. */
-@ExtendWith(SharedCluster.class)
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 class BrokerMetricsIT {
 
@@ -29,12 +26,14 @@ class BrokerMetricsIT {
             "ack_recovery_recoveries{ack_recovery_kind=\"%s\",ack_recovery_phase=\"recovered\"}";
 
     @Test
-    void aBrokerServesTheMetricsOfItsRecoveries(BrokerCluster cluster) throws Exception {
+    void aBrokerServesTheMetricsOfItsRecoveries() throws Exception {
         String topic = "persistent://public/default/metrics";
-        try (RunningBroker broker = cluster.run(BrokerCluster.OURS, conf -> {
-            conf.getProperties().setProperty("ackRecoverySupervisorHousekeepingInterval", "200ms");
-            conf.setManagedLedgerDefaultMarkDeleteRateLimit(0);
-        })) {
+        // A cluster of its own, because the metrics would also count the logs that other tests have left.
+        try (BrokerCluster cluster = new BrokerCluster();
+                RunningBroker broker = cluster.run(BrokerCluster.OURS, conf -> {
+                    conf.getProperties().setProperty("ackRecoverySupervisorHousekeepingInterval", "200ms");
+                    conf.setManagedLedgerDefaultMarkDeleteRateLimit(0);
+                })) {
             Message<Integer> first = acknowledgeAllButTheFirst(broker, topic);
             broker.unload(topic);
             try (Consumer<Integer> consumer = broker.client().subscribe(topic)) {
