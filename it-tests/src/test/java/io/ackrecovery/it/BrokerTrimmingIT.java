@@ -8,13 +8,18 @@ import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.SharedCluster;
 import io.ackrecovery.it.support.SubscriptionLogs;
 import io.ackrecovery.it.support.TransactionClient;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.bookkeeper.mledger.ManagedCursor;
+import org.apache.bookkeeper.mledger.ManagedLedger;
+import org.apache.bookkeeper.mledger.Position;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.Message;
 import org.apache.pulsar.client.api.MessageId;
 import org.apache.pulsar.client.api.transaction.Transaction;
+import org.apache.pulsar.metadata.api.MetadataStore;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,6 +33,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 class BrokerTrimmingIT {
 
     private static final int MESSAGES = 5 * BrokerCluster.ENTRIES_PER_LEDGER;
+    private static final int FEW_MESSAGES = 3;
 
     @Test
     void anIdleLogIsTrimmedOnceItsMessagesAreAcknowledged(BrokerCluster cluster) throws Exception {
@@ -38,6 +44,76 @@ class BrokerTrimmingIT {
             acknowledgeAll(ours, consumer);
 
             awaitTrimmed(ours, topic);
+        }
+    }
+
+    @Test
+    void aShortLogRestoresASubscriptionWhoseCursorLedgerCannotBeOpened(BrokerCluster cluster) throws Exception {
+        String topic = "persistent://public/default/rewound";
+        try (RunningBroker ours = run(cluster, "100ms")) {
+            commit(ours, topic, FEW_MESSAGES);
+            // Shows that the housekeeping has run since.
+            commit(ours, topic + "-long", MESSAGES);
+            awaitTrimmed(ours, topic + "-long");
+
+            assertThat(deliveredAfterRewind(ours, topic)).isEmpty();
+        }
+    }
+
+    @Test
+    void aShortLogIsTrimmedOnceTheCursorLedgerHasRolledOver(BrokerCluster cluster) throws Exception {
+        String topic = "persistent://public/default/rolled-over";
+        try (RunningBroker ours = run(cluster, "100ms")) {
+            commit(ours, topic, FEW_MESSAGES);
+            ManagedLedger messages = ours.loaded(topic).getManagedLedger();
+            messages.getConfig().setLedgerRolloverTimeout(1);
+            ManagedCursor log = cursorOfLog(ours, topic);
+            Pause.until(() -> {
+                messages.rolloverCursorsInBackground();
+                return log.getNumberOfEntriesInBacklog(true) == 1;
+            });
+
+            assertThat(deliveredAfterRewind(ours, topic)).isEmpty();
+        }
+    }
+
+    /** The fault test attributes such redeliveries to Pulsar. */
+    @Test
+    void aStockBrokerRestoresASubscriptionOnlyUntilItHasTrimmedTheLog() throws Exception {
+        String topic = "persistent://public/default/rewound-by-stock";
+        try (BrokerCluster cluster = new BrokerCluster();
+                RunningBroker stock = cluster.run(BrokerCluster.STOCK, conf -> {
+                    conf.setManagedLedgerDefaultMarkDeleteRateLimit(0);
+                    conf.setTransactionPendingAckLogIndexMinLag(MESSAGES / 2);
+                    BrokerCluster.keepMessages(conf);
+                })) {
+            commit(stock, topic, FEW_MESSAGES);
+            assertThat(deliveredAfterRewind(stock, topic)).isEmpty();
+
+            String busy = topic + "-long";
+            commit(stock, busy, MESSAGES);
+            ManagedCursor log = cursorOfLog(stock, busy);
+            Position start = log.getMarkDeletedPosition();
+            Pause.until(() -> {
+                // Only an append trims the log.
+                commit(stock, busy, 1);
+                return !log.getMarkDeletedPosition().equals(start);
+            });
+            assertThat(deliveredAfterRewind(stock, busy)).isNotEmpty();
+        }
+    }
+
+    /** Loads the topic with the metadata that a crash would leave. They name a cursor ledger that the unload has deleted. */
+    private static List<Integer> deliveredAfterRewind(RunningBroker broker, String topic) throws Exception {
+        MetadataStore metadata = broker.broker().getLocalMetadataStore();
+        String cursor = "/managed-ledgers/"
+                + broker.loaded(topic).getManagedLedger().getName() + "/" + TransactionClient.SUBSCRIPTION;
+        byte[] open =
+                metadata.get(cursor).get(15, TimeUnit.SECONDS).orElseThrow().getValue();
+        broker.unload(topic);
+        metadata.put(cursor, open, Optional.empty()).get(15, TimeUnit.SECONDS);
+        try (Consumer<Integer> consumer = broker.client().subscribe(topic)) {
+            return broker.client().deliveredBeforeNext(consumer);
         }
     }
 
@@ -86,12 +162,7 @@ class BrokerTrimmingIT {
             try (Consumer<Integer> consumer = ours.client().subscribe(topic)) {
                 ours.client().produce(topic, MESSAGES);
                 acknowledgeAll(ours, consumer);
-                ManagedCursor cursor = ours.subscription(topic)
-                        .getPendingAckManageLedger()
-                        .get(15, TimeUnit.SECONDS)
-                        .getCursors()
-                        .iterator()
-                        .next();
+                ManagedCursor cursor = cursorOfLog(ours, topic);
                 Awaitility.await().atMost(Pause.TIMEOUT).until(() -> cursor.getNumberOfEntriesInBacklog(true) == 1);
             }
             ours.unload(topic);
@@ -152,6 +223,8 @@ class BrokerTrimmingIT {
         return cluster.run(BrokerCluster.OURS, conf -> {
             conf.getProperties().setProperty("ackRecoverySupervisorHousekeepingInterval", housekeepingInterval);
             conf.setManagedLedgerDefaultMarkDeleteRateLimit(0);
+            // A log with fewer entries is short.
+            conf.setTransactionPendingAckLogIndexMinLag(MESSAGES);
         });
     }
 
@@ -164,6 +237,22 @@ class BrokerTrimmingIT {
         Transaction transaction = broker.client().begin();
         TransactionClient.ack(consumer, transaction, messages);
         transaction.commit().get(15, TimeUnit.SECONDS);
+    }
+
+    private static ManagedCursor cursorOfLog(RunningBroker broker, String topic) throws Exception {
+        return broker.subscription(topic)
+                .getPendingAckManageLedger()
+                .get(15, TimeUnit.SECONDS)
+                .getCursors()
+                .iterator()
+                .next();
+    }
+
+    private static void commit(RunningBroker broker, String topic, int messages) throws Exception {
+        try (Consumer<Integer> consumer = broker.client().subscribe(topic)) {
+            broker.client().produce(topic, messages);
+            acknowledge(broker, consumer, messages);
+        }
     }
 
     private static void awaitTrimmed(RunningBroker broker, String topic) {

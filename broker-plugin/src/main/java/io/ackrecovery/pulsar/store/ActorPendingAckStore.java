@@ -51,6 +51,7 @@ final class ActorPendingAckStore extends MLPendingAckStore {
     private final Ticker ticker = Ticker.system();
     private final LogParts parts;
     private final ManagedCursor subscriptionCursor;
+    private final RewindGuard rewindGuard;
     private final SubscriptionLoadRequest load;
     /** This and the next two are null until the replay is requested. */
     private volatile ExecutorService handleExecutor;
@@ -93,6 +94,7 @@ final class ActorPendingAckStore extends MLPendingAckStore {
         parts.cursor().setAlwaysInactive();
         this.parts = parts;
         this.subscriptionCursor = subscriptionCursor;
+        rewindGuard = new RewindGuard(subscriptionCursor);
         this.load = load;
         aborts = RecentAborts.of(pulsar);
     }
@@ -319,10 +321,19 @@ final class ActorPendingAckStore extends MLPendingAckStore {
         highestAcked.accumulateAndGet(position, (one, other) -> one.compareTo(other) > 0 ? one : other);
     }
 
-    /** The subscription's persistent mark-delete position. */
+    /**
+     * The subscription's persistent mark-delete position. Empty while the log is short and Pulsar could rewind the subscription: a stock broker keeps
+     * such a log, and its replay restores the position.
+     */
     Optional<TopicPosition> settled() {
         return Optional.ofNullable(subscriptionCursor.getPersistentMarkDeletedPosition())
+                .filter(position -> rewindGuard.isSafe(position) || !isShort())
                 .map(CheckpointedHandle::topicPosition);
+    }
+
+    private boolean isShort() {
+        return parts.cursor().getNumberOfEntriesInBacklog(false)
+                < load.subscription().broker().getConfiguration().getTransactionPendingAckLogIndexMinLag();
     }
 
     /**
