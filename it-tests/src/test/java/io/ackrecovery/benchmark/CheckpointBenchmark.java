@@ -170,13 +170,7 @@ final class CheckpointBenchmark {
     }
 
     private static long entries(RunningBroker broker, String name) throws Exception {
-        return broker.subscription(topic(name))
-                .getPendingAckManageLedger()
-                .get(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                .getCursors()
-                .iterator()
-                .next()
-                .getNumberOfEntriesInBacklog(false);
+        return broker.cursorOfLog(topic(name)).getNumberOfEntriesInBacklog(false);
     }
 
     private static Map<String, Double> cost(Options options) throws Exception {

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Recognizes in the log of one process that it has not recovered from a lost ZooKeeper session, or has closed without ending. Such a server needs a restart,
+ * Recognizes in the log of one process that it has not recovered from a lost ZooKeeper session, or has shut down without exiting. Such a server needs a restart,
  * with or without the plug-in. The documentation explains the defects.
  */
 final class ServerDefects {

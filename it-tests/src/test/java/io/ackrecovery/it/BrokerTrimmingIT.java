@@ -67,7 +67,7 @@ class BrokerTrimmingIT {
             commit(ours, topic, FEW_MESSAGES);
             ManagedLedger messages = ours.loaded(topic).getManagedLedger();
             messages.getConfig().setLedgerRolloverTimeout(1);
-            ManagedCursor log = cursorOfLog(ours, topic);
+            ManagedCursor log = ours.cursorOfLog(topic);
             Pause.until(() -> {
                 messages.rolloverCursorsInBackground();
                 return log.getNumberOfEntriesInBacklog(true) == 1;
@@ -92,7 +92,7 @@ class BrokerTrimmingIT {
 
             String busy = topic + "-long";
             commit(stock, busy, MESSAGES);
-            ManagedCursor log = cursorOfLog(stock, busy);
+            ManagedCursor log = stock.cursorOfLog(busy);
             Position start = log.getMarkDeletedPosition();
             Pause.until(() -> {
                 // Only an append trims the log.
@@ -120,10 +120,8 @@ class BrokerTrimmingIT {
     @Test
     void anIdleLogIsTrimmedAfterARestart(BrokerCluster cluster) throws Exception {
         String topic = "persistent://public/default/trimmed-later";
-        try (RunningBroker withoutTrimming = run(cluster, "1h");
-                Consumer<Integer> consumer = withoutTrimming.client().subscribe(topic)) {
-            withoutTrimming.client().produce(topic, MESSAGES);
-            acknowledgeAll(withoutTrimming, consumer);
+        try (RunningBroker withoutTrimming = run(cluster, "1h")) {
+            commit(withoutTrimming, topic, MESSAGES);
             assertThat(withoutTrimming.ledgersOfLog(topic)).hasSizeGreaterThan(4);
         }
         try (RunningBroker ours = run(cluster, "1s");
@@ -162,7 +160,7 @@ class BrokerTrimmingIT {
             try (Consumer<Integer> consumer = ours.client().subscribe(topic)) {
                 ours.client().produce(topic, MESSAGES);
                 acknowledgeAll(ours, consumer);
-                ManagedCursor cursor = cursorOfLog(ours, topic);
+                ManagedCursor cursor = ours.cursorOfLog(topic);
                 Awaitility.await().atMost(Pause.TIMEOUT).until(() -> cursor.getNumberOfEntriesInBacklog(true) == 1);
             }
             ours.unload(topic);
@@ -191,10 +189,7 @@ class BrokerTrimmingIT {
         String log = SubscriptionLogs.name(topic);
         int messages = BrokerCluster.ENTRIES_PER_LEDGER - 2;
         try (RunningBroker ours = cluster.run(BrokerCluster.OURS, BrokerCluster::keepMessages)) {
-            try (Consumer<Integer> consumer = ours.client().subscribe(topic)) {
-                ours.client().produce(topic, messages);
-                acknowledge(ours, consumer, messages);
-            }
+            commit(ours, topic, messages);
             long created = ours.tap().createdForEntries(log);
             ours.unload(topic);
             try (Consumer<Integer> consumer = ours.client().subscribe(topic)) {
@@ -237,15 +232,6 @@ class BrokerTrimmingIT {
         Transaction transaction = broker.client().begin();
         TransactionClient.ack(consumer, transaction, messages);
         transaction.commit().get(15, TimeUnit.SECONDS);
-    }
-
-    private static ManagedCursor cursorOfLog(RunningBroker broker, String topic) throws Exception {
-        return broker.subscription(topic)
-                .getPendingAckManageLedger()
-                .get(15, TimeUnit.SECONDS)
-                .getCursors()
-                .iterator()
-                .next();
     }
 
     private static void commit(RunningBroker broker, String topic, int messages) throws Exception {

@@ -5,8 +5,8 @@ import org.apache.bookkeeper.mledger.Position;
 import org.apache.bookkeeper.mledger.impl.ManagedCursorImpl;
 
 /**
- * Tells whether a subscription's mark-delete position depends on its open cursor ledger. If that ledger cannot be recovered after a crash, Pulsar
- * rewinds the subscription to the position in the metadata store, which it writes with each new cursor ledger. Thread-safe.
+ * Tracks whether a subscription's mark-delete position is persisted only in the current cursor ledger. If that ledger cannot be recovered after a crash, Pulsar
+ * rewinds the subscription to the position in the metadata store, which it updates on each cursor ledger rollover. Thread-safe.
  */
 final class RewindGuard {
 
@@ -23,7 +23,7 @@ final class RewindGuard {
         position = cursor.getPersistentMarkDeletedPosition();
     }
 
-    /** Call this periodically with the persistent mark-delete position. It is safe once it has outlasted a cursor ledger. */
+    /** Call this periodically with the persistent mark-delete position. A position is safe after the next cursor ledger rollover. */
     synchronized boolean isSafe(Position current) {
         if (!(cursor instanceof ManagedCursorImpl stored)) {
             return true;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.pulsar.broker.PulsarServerException;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.namespace.NamespaceService;
@@ -85,6 +86,16 @@ public final class RunningBroker implements AutoCloseable {
                 .stream()
                 .map((LedgerInfo ledger) -> ledger.ledgerId)
                 .toList();
+    }
+
+    /** The cursor of the log of {@link TransactionClient#SUBSCRIPTION}, which must be loaded. */
+    public ManagedCursor cursorOfLog(String topic) throws Exception {
+        return subscription(topic)
+                .getPendingAckManageLedger()
+                .get(15, TimeUnit.SECONDS)
+                .getCursors()
+                .iterator()
+                .next();
     }
 
     /** Writes a log of {@link TransactionClient#SUBSCRIPTION} and deletes its middle ledger. The loss stops the next load. */
