@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.bookkeeper.mledger.ManagedCursor;
-import org.apache.bookkeeper.mledger.ManagedLedger;
 import org.apache.bookkeeper.mledger.Position;
+import org.apache.bookkeeper.mledger.impl.ManagedCursorImpl;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.Message;
 import org.apache.pulsar.client.api.MessageId;
@@ -65,13 +65,14 @@ class BrokerTrimmingIT {
         String topic = "persistent://public/default/rolled-over";
         try (RunningBroker ours = run(cluster, "100ms")) {
             commit(ours, topic, FEW_MESSAGES);
-            ManagedLedger messages = ours.loaded(topic).getManagedLedger();
-            messages.getConfig().setLedgerRolloverTimeout(1);
+            ManagedCursor subscription = ours.subscription(topic).getCursor();
+            subscription.getManagedLedger().getConfig().setLedgerRolloverTimeout(1);
             ManagedCursor log = ours.cursorOfLog(topic);
             Pause.until(() -> {
-                messages.rolloverCursorsInBackground();
+                subscription.periodicRollover();
                 return log.getNumberOfEntriesInBacklog(true) == 1;
             });
+            awaitPersisted(log);
 
             assertThat(deliveredAfterRewind(ours, topic)).isEmpty();
         }
@@ -99,6 +100,7 @@ class BrokerTrimmingIT {
                 commit(stock, busy, 1);
                 return !log.getMarkDeletedPosition().equals(start);
             });
+            awaitPersisted(log);
             assertThat(deliveredAfterRewind(stock, busy)).isNotEmpty();
         }
     }
@@ -106,15 +108,30 @@ class BrokerTrimmingIT {
     /** Loads the topic with the metadata that a crash would leave. They name a cursor ledger that the unload has deleted. */
     private static List<Integer> deliveredAfterRewind(RunningBroker broker, String topic) throws Exception {
         MetadataStore metadata = broker.broker().getLocalMetadataStore();
-        String cursor = "/managed-ledgers/"
-                + broker.loaded(topic).getManagedLedger().getName() + "/" + TransactionClient.SUBSCRIPTION;
-        byte[] open =
-                metadata.get(cursor).get(15, TimeUnit.SECONDS).orElseThrow().getValue();
+        ManagedCursorImpl cursor =
+                (ManagedCursorImpl) broker.subscription(topic).getCursor();
+        awaitPersisted(cursor);
+        String path = "/managed-ledgers/" + cursor.getManagedLedger().getName() + "/" + cursor.getName();
+        byte[] open = metadata.get(path).get(15, TimeUnit.SECONDS).orElseThrow().getValue();
+        long ledger = cursor.getCursorLedger();
+        assertThat(ledger).as("cursor ledger").isNotNegative();
         broker.unload(topic);
-        metadata.put(cursor, open, Optional.empty()).get(15, TimeUnit.SECONDS);
+        // The unload does not wait for the deletion.
+        Pause.until(() -> broker.broker()
+                .getBookKeeperClient()
+                .getLedgerMetadata(ledger)
+                .handle((found, missing) -> found == null)
+                .get(15, TimeUnit.SECONDS));
+        metadata.put(path, open, Optional.empty()).get(15, TimeUnit.SECONDS);
         try (Consumer<Integer> consumer = broker.client().subscribe(topic)) {
             return broker.client().deliveredBeforeNext(consumer);
         }
+    }
+
+    /** A cursor moves before it has created its ledger. An unload in between fails, or stores the old position. */
+    private static void awaitPersisted(ManagedCursor moved) {
+        Pause.until(() -> moved.getMarkDeletedPosition().equals(moved.getPersistentMarkDeletedPosition())
+                && !((ManagedCursorImpl) moved).getState().equals("SwitchingLedger"));
     }
 
     @Test
@@ -162,6 +179,7 @@ class BrokerTrimmingIT {
                 acknowledgeAll(ours, consumer);
                 ManagedCursor cursor = ours.cursorOfLog(topic);
                 Awaitility.await().atMost(Pause.TIMEOUT).until(() -> cursor.getNumberOfEntriesInBacklog(true) == 1);
+                awaitPersisted(cursor);
             }
             ours.unload(topic);
             long created = ours.tap().createdForEntries(log);
@@ -238,6 +256,7 @@ class BrokerTrimmingIT {
         try (Consumer<Integer> consumer = broker.client().subscribe(topic)) {
             broker.client().produce(topic, messages);
             acknowledge(broker, consumer, messages);
+            awaitPersisted(broker.subscription(topic).getCursor());
         }
     }
 
