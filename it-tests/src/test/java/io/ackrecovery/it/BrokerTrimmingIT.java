@@ -25,6 +25,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Trims a log that has no more open transactions, while nothing is appended to it. */
 @Tag("long")
@@ -52,11 +54,44 @@ class BrokerTrimmingIT {
         String topic = "persistent://public/default/rewound";
         try (RunningBroker ours = run(cluster, "100ms")) {
             commit(ours, topic, FEW_MESSAGES);
-            // Shows that the housekeeping has run since.
-            commit(ours, topic + "-long", MESSAGES);
-            awaitTrimmed(ours, topic + "-long");
+            awaitHousekeeping(ours, topic);
 
             assertThat(deliveredAfterRewind(ours, topic)).isEmpty();
+        }
+    }
+
+    @ParameterizedTest(name = "backlog of {0}")
+    @ValueSource(ints = {0, 1})
+    void aShortLogRestoresASubscriptionAfterASecondCrash(int backlog, BrokerCluster cluster) throws Exception {
+        String topic = "persistent://public/default/crashed-twice-" + backlog;
+        try (RunningBroker ours = run(cluster, "100ms")) {
+            ours.broker().getAdminClient().topics().createSubscription(topic, "keeps-messages", MessageId.earliest);
+            commit(ours, topic, FEW_MESSAGES);
+            ours.client().produce(topic, FEW_MESSAGES, backlog);
+            // Like a crash, this unload leaves the position only in the cursor ledger.
+            ours.loaded(topic).getManagedLedger().getConfig().setMaxUnackedRangesToPersistInMetadataStore(-1);
+            ours.unload(topic);
+            ours.client().subscribe(topic).close();
+            awaitHousekeeping(ours, topic);
+
+            assertThat(deliveredAfterRewind(ours, topic)).hasSize(backlog);
+        }
+    }
+
+    @Test
+    void aShortLogIsTrimmedWhileAcknowledgementsWithoutATransactionContinue(BrokerCluster cluster) throws Exception {
+        String topic = "persistent://public/default/still-moving";
+        try (RunningBroker ours = run(cluster, "1s")) {
+            commit(ours, topic, FEW_MESSAGES);
+            ours.loaded(topic).getManagedLedger().getConfig().setLedgerRolloverTimeout(1);
+            ManagedCursor log = ours.cursorOfLog(topic);
+            try (Consumer<Integer> consumer = ours.client().subscribe(topic)) {
+                Pause.until(() -> {
+                    ours.client().produce(topic, 1);
+                    consumer.acknowledge(consumer.receive(15, TimeUnit.SECONDS));
+                    return log.getNumberOfEntriesInBacklog(true) == 1;
+                });
+            }
         }
     }
 
@@ -258,6 +293,12 @@ class BrokerTrimmingIT {
             acknowledge(broker, consumer, messages);
             awaitPersisted(broker.subscription(topic).getCursor());
         }
+    }
+
+    /** Waits until a long log that is written after this topic's has been trimmed. */
+    private static void awaitHousekeeping(RunningBroker broker, String topic) throws Exception {
+        commit(broker, topic + "-long", MESSAGES);
+        awaitTrimmed(broker, topic + "-long");
     }
 
     private static void awaitTrimmed(RunningBroker broker, String topic) {

@@ -21,6 +21,7 @@ import java.util.function.Supplier;
 import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.bookkeeper.mledger.PositionFactory;
+import org.apache.commons.lang3.ObjectUtils;
 import org.apache.commons.lang3.tuple.MutablePair;
 import org.apache.commons.lang3.tuple.Pair;
 import org.apache.pulsar.broker.PulsarService;
@@ -327,8 +328,9 @@ final class ActorPendingAckStore extends MLPendingAckStore {
      */
     Optional<TopicPosition> settled() {
         return Optional.ofNullable(subscriptionCursor.getPersistentMarkDeletedPosition())
-                .filter(position -> rewindGuard.isSafe(position) || !isShort())
-                .map(CheckpointedHandle::topicPosition);
+                .map(CheckpointedHandle::topicPosition)
+                // The log cannot restore more than it has acknowledged.
+                .filter(position -> rewindGuard.isSafe(ObjectUtils.min(position, highestAcked.get())) || !isShort());
     }
 
     private boolean isShort() {

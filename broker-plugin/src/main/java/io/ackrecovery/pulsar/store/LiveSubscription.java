@@ -67,11 +67,13 @@ record LiveSubscription(PersistentSubscription subscription) {
         return brokerService().getPulsar();
     }
 
-    /** Whether the subscription has acknowledged all messages of its topic, and this is stored. */
+    /** Whether the subscription has acknowledged all messages of its topic, and this is in the metadata store. Valid right after a load. */
     boolean hasStoredAll() {
         ManagedCursor cursor = subscription.getCursor();
         Position stored = cursor.getPersistentMarkDeletedPosition();
-        return stored != null && stored.compareTo(cursor.getManagedLedger().getLastConfirmedEntry()) >= 0;
+        return stored != null
+                && stored.compareTo(cursor.getManagedLedger().getLastConfirmedEntry()) >= 0
+                && !RewindGuard.hasRecoveredLedger(cursor);
     }
 
     /** Whether the coordinator of a transaction no longer has it. False if the coordinator cannot be asked. */

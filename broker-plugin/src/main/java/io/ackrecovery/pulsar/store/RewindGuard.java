@@ -1,7 +1,7 @@
 package io.ackrecovery.pulsar.store;
 
+import io.ackrecovery.store.record.TopicPosition;
 import org.apache.bookkeeper.mledger.ManagedCursor;
-import org.apache.bookkeeper.mledger.Position;
 import org.apache.bookkeeper.mledger.impl.ManagedCursorImpl;
 
 /**
@@ -10,29 +10,34 @@ import org.apache.bookkeeper.mledger.impl.ManagedCursorImpl;
  */
 final class RewindGuard {
 
+    private static final long NO_LEDGER = -1;
+
     private final ManagedCursor cursor;
-    private Position position;
+    private TopicPosition position;
     /** The cursor ledger at the time when {@link #position} was first seen. */
     private long ledger;
 
-    private boolean moved;
-
-    /** The position at this time is from before the log was opened, and counts as safe. */
     RewindGuard(ManagedCursor cursor) {
         this.cursor = cursor;
-        position = cursor.getPersistentMarkDeletedPosition();
     }
 
-    /** Call this periodically with the persistent mark-delete position. A position is safe after the next cursor ledger rollover. */
-    synchronized boolean isSafe(Position current) {
-        if (!(cursor instanceof ManagedCursorImpl stored)) {
-            return true;
+    /** Whether a cursor that was just loaded still depends on the ledger from which it was recovered, as after a crash. It never writes to that ledger. */
+    static boolean hasRecoveredLedger(ManagedCursor cursor) {
+        return cursor instanceof ManagedCursorImpl stored
+                && stored.getCursorLedger() != NO_LEDGER
+                && !stored.getState().equals("Open");
+    }
+
+    /**
+     * Call this periodically with a position up to the persistent mark-delete position. It is safe after the next cursor ledger rollover, or at once if the
+     * cursor has no ledger.
+     */
+    synchronized boolean isSafe(TopicPosition persisted) {
+        long current = cursor instanceof ManagedCursorImpl stored ? stored.getCursorLedger() : NO_LEDGER;
+        if (!persisted.equals(position)) {
+            position = persisted;
+            ledger = current;
         }
-        if (!current.equals(position)) {
-            position = current;
-            ledger = stored.getCursorLedger();
-            moved = true;
-        }
-        return !moved || stored.getCursorLedger() != ledger;
+        return current == NO_LEDGER || current != ledger;
     }
 }
