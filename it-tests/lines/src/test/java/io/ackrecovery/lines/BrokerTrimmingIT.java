@@ -1,4 +1,4 @@
-package io.ackrecovery.it;
+package io.ackrecovery.lines;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -21,7 +21,6 @@ import org.apache.pulsar.client.api.MessageId;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.metadata.api.MetadataStore;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -29,7 +28,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Trims a log that has no more open transactions, while nothing is appended to it. */
-@Tag("long")
 @ExtendWith(SharedCluster.class)
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 class BrokerTrimmingIT {
@@ -178,7 +176,7 @@ class BrokerTrimmingIT {
         }
         try (RunningBroker ours = run(cluster, "1s");
                 Consumer<Integer> consumer = ours.client().subscribe(topic)) {
-            assertThat(consumer.receive(5, TimeUnit.SECONDS)).isNull();
+            assertThat(ours.client().deliveredBeforeNext(consumer)).isEmpty();
 
             awaitTrimmed(ours, topic);
         }
@@ -198,7 +196,7 @@ class BrokerTrimmingIT {
             }
             try (RunningBroker stock = cluster.run(BrokerCluster.STOCK);
                     Consumer<Integer> consumer = stock.client().subscribe(topic)) {
-                assertThat(consumer.receive(5, TimeUnit.SECONDS)).isNull();
+                assertThat(stock.client().deliveredBeforeNext(consumer)).isEmpty();
             }
         }
     }
@@ -230,7 +228,7 @@ class BrokerTrimmingIT {
             }
             ours.unload(topic);
             try (Consumer<Integer> consumer = ours.client().subscribe(topic)) {
-                assertThat(consumer.receive(5, TimeUnit.SECONDS)).isNull();
+                assertThat(ours.client().deliveredBeforeNext(consumer)).isEmpty();
             }
         }
     }
