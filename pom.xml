@@ -385,6 +385,8 @@
           <configuration>
             <argLine>${test.jvm.memory} ${test.jvm.compiler} ${test.jvm.opens}</argLine>
             <excludedGroups>${excluded.tests}</excludedGroups>
+            <!-- Tests share clusters. The default order is that of the file system, which differs between machines. -->
+            <runOrder>alphabetical</runOrder>
           </configuration>
           <executions>
             <execution>
