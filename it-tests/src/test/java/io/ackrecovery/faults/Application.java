@@ -114,7 +114,7 @@ public final class Application {
     }
 
     private interface Work {
-        /** Returns if the application is ending. */
+        /** Is called again until the application is ending. */
         void run() throws Exception;
     }
 
@@ -227,7 +227,8 @@ public final class Application {
                             What.ACKNOWLEDGED_UP_TO, where, MessageKey.of(last.getMessageId()), name(transaction));
                     pause(random.nextInt(MOST_WORK_PER_MESSAGE));
                     if (!end(transaction, random)) {
-                        consumer.redeliverUnacknowledgedMessages();
+                        // With a new consumer, because Pulsar 4.0 can skip messages after a request for a redelivery.
+                        return;
                     }
                 } catch (Exception failed) {
                     abort(transaction);

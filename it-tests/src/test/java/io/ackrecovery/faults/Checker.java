@@ -45,9 +45,9 @@ final class Checker {
 
     /**
      * @param transaction that was not treated as it should, or null
-     * @param receivedAt when the application got a message again, in milliseconds since 1970; null for all other violations
+     * @param received the message that the application got again; null for all other violations
      */
-    record Violation(Rule rule, String where, String detail, String transaction, Long receivedAt) {
+    record Violation(Rule rule, String where, String detail, String transaction, Event received) {
 
         Violation(Rule rule, String where, String detail, String transaction) {
             this(rule, where, detail, transaction, null);
@@ -209,7 +209,7 @@ final class Checker {
                                 event.where(),
                                 "%s at %tT".formatted(event.message(), event.at()),
                                 transaction,
-                                event.at())));
+                                event)));
             }
         }
         sent.forEach((topic, messages) -> {
@@ -227,10 +227,9 @@ final class Checker {
 
     /** The last transaction whose cumulative acknowledgement ends before this message, in the same batch; null if there is none. */
     private String splitBatch(String where, MessageKey message) {
-        MessageKey first = new MessageKey(message.ledger(), message.entry(), 0);
         return upTo.getOrDefault(where, Map.of()).entrySet().stream()
-                .filter(ack ->
-                        ack.getValue().compareTo(first) >= 0 && ack.getValue().compareTo(message) < 0)
+                .filter(ack -> ack.getValue().compareTo(message.firstOfBatch()) >= 0
+                        && ack.getValue().compareTo(message) < 0)
                 .max(Map.Entry.comparingByValue())
                 .map(Map.Entry::getKey)
                 .orElse(null);

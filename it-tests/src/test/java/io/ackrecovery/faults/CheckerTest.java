@@ -132,6 +132,64 @@ class CheckerTest {
         assertThat(lost).map(new KnownDefects(history, before)::causeOf).containsOnly(Optional.empty());
     }
 
+    @Test
+    void blamesPulsarForABatchThatArrivesAfterItsLastCommit() {
+        committedOneOfABatch(0);
+        connected(Application.SINGLE);
+        receivedOfBatch(1);
+        committedOfBatch(1);
+        receivedOfBatch(0);
+
+        assertThat(causesOfRedeliveries()).containsExactly(Optional.of(KnownDefects.Defect.WHOLE_BATCH));
+    }
+
+    @Test
+    void doesNotBlamePulsarForABatchThatArrivesBeforeItsLastCommit() {
+        committedOneOfABatch(1);
+        connected(Application.SINGLE);
+        receivedOfBatch(0);
+        committedOfBatch(0);
+        receivedOfBatch(1);
+
+        assertThat(causesOfRedeliveries()).containsExactly(Optional.empty());
+    }
+
+    @Test
+    void doesNotBlamePulsarForABatchThatIsStillOpenOrWasCompleteBeforeTheConnection() {
+        committedOneOfABatch(0);
+        connected(Application.SINGLE);
+        receivedOfBatch(0);
+        committedOfBatch(1);
+        connected(Application.SINGLE);
+        receivedOfBatch(0);
+
+        assertThat(causesOfRedeliveries()).containsExactly(Optional.empty(), Optional.empty());
+    }
+
+    /** Sends a batch of two messages, and commits one of them. */
+    private void committedOneOfABatch(int index) {
+        add(What.SENT, TOPIC, new MessageKey(1, 0, 0), null);
+        add(What.SENT, TOPIC, new MessageKey(1, 0, 1), null);
+        committedOfBatch(index);
+    }
+
+    private void committedOfBatch(int index) {
+        String transaction = "commits " + index;
+        add(What.ACKNOWLEDGED, Event.subscription(TOPIC, Application.SINGLE), new MessageKey(1, 0, index), transaction);
+        committed(transaction);
+    }
+
+    private void receivedOfBatch(int index) {
+        add(What.RECEIVED, Event.subscription(TOPIC, Application.SINGLE), new MessageKey(1, 0, index), null);
+    }
+
+    private List<Optional<KnownDefects.Defect>> causesOfRedeliveries() {
+        return new Checker(history)
+                .checkReceived().stream()
+                        .map(new KnownDefects(history, 0)::causeOf)
+                        .toList();
+    }
+
     private void connected(String subscription) {
         add(What.CONNECTED, Event.subscription(TOPIC, subscription), null, null);
     }

@@ -3,9 +3,8 @@ package io.ackrecovery.faults;
 import io.ackrecovery.faults.Checker.Rule;
 import io.ackrecovery.faults.Checker.Violation;
 import io.ackrecovery.faults.Event.What;
-import java.time.Instant;
-import java.time.LocalTime;
-import java.time.ZoneId;
+import java.time.OffsetDateTime;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -13,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 /** Attributes violations to defects of Pulsar. The documentation explains them. */
 final class KnownDefects {
 
-    /** The plug-in avoids all but the last two, so they explain only what a stock broker has done. */
+    /** The plug-in avoids the first three, so they explain only what a stock broker has done. */
     enum Defect {
         /** A topic never learns that a transaction was committed, because its bundle was being unloaded. Later, it aborts the transaction. */
         COMMIT_NOT_SENT,
@@ -32,7 +32,9 @@ final class KnownDefects {
         /** A topic is loaded while the bookies of a subscription's cursor are down. The subscription returns to an old position. */
         CURSOR_REWOUND,
         /** A broker has not noticed yet that another one has taken over a topic, and delivers what has been acknowledged there. */
-        FORMER_OWNER
+        FORMER_OWNER,
+        /** The last message of a batch is acknowledged while the batch is being read. All its messages are delivered. Nothing is logged. */
+        WHOLE_BATCH
     }
 
     private static final Pattern ABORTED_BY_TOPIC =
@@ -42,14 +44,25 @@ final class KnownDefects {
     private static final Pattern CURSOR =
             Pattern.compile("^(?=.*public/default/persistent/([\\w-]+))(?=.*cursor[ =]([\\w-]+))");
 
+    /** @param at milliseconds since 1970 */
+    private record Rewind(String subscription, long at) {}
+
+    private final List<Event> history;
     private final Map<String, Defect> byTransaction = new HashMap<>();
-    private final Set<String> rewoundSubscriptions = new HashSet<>();
+    private final List<Rewind> rewinds = new ArrayList<>();
+    /** By transaction: when the application requested the commit. */
+    private final Map<String, Long> commits;
+
     private final Ownership ownership = new Ownership();
     /** Transactions whose cumulative acknowledgement a stock broker can have replayed. */
     private final Set<String> replayedByStock;
 
     /** @param stockUntil when the last stock broker ended, in milliseconds since 1970; 0 if there was none */
     KnownDefects(List<Event> history, long stockUntil) {
+        this.history = history;
+        commits = history.stream()
+                .filter(event -> event.what() == What.COMMITTING)
+                .collect(Collectors.toMap(Event::transaction, Event::at, Math::min));
         replayedByStock = history.stream()
                 .filter(event -> event.what() == What.ACKNOWLEDGED_UP_TO && event.at() < stockUntil)
                 .map(Event::transaction)
@@ -71,12 +84,20 @@ final class KnownDefects {
             } else if (line.contains("ERROR ManagedCursorImpl") && line.contains("Error opening metadata ledger")) {
                 CURSOR.matcher(line)
                         .results()
-                        .forEach(cursor -> rewoundSubscriptions.add(
-                                Event.subscription("persistent://public/default/" + cursor.group(1), cursor.group(2))));
+                        .forEach(cursor -> rewinds.add(new Rewind(
+                                Event.subscription("persistent://public/default/" + cursor.group(1), cursor.group(2)),
+                                timeOf(line))));
             }
             ownership.read(broker, line);
             previous = line;
         }
+    }
+
+    /** The time at the beginning of a log line, in milliseconds since 1970. */
+    static long timeOf(String line) {
+        return OffsetDateTime.parse(line.substring(0, line.indexOf(' ')))
+                .toInstant()
+                .toEpochMilli();
     }
 
     private void add(Matcher transaction, Defect defect) {
@@ -87,19 +108,70 @@ final class KnownDefects {
 
     Optional<Defect> causeOf(Violation violation) {
         Rule rule = violation.rule();
-        if ((rule == Rule.DELIVERED_AGAIN || rule == Rule.ACKNOWLEDGED_TWICE)
-                && rewoundSubscriptions.contains(violation.where())) {
+        if ((rule == Rule.DELIVERED_AGAIN || rule == Rule.ACKNOWLEDGED_TWICE) && wasRewound(violation)) {
             return Optional.of(Defect.CURSOR_REWOUND);
         }
-        if (violation.receivedAt() != null
-                && ownership.isServedByFormerOwner(
-                        violation.where(),
-                        LocalTime.ofInstant(Instant.ofEpochMilli(violation.receivedAt()), ZoneId.systemDefault()))) {
+        Event received = violation.received();
+        if (received != null && ownership.isServedByFormerOwner(received.where(), received.at())) {
             return Optional.of(Defect.FORMER_OWNER);
+        }
+        if (received != null && followsLastCommitOfBatch(received)) {
+            return Optional.of(Defect.WHOLE_BATCH);
         }
         if (rule == Rule.LOST && replayedByStock.contains(violation.transaction())) {
             return Optional.of(Defect.REST_OF_BATCH);
         }
         return Optional.ofNullable(byTransaction.get(violation.transaction()));
+    }
+
+    /** A rewind undoes only earlier commits, and causes only later deliveries. */
+    private boolean wasRewound(Violation violation) {
+        long commit = commits.getOrDefault(violation.transaction(), Long.MAX_VALUE);
+        long delivery = violation.received() == null
+                ? Long.MAX_VALUE
+                : violation.received().at();
+        return rewinds.stream()
+                .anyMatch(rewind -> rewind.subscription().equals(violation.where())
+                        && commit <= rewind.at()
+                        && rewind.at() <= delivery);
+    }
+
+    /**
+     * Whether the batch of this message was delivered from its beginning after all its messages were committed, the last of them on the same
+     * connection. A broker that has lost acknowledgements delivers them together with those that are still open.
+     */
+    private boolean followsLastCommitOfBatch(Event received) {
+        MessageKey first = received.message().firstOfBatch();
+        long connected = lastBefore(received, event -> event.what() == What.CONNECTED);
+        long delivered = lastBefore(
+                received,
+                event -> event.what() == What.RECEIVED && event.message().equals(first));
+        Set<MessageKey> batch = new HashSet<>();
+        Map<MessageKey, Long> committed = new HashMap<>();
+        for (Event event : history) {
+            if (event.message() == null || !event.message().firstOfBatch().equals(first)) {
+                continue;
+            }
+            long commit = commits.getOrDefault(event.transaction(), Long.MAX_VALUE);
+            if (event.what() == What.SENT) {
+                batch.add(event.message());
+            } else if (event.what() == What.ACKNOWLEDGED
+                    && event.where().equals(received.where())
+                    && commit <= delivered) {
+                committed.merge(event.message(), commit, Math::max);
+            }
+        }
+        return committed.keySet().containsAll(batch)
+                && committed.values().stream().anyMatch(commit -> commit >= connected);
+    }
+
+    /** The time of the last such event of the same subscription, up to the given one; 0 if there is none. */
+    private long lastBefore(Event end, Predicate<Event> wanted) {
+        return history.stream()
+                .filter(event -> end.where().equals(event.where()) && event.at() <= end.at())
+                .filter(wanted)
+                .mapToLong(Event::at)
+                .max()
+                .orElse(0);
     }
 }

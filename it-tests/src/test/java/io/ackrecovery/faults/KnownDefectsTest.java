@@ -4,16 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ackrecovery.faults.Checker.Rule;
 import io.ackrecovery.faults.Checker.Violation;
+import io.ackrecovery.faults.Event.What;
 import io.ackrecovery.faults.KnownDefects.Defect;
-import java.time.LocalDateTime;
-import java.time.ZoneId;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class KnownDefectsTest {
 
-    private final KnownDefects defects = new KnownDefects(List.of(), 0);
+    private static final String EARLY = "(1,1)";
+    private static final String LATE = "(1,2)";
+
+    private final KnownDefects defects =
+            new KnownDefects(List.of(commit(EARLY, "2026-01-01T12:00:00Z"), commit(LATE, "2026-01-01T12:00:20Z")), 0);
 
     @Test
     void aDefectThatThePluginAvoidsIsNoExcuseForIt() {
@@ -34,51 +38,65 @@ class KnownDefectsTest {
     @Test
     void aRewoundCursorExplainsOnlyRedeliveriesOfItsSubscription() {
         defects.read("broker-1", """
-                ERROR ManagedCursorImpl [public/default/persistent/in-0] Error opening metadata ledger 6 for cursor single: Error while recovering ledger
-                ERROR ManagedCursorImpl Error opening metadata ledger {cursor=single, ledgerId=7, managedLedger=public/default/persistent/in-1}
-                WARN ManagedCursorImpl [public/default/persistent/in-2] Error opening metadata ledger 8 for cursor single: Error while using ZooKeeper
+                2026-01-01T12:00:10.000Z ERROR ManagedCursorImpl [public/default/persistent/in-0] Error opening metadata ledger 6 for cursor single: Error while recovering ledger
+                2026-01-01T12:00:10.000Z ERROR ManagedCursorImpl Error opening metadata ledger {cursor=single, ledgerId=7, managedLedger=public/default/persistent/in-1}
+                2026-01-01T12:00:10.000Z WARN ManagedCursorImpl [public/default/persistent/in-2] Error opening metadata ledger 8 for cursor single: Error while using ZooKeeper
                 """.lines());
 
-        assertThat(causeOf(Rule.DELIVERED_AGAIN, "in-0/single", null)).contains(Defect.CURSOR_REWOUND);
-        assertThat(causeOf(Rule.ACKNOWLEDGED_TWICE, "in-1/single", null)).contains(Defect.CURSOR_REWOUND);
-        assertThat(causeOf(Rule.LOST, "in-0/single", null)).isEmpty();
-        assertThat(causeOf(Rule.DELIVERED_AGAIN, "in-0/cumulative", null)).isEmpty();
-        assertThat(causeOf(Rule.DELIVERED_AGAIN, "in-2/single", null)).isEmpty();
+        assertThat(causeOf(Rule.DELIVERED_AGAIN, "in-0/single", EARLY)).contains(Defect.CURSOR_REWOUND);
+        assertThat(causeOf(Rule.ACKNOWLEDGED_TWICE, "in-1/single", EARLY)).contains(Defect.CURSOR_REWOUND);
+        assertThat(causeOf(Rule.LOST, "in-0/single", EARLY)).isEmpty();
+        assertThat(causeOf(Rule.DELIVERED_AGAIN, "in-0/cumulative", EARLY)).isEmpty();
+        assertThat(causeOf(Rule.DELIVERED_AGAIN, "in-2/single", EARLY)).isEmpty();
+    }
+
+    @Test
+    void aRewoundCursorExplainsOnlyLaterRedeliveriesOfEarlierCommits() {
+        defects.read("broker-1", """
+                2026-01-01T13:00:10.000+01:00 ERROR ManagedCursorImpl [public/default/persistent/in-0] Error opening metadata ledger 6 for cursor single
+                """.lines());
+
+        assertThat(causeOfRedelivery("in-0/single", "2026-01-01T12:00:11Z")).contains(Defect.CURSOR_REWOUND);
+        assertThat(causeOfRedelivery("in-0/single", "2026-01-01T12:00:09Z")).isEmpty();
+        assertThat(causeOf(Rule.DELIVERED_AGAIN, "in-0/single", LATE)).isEmpty();
+        assertThat(causeOf(Rule.ACKNOWLEDGED_TWICE, "in-0/single", LATE)).isEmpty();
     }
 
     @Test
     void aFormerOwnerExplainsOnlyWhatItHasDelivered() {
         defects.read("broker-1", """
-                23:59:00.000 INFO ManagedLedgerFactoryImpl [public/default/persistent/in-0] Successfully initialize managed ledger
-                23:59:01.000 INFO ServerCnx [/10.99.0.8:1] Created subscription on topic persistent://public/default/in-0 / single
-                00:00:10.000 INFO ServerCnx [/10.99.0.8:2] Created subscription on topic persistent://public/default/in-0 / single
+                2026-01-01T23:59:00.000Z INFO ManagedLedgerFactoryImpl [public/default/persistent/in-0] Successfully initialize managed ledger
+                2026-01-01T23:59:01.000Z INFO ServerCnx [/10.99.0.8:1] Created subscription on topic persistent://public/default/in-0 / single
+                2026-01-02T00:00:10.000Z INFO ServerCnx [/10.99.0.8:2] Created subscription on topic persistent://public/default/in-0 / single
                 """.lines());
         defects.read("broker-2", """
-                23:59:30.000 INFO ManagedLedgerFactoryImpl Successfully initialize managed ledger {cost=7, managedLedger=public/default/persistent/in-0}
-                00:00:12.000 INFO ServerCnx Created subscription on topic {subscription=single, topic=persistent://public/default/in-0}
+                2026-01-01T23:59:30.000Z INFO ManagedLedgerFactoryImpl Successfully initialize managed ledger {cost=7, managedLedger=public/default/persistent/in-0}
+                2026-01-02T00:00:12.000Z INFO ServerCnx Created subscription on topic {subscription=single, topic=persistent://public/default/in-0}
                 """.lines());
 
-        assertThat(causeOfRedelivery("in-0/single", "2026-01-02T00:00:11")).contains(Defect.FORMER_OWNER);
-        assertThat(causeOfRedelivery("in-0/single", "2026-01-01T23:59:40"))
+        assertThat(causeOfRedelivery("in-0/single", "2026-01-02T00:00:11Z")).contains(Defect.FORMER_OWNER);
+        assertThat(causeOfRedelivery("in-0/single", "2026-01-01T23:59:40Z"))
                 .as("accepted by the owner")
                 .isEmpty();
-        assertThat(causeOfRedelivery("in-0/single", "2026-01-02T00:00:13"))
+        assertThat(causeOfRedelivery("in-0/single", "2026-01-02T00:00:13Z"))
                 .as("from the new owner")
                 .isEmpty();
-        assertThat(causeOfRedelivery("in-0/cumulative", "2026-01-02T00:00:11")).isEmpty();
+        assertThat(causeOfRedelivery("in-0/cumulative", "2026-01-02T00:00:11Z")).isEmpty();
         assertThat(causeOf(Rule.DELIVERED_AGAIN, "in-0/single", null))
                 .as("at the end")
                 .isEmpty();
         assertThat(causeOf(Rule.ACKNOWLEDGED_TWICE, "in-0/single", null)).isEmpty();
     }
 
+    private static Event commit(String transaction, String time) {
+        return new Event(Instant.parse(time).toEpochMilli(), What.COMMITTING, null, null, null, transaction, 0);
+    }
+
     private Optional<Defect> causeOfRedelivery(String subscription, String time) {
-        long at = LocalDateTime.parse(time)
-                .atZone(ZoneId.systemDefault())
-                .toInstant()
-                .toEpochMilli();
-        return defects.causeOf(
-                new Violation(Rule.DELIVERED_AGAIN, "persistent://public/default/" + subscription, "", null, at));
+        long at = Instant.parse(time).toEpochMilli();
+        String where = "persistent://public/default/" + subscription;
+        Event received = new Event(at, What.RECEIVED, where, new MessageKey(1, 0, 0), null, null, 0);
+        return defects.causeOf(new Violation(Rule.DELIVERED_AGAIN, where, "", EARLY, received));
     }
 
     private Optional<Defect> causeOf(Rule rule, String subscription, String transaction) {

@@ -24,6 +24,10 @@ record MessageKey(long ledger, long entry, int index) implements Comparable<Mess
         return new MessageKey(Long.parseLong(parts[0]), Long.parseLong(parts[1]), Integer.parseInt(parts[2]));
     }
 
+    MessageKey firstOfBatch() {
+        return new MessageKey(ledger, entry, 0);
+    }
+
     @JsonValue
     @Override
     public String toString() {

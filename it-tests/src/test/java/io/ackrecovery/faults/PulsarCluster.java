@@ -173,7 +173,7 @@ final class PulsarCluster implements AutoCloseable {
         Files.writeString(home.resolve("conf/log4j2.xml"), """
                 <Configuration>
                   <Appenders>
-                    <Console name="OUT"><PatternLayout pattern="%d{HH:mm:ss.SSS} %level %c{1} %msg %X%n%ex"/></Console>
+                    <Console name="OUT"><PatternLayout pattern="%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %level %c{1} %msg %X%n%ex"/></Console>
                   </Appenders>
                   <Loggers><Root level="info"><AppenderRef ref="OUT"/></Root></Loggers>
                 </Configuration>

@@ -97,7 +97,7 @@ public final class JavaProcess implements AutoCloseable {
         return "-Dlogback.configurationFile=" + Files.writeString(folder.resolve("logback.xml"), """
                 <configuration>
                   <appender name="OUT" class="ch.qos.logback.core.ConsoleAppender">
-                    <encoder><pattern>%d{HH:mm:ss.SSS} %level %logger{0} %msg%n%ex</pattern></encoder>
+                    <encoder><pattern>%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %level %logger{0} %msg%n%ex</pattern></encoder>
                   </appender>
                   <root level="INFO"><appender-ref ref="OUT"/></root>
                 </configuration>

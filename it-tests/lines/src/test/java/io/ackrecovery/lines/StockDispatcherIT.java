@@ -1,0 +1,122 @@
+package io.ackrecovery.lines;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ackrecovery.it.support.BrokerCluster;
+import io.ackrecovery.it.support.Interception;
+import io.ackrecovery.it.support.Pause;
+import io.ackrecovery.it.support.RunningBroker;
+import io.ackrecovery.it.support.TransactionClient;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import org.apache.bookkeeper.mledger.ManagedCursor;
+import org.apache.bookkeeper.mledger.impl.ManagedCursorImpl;
+import org.apache.bookkeeper.mledger.impl.ManagedLedgerImpl;
+import org.apache.pulsar.client.api.Consumer;
+import org.apache.pulsar.client.api.Message;
+import org.apache.pulsar.client.api.SubscriptionType;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.function.Executable;
+
+/**
+ * Shows two defects of Pulsar's dispatchers that fault tests have found. They need a slow read, but neither the plug-in nor a transaction. If one of
+ * these tests fails on a new version, Pulsar has fixed the defect, and the fault test should no longer allow for it.
+ */
+@Timeout(value = 3, unit = TimeUnit.MINUTES)
+class StockDispatcherIT {
+
+    /** Not the shared one, because a stock broker can hang at the logs of other tests. */
+    private static BrokerCluster cluster;
+
+    private static RunningBroker stock;
+
+    private final Queue<Executable> reads = new ConcurrentLinkedQueue<>();
+
+    @BeforeAll
+    static void start() throws Exception {
+        cluster = new BrokerCluster();
+        stock = cluster.run(BrokerCluster.STOCK);
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        try {
+            stock.close();
+        } finally {
+            cluster.close();
+        }
+    }
+
+    @Test
+    void sendsAWholeBatchThatIsAcknowledgedDuringARead() throws Throwable {
+        String topic = "persistent://public/default/whole-batch";
+        try (Consumer<Integer> consumer = stock.client().subscribeToBatches(topic)) {
+            stock.client().produceBatches(topic, 2, 2);
+            List<Message<Integer>> batch = TransactionClient.receive(consumer, 2);
+            ManagedCursor cursor = stock.subscription(topic).getCursor();
+            consumer.acknowledge(batch.get(0));
+            Pause.until(() -> cursor.getDeletedBatchIndexesAsLongArray(
+                            cursor.getManagedLedger().getLastConfirmedEntry())
+                    != null);
+
+            holdReads(topic);
+            consumer.redeliverUnacknowledgedMessages();
+            Pause.until(() -> reads.size() == 1);
+            consumer.acknowledge(batch.get(1));
+            Pause.until(() -> cursor.getNumberOfEntriesInBacklog(false) == 0);
+            reads.remove().execute();
+
+            // Both messages twice. Counted in the broker, because the consumer does not always receive both duplicates.
+            Pause.until(() -> stock.subscription(topic).getConsumers().get(0).getMsgOutCounter() == 4);
+        }
+    }
+
+    /** Later lines ignore the result of the older read. */
+    @Test
+    @EnabledIfSystemProperty(named = "ackrecovery.pulsar", matches = "4\\.0\\..*")
+    void skipsMessagesIfARedeliveryIsRequestedDuringARead() throws Throwable {
+        String topic = "persistent://public/default/skipped-by-redelivery";
+        try (Consumer<Integer> consumer = stock.client().subscribe(topic, SubscriptionType.Failover)) {
+            stock.client().produce(topic, 0, 1);
+            TransactionClient.receive(consumer, 1);
+
+            holdReads(topic);
+            stock.client().produce(topic, 1, 1);
+            Pause.until(() -> reads.size() == 1);
+            consumer.redeliverUnacknowledgedMessages();
+            Pause.until(() -> reads.size() == 2);
+            Executable older = reads.remove();
+            reads.remove(); // The read for the redelivery takes longer than the next one.
+            older.execute();
+            Pause.until(((ManagedCursorImpl) stock.subscription(topic).getCursor())::hasPendingReadRequest);
+            stock.client().produce(topic, 2, 1);
+            Pause.until(() -> reads.size() == 1);
+            reads.remove().execute();
+
+            assertThat(TransactionClient.receive(consumer, 1))
+                    .map(Message::getValue)
+                    .containsExactly(2);
+        }
+    }
+
+    /** From now on, reads of the topic wait in {@link #reads}. */
+    private void holdReads(String topic) throws ReflectiveOperationException {
+        Interception.wrapField(
+                ManagedLedgerImpl.class,
+                "entryCache",
+                stock.loaded(topic).getManagedLedger(),
+                (cache, method, arguments) -> {
+                    if (!method.getName().equals("asyncReadEntry")) {
+                        return Interception.proceed(cache, method, arguments);
+                    }
+                    reads.add(() -> Interception.proceed(cache, method, arguments));
+                    return null;
+                });
+    }
+}
