@@ -2,11 +2,13 @@ package io.ackrecovery.it;
 
 import static io.ackrecovery.it.support.SubscriptionRequests.acknowledge;
 import static io.ackrecovery.it.support.SubscriptionRequests.end;
+import static io.ackrecovery.it.support.SubscriptionRequests.interceptStore;
 import static io.ackrecovery.it.support.SubscriptionRequests.position;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ackrecovery.it.support.BrokerCluster;
+import io.ackrecovery.it.support.Interception;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.TransactionClient;
@@ -21,7 +23,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.apache.bookkeeper.mledger.impl.ManagedLedgerImpl;
 import org.apache.commons.lang3.tuple.MutablePair;
 import org.apache.pulsar.broker.service.BrokerServiceException.NotAllowedException;
 import org.apache.pulsar.broker.service.BrokerServiceException.ServiceUnitNotReadyException;
@@ -37,6 +41,7 @@ import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.api.proto.TxnAction;
 import org.apache.pulsar.common.util.FutureUtil;
 import org.apache.pulsar.transaction.common.exception.TransactionConflictException;
+import org.assertj.core.api.AutoCloseableSoftAssertions;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -68,9 +73,11 @@ class MessageLossIT {
                     .isEqualTo(numbers(10));
             assertThat(deliveredAfterSeek(broker, "sought-ours")).isEqualTo(numbers(0));
             assertThat(deliveredAfterPartsOfBatches(broker, "batches-ours")).isEqualTo(numbers(25));
-            assertThat(deliveredAfterRepeatedCommit(broker, "repeated-ours")).isEqualTo(numbers(10));
-            assertThat(failureOfRepeatedAbort(broker, "aborted-ours")).isInstanceOf(ServiceUnitNotReadyException.class);
-            assertThat(locksOfAbort(broker, "locked-ours")).containsExactly("PersistentSubscription");
+            assertThat(deliveredAfterRepeatedCommit(broker, "repeated-ours", false))
+                    .isEqualTo(numbers(10));
+            assertThat(failureOfRepeatedAbort(broker, "aborted-ours", false))
+                    .isInstanceOf(ServiceUnitNotReadyException.class);
+            assertThat(locksOfAbort(broker, "locked-ours", false)).containsExactly("PersistentSubscription");
             assertThat(deliveredAfterLateAcknowledgement(broker, "late-ours")).isEqualTo(numbers(0));
             assertThat(failureAfterLateCumulativeAcknowledgement(broker, "blocked-ours", false))
                     .isNull();
@@ -85,6 +92,20 @@ class MessageLossIT {
         }
     }
 
+    /** A busy machine can stop the handle's thread right before or after it calls the store, until BookKeeper has answered. */
+    @Test
+    void oursWithAHandleThatIsSlowerThanItsLog() throws Exception {
+        try (RunningBroker broker = cluster.run(BrokerCluster.OURS, BrokerCluster::keepMessages);
+                AutoCloseableSoftAssertions softly = new AutoCloseableSoftAssertions()) {
+            softly.assertThat(deliveredAfterRepeatedCommit(broker, "repeated-slow", true))
+                    .isEqualTo(numbers(10));
+            softly.assertThat(failureOfRepeatedAbort(broker, "aborted-slow", true))
+                    .isInstanceOf(ServiceUnitNotReadyException.class);
+            softly.assertThat(failureAfterSlowAbort(broker, "written-slow")).isNull();
+            softly.assertThat(locksOfAbort(broker, "locked-slow", true)).containsExactly("PersistentSubscription");
+        }
+    }
+
     @Test
     void stock() throws Exception {
         try (RunningBroker broker = cluster.run(BrokerCluster.STOCK, BrokerCluster::keepMessages)) {
@@ -92,9 +113,10 @@ class MessageLossIT {
                     .isEqualTo(numbers(20));
             assertThat(deliveredAfterSeek(broker, "sought-stock")).isEmpty();
             assertThat(deliveredAfterPartsOfBatches(broker, "batches-stock")).isEmpty();
-            assertThat(deliveredAfterRepeatedCommit(broker, "repeated-stock")).isEqualTo(numbers(20));
-            assertThat(failureOfRepeatedAbort(broker, "aborted-stock")).isInstanceOf(NullPointerException.class);
-            assertThat(locksOfAbort(broker, "locked-stock")).containsExactly("PendingAckHandleImpl");
+            assertThat(deliveredAfterRepeatedCommit(broker, "repeated-stock", false))
+                    .isEqualTo(numbers(20));
+            assertThat(failureOfRepeatedAbort(broker, "aborted-stock", false)).isInstanceOf(NullPointerException.class);
+            assertThat(locksOfAbort(broker, "locked-stock", false)).containsExactly("PendingAckHandleImpl");
             assertThat(deliveredAfterLateAcknowledgement(broker, "late-stock")).isEqualTo(numbers(1));
             assertThat(failureAfterLateCumulativeAcknowledgement(broker, "blocked-stock", false))
                     .isInstanceOf(TransactionConflictException.class);
@@ -180,7 +202,8 @@ class MessageLossIT {
      * The coordinator repeats the commit of a cumulative acknowledgement before it has the first answer. Meanwhile, another transaction acknowledges
      * 20 messages; it is aborted.
      */
-    private static List<Integer> deliveredAfterRepeatedCommit(RunningBroker broker, String name) throws Exception {
+    private static List<Integer> deliveredAfterRepeatedCommit(RunningBroker broker, String name, boolean isSlow)
+            throws Exception {
         String topic = "persistent://public/default/" + name;
         try (Consumer<Integer> consumer = broker.client().subscribe(topic, SubscriptionType.Failover)) {
             broker.client().produce(topic, MESSAGES);
@@ -189,6 +212,9 @@ class MessageLossIT {
             TxnID committed = new TxnID(0, 1_000_000);
             TxnID aborted = new TxnID(0, 1_000_001);
             acknowledge(subscription, committed, messages.get(9)).get(15, TimeUnit.SECONDS);
+            if (isSlow) {
+                delayEnd(broker, topic, 2, 2);
+            }
             CompletableFuture<Void> first = end(subscription, committed, TxnAction.COMMIT);
             CompletableFuture<Void> next = acknowledge(subscription, aborted, messages.get(19));
             CompletableFuture<Void> second = end(subscription, committed, TxnAction.COMMIT);
@@ -202,7 +228,8 @@ class MessageLossIT {
     }
 
     /** The coordinator repeats a request only after some failures, and otherwise never ends the transaction. */
-    private static Throwable failureOfRepeatedAbort(RunningBroker broker, String name) throws Exception {
+    private static Throwable failureOfRepeatedAbort(RunningBroker broker, String name, boolean isSlow)
+            throws Exception {
         String topic = "persistent://public/default/" + name;
         try (Consumer<Integer> consumer = broker.client().subscribe(topic, SubscriptionType.Failover)) {
             broker.client().produce(topic, 1);
@@ -210,11 +237,53 @@ class MessageLossIT {
             TxnID aborted = new TxnID(0, 1_000_002);
             acknowledge(subscription, aborted, consumer.receive(15, TimeUnit.SECONDS))
                     .get(15, TimeUnit.SECONDS);
+            if (isSlow) {
+                delayEnd(broker, topic, 2, 1);
+            }
             CompletableFuture<Void> first = end(subscription, aborted, TxnAction.ABORT);
             CompletableFuture<Void> second = end(subscription, aborted, TxnAction.ABORT);
             first.get(15, TimeUnit.SECONDS);
             return failure(second);
         }
+    }
+
+    /** A transaction is aborted while its cumulative acknowledgement is being written. Then another one acknowledges cumulatively. */
+    private static Throwable failureAfterSlowAbort(RunningBroker broker, String name) throws Exception {
+        String topic = "persistent://public/default/" + name;
+        try (Consumer<Integer> consumer = broker.client().subscribe(topic, SubscriptionType.Failover)) {
+            broker.client().produce(topic, 1);
+            Message<Integer> message = consumer.receive(15, TimeUnit.SECONDS);
+            PersistentSubscription subscription = broker.subscription(topic);
+            // Loads the log.
+            end(subscription, new TxnID(0, 1_000_006), TxnAction.ABORT).get(15, TimeUnit.SECONDS);
+            TxnID aborted = new TxnID(0, 1_000_007);
+            delayEnd(broker, topic, 1, 1);
+            acknowledge(subscription, aborted, message);
+            Pause.until(() -> failure(end(subscription, aborted, TxnAction.ABORT)) == null);
+            return failure(acknowledge(subscription, new TxnID(0, 1_000_008), message));
+        }
+    }
+
+    /**
+     * The next appends to the log complete after the handle has checked a commit or abort, but before it passes that to the store.
+     *
+     * @param delayed which of the next commits and aborts, counted from 1
+     */
+    private static void delayEnd(RunningBroker broker, String topic, int delayed, int appends) throws Exception {
+        ManagedLedgerImpl log = (ManagedLedgerImpl) broker.cursorOfLog(topic).getManagedLedger();
+        long entries = log.getEntriesAddedCounter() + appends;
+        CompletableFuture<Void> checked = new CompletableFuture<>();
+        log.getExecutor().execute(checked::join);
+        AtomicInteger ends = new AtomicInteger();
+        interceptStore(broker.subscription(topic), (store, method, arguments) -> {
+            if (method.getName().endsWith("Mark") && ends.incrementAndGet() == delayed) {
+                checked.complete(null);
+                Pause.until(() -> log.getEntriesAddedCounter() == entries);
+                // The log's thread also runs the callbacks.
+                CompletableFuture.runAsync(() -> {}, log.getExecutor()).get(15, TimeUnit.SECONDS);
+            }
+            return Interception.proceed(store, method, arguments);
+        });
     }
 
     /** The network delays an acknowledgement until its transaction was aborted. An older transaction is still open. */
@@ -295,7 +364,7 @@ class MessageLossIT {
      * What an abort has locked when it waits for the dispatcher. Consumers are added, and topics are closed, with the subscription locked
      * before the dispatcher, and the pending-ack handle after it. Any other order can lead to a deadlock.
      */
-    private static List<String> locksOfAbort(RunningBroker broker, String name) throws Exception {
+    private static List<String> locksOfAbort(RunningBroker broker, String name, boolean isSlow) throws Exception {
         String topic = "persistent://public/default/" + name;
         try (Consumer<Integer> consumer = broker.client().subscribe(topic)) {
             broker.client().produce(topic, 1);
@@ -303,8 +372,10 @@ class MessageLossIT {
             TransactionClient.ack(consumer, transaction, 1);
             PersistentSubscription subscription = broker.subscription(topic);
             Dispatcher dispatcher = subscription.getDispatcher();
+            Runnable abort = () -> end(subscription, transaction.getTxnID(), TxnAction.ABORT);
+            Runnable next = isSlow ? pauseAfterAppend(subscription, abort) : abort;
             synchronized (dispatcher) {
-                end(subscription, transaction.getTxnID(), TxnAction.ABORT);
+                next.run();
                 Pause.until(() -> waitingAbort(dispatcher).isPresent());
                 return Arrays.stream(waitingAbort(dispatcher).orElseThrow().getLockedMonitors())
                         .map(lock -> lock.getClassName().replaceAll(".*\\.", ""))
@@ -312,6 +383,25 @@ class MessageLossIT {
                         .toList();
             }
         }
+    }
+
+    /** Makes the request, and stops the handle before it has the store's result, which is already complete. Returns what lets it continue. */
+    private static Runnable pauseAfterAppend(PersistentSubscription subscription, Runnable request) throws Exception {
+        CompletableFuture<Void> paused = new CompletableFuture<>();
+        CompletableFuture<Void> resumed = new CompletableFuture<>();
+        interceptStore(subscription, (store, method, arguments) -> {
+            if (!method.getName().startsWith("append")) {
+                return Interception.proceed(store, method, arguments);
+            }
+            CompletableFuture<?> appended = (CompletableFuture<?>) Interception.proceed(store, method, arguments);
+            appended.get(15, TimeUnit.SECONDS);
+            paused.complete(null);
+            resumed.get(15, TimeUnit.SECONDS);
+            return appended;
+        });
+        request.run();
+        paused.get(15, TimeUnit.SECONDS);
+        return () -> resumed.complete(null);
     }
 
     /** The thread that ends a transaction and waits for this lock. */

@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.bookkeeper.mledger.ManagedCursor;
@@ -234,32 +235,62 @@ final class ActorPendingAckStore extends MLPendingAckStore {
 
     @Override
     public CompletableFuture<Void> appendCommitMark(TxnID txn, AckType ackType) {
-        CompletableFuture<Void> appended =
-                endOnce(ackType, () -> checkpoints.commit(() -> super.appendCommitMark(txn, ackType)));
-        return ackType == AckType.Cumulative ? appended.thenRun(this::commitCumulative) : appended;
+        Supplier<CompletableFuture<Void>> append =
+                () -> checkLogOnFailure(checkpoints.commit(() -> super.appendCommitMark(txn, ackType)));
+        if (ackType != AckType.Cumulative) {
+            return append.get();
+        }
+        return endOnce(
+                () -> txn.equals(cumulativeHolder()) ? append.get().thenRun(this::commitCumulative) : repeatRequest());
     }
 
+    /** The abort is remembered before the holder is checked, so an acknowledgement that completes meanwhile is seen here or in {@link #releaseIfAborted}. */
     @Override
     public CompletableFuture<Void> appendAbortMark(TxnID txn, AckType ackType) {
-        return handleLast(aborts.add(
-                txn, () -> endOnce(ackType, () -> checkpoints.abort(() -> super.appendAbortMark(txn, ackType)))));
+        Supplier<CompletableFuture<Void>> append =
+                () -> checkLogOnFailure(checkpoints.abort(() -> super.appendAbortMark(txn, ackType)));
+        if (ackType != AckType.Cumulative) {
+            return handleLast(aborts.add(txn, () -> txn.equals(cumulativeHolder()) ? repeatRequest() : append.get()));
+        }
+        return endOnce(() -> aborts.add(txn, () -> cumulativeHolder() == null ? repeatRequest() : append.get()));
+    }
+
+    /**
+     * The transaction that has acknowledged cumulatively; null if there is none. The handle chooses the type of a commit or abort by it, but without a
+     * lock: an earlier append may have changed it on BookKeeper's thread since then.
+     */
+    private TxnID cumulativeHolder() {
+        Pair<TxnID, Position> held = StockInternals.cumulativeAck(checkpointed.handle());
+        return held == null ? null : held.getKey();
+    }
+
+    /** Coordinators repeat a request that fails in this way. */
+    private static CompletableFuture<Void> repeatRequest() {
+        return CompletableFuture.failedFuture(new ServiceUnitNotReadyException(
+                "A cumulative acknowledgement is being written, committed or aborted: repeat the request"));
     }
 
     /**
      * After an abort, the handle locks itself, then the subscription, and then the dispatcher, which delivers the messages again. A new consumer and the
-     * close of a topic lock them in the order below. With Pulsar's own store, both can wait for each other forever.
+     * close of a topic lock them in the order below. With Pulsar's own store, both can wait for each other forever. The locks must surround the
+     * handle's callback rather than the completion, because the handle may add the callback afterwards.
      */
     private CompletableFuture<Void> handleLast(CompletableFuture<Void> appended) {
-        CompletableFuture<Void> answer = new CompletableFuture<>();
-        appended.whenComplete((none, failure) -> {
-            PersistentSubscription subscription = load.subscription().subscription();
-            synchronized (subscription) {
-                Dispatcher dispatcher = subscription.getDispatcher();
-                synchronized (dispatcher == null ? subscription : dispatcher) {
-                    Stages.forward(appended, answer);
-                }
+        PersistentSubscription subscription = load.subscription().subscription();
+        CompletableFuture<Void> answer = new CompletableFuture<>() {
+            @Override
+            public CompletableFuture<Void> thenAccept(Consumer<? super Void> callback) {
+                return super.thenAccept(none -> {
+                    synchronized (subscription) {
+                        Dispatcher dispatcher = subscription.getDispatcher();
+                        synchronized (dispatcher == null ? subscription : dispatcher) {
+                            callback.accept(none);
+                        }
+                    }
+                });
             }
-        });
+        };
+        Stages.forward(appended, answer);
         return answer;
     }
 
@@ -279,21 +310,22 @@ final class ActorPendingAckStore extends MLPendingAckStore {
 
     /**
      * Coordinators repeat requests, so a transaction with a cumulative acknowledgement may be ended twice at the same time. The handle would then commit
-     * or forget the acknowledgement of the next transaction, or throw an exception after which the coordinator never ends the transaction. It repeats a
-     * request that fails here. Called on the handle's thread.
+     * or forget the acknowledgement of the next transaction, or throw an exception after which the coordinator never ends the transaction.
+     * Called on the handle's thread.
      */
-    private CompletableFuture<Void> endOnce(AckType ackType, Supplier<CompletableFuture<Void>> append) {
-        if (ackType != AckType.Cumulative) {
-            return checkLogOnFailure(append.get());
-        }
+    private CompletableFuture<Void> endOnce(Supplier<CompletableFuture<Void>> end) {
         if (endingCumulative || isStoringMarkDelete()) {
-            return CompletableFuture.failedFuture(new ServiceUnitNotReadyException(
-                    "A cumulative acknowledgement is being committed or aborted: repeat the request"));
+            return repeatRequest();
         }
         endingCumulative = true;
-        CompletableFuture<Void> appended = checkLogOnFailure(append.get());
-        appended.whenComplete((none, failure) -> endingCumulative = false);
-        return appended;
+        CompletableFuture<Void> answer = new CompletableFuture<>();
+        CompletableFuture<Void> ended = end.get();
+        ended.whenComplete((none, failure) -> {
+            // In this order: the handle processes the answer before the next request may pass.
+            Stages.forward(ended, answer);
+            endingCumulative = false;
+        });
+        return answer;
     }
 
     /** A failed append may mean that the log was fenced: then every append fails until the log is loaded again. */

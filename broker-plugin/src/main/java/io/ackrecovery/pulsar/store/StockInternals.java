@@ -28,6 +28,9 @@ import org.apache.pulsar.transaction.coordinator.impl.TxnLogBufferedWriterMetric
  */
 public final class StockInternals {
 
+    /** Read for each commit and abort. */
+    private static final Field CUMULATIVE_ACK = field(PendingAckHandleImpl.class, Pair.class::equals);
+
     private StockInternals() {}
 
     /** The broker's metrics for batched writes to pending-ack logs; disabled ones if it has none. */
@@ -68,10 +71,11 @@ public final class StockInternals {
     /** The individual acknowledgements of the open transactions. The caller must hold the lock of the handle. */
     @SuppressWarnings("unchecked")
     static Map<TxnID, Map<Position, Position>> individualAcks(PendingAckHandleImpl handle) {
-        Map<TxnID, Map<Position, Position>> acks = get(
-                PendingAckHandleImpl.class,
+        Map<TxnID, Map<Position, Position>> acks = read(
+                field(
+                        PendingAckHandleImpl.class,
+                        declared -> declared.getSimpleName().equals("LinkedMap")),
                 Map.class,
-                declared -> declared.getSimpleName().equals("LinkedMap"),
                 handle);
         return acks == null ? Map.of() : acks;
     }
@@ -79,7 +83,7 @@ public final class StockInternals {
     /** The transaction that has acknowledged cumulatively, and up to where; null if there is none. */
     @SuppressWarnings("unchecked")
     static Pair<TxnID, Position> cumulativeAck(PendingAckHandleImpl handle) {
-        return get(PendingAckHandleImpl.class, Pair.class, handle);
+        return read(CUMULATIVE_ACK, Pair.class, handle);
     }
 
     /** The broker whose coordinator is recovered; null if it cannot be found. */
@@ -93,17 +97,21 @@ public final class StockInternals {
     }
 
     private static <T> T get(Class<?> owner, Class<T> type, Object from) {
-        return get(owner, type, type::equals, from);
+        return read(field(owner, type::equals), type, from);
     }
 
-    /** @param isType selects the field by its type, which may be a subtype of {@code type} */
-    private static <T> T get(Class<?> owner, Class<T> type, Predicate<Class<?>> isType, Object from) {
-        Field field = Arrays.stream(owner.getDeclaredFields())
+    /** The first field of such a type; null if there is none, or it is not accessible. */
+    private static Field field(Class<?> owner, Predicate<Class<?>> isType) {
+        return Arrays.stream(owner.getDeclaredFields())
                 .filter(declared -> isType.test(declared.getType()))
                 .findFirst()
+                .filter(Field::trySetAccessible)
                 .orElse(null);
+    }
+
+    private static <T> T read(Field field, Class<T> type, Object from) {
         try {
-            return field != null && field.trySetAccessible() ? type.cast(field.get(from)) : null;
+            return field == null ? null : type.cast(field.get(from));
         } catch (IllegalAccessException impossible) {
             throw new LinkageError("Cannot read " + field, impossible);
         }

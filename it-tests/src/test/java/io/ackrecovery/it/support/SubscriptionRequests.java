@@ -5,6 +5,8 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.bookkeeper.mledger.PositionFactory;
 import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
+import org.apache.pulsar.broker.transaction.pendingack.PendingAckStore;
+import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl;
 import org.apache.pulsar.client.api.Message;
 import org.apache.pulsar.client.api.MessageIdAdv;
 import org.apache.pulsar.client.api.transaction.TxnID;
@@ -24,6 +26,20 @@ public final class SubscriptionRequests {
     public static CompletableFuture<Void> end(
             PersistentSubscription subscription, TxnID transaction, TxnAction action) {
         return subscription.endTxn(transaction.getMostSigBits(), transaction.getLeastSigBits(), action.getValue(), 0);
+    }
+
+    /** Routes the calls of the subscription's handle to its store through {@code around}. The log must be loaded. */
+    public static void interceptStore(PersistentSubscription subscription, Interception.Around around)
+            throws ReflectiveOperationException {
+        String field = "pendingAckStoreFuture";
+        Object handle = subscription.getPendingAckHandle();
+        CompletableFuture<?> store =
+                (CompletableFuture<?>) Interception.field(PendingAckHandleImpl.class, field, handle);
+        Interception.setField(
+                PendingAckHandleImpl.class,
+                field,
+                handle,
+                store.thenApply(loaded -> Interception.wrap(PendingAckStore.class, loaded, around)));
     }
 
     /** The entry of the message. */
