@@ -1,5 +1,7 @@
 package io.ackrecovery.faults;
 
+import static org.assertj.core.api.Assertions.fail;
+
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.BrokerHome;
 import io.ackrecovery.it.support.JavaProcess;
@@ -282,6 +284,7 @@ final class PulsarCluster implements AutoCloseable {
             process = JavaProcess.server(home, prefix, "org.apache.zookeeper.server.ZooKeeperServerMain", "zoo.cfg");
         } else if (BOOKIES.contains(name)) {
             writeBookieConf(name);
+            deleteEmptyIndexFiles(name);
             process = JavaProcess.server(
                     home,
                     prefix,
@@ -339,6 +342,18 @@ final class PulsarCluster implements AutoCloseable {
                         hosts.networkInterface(),
                         metadataUrl(),
                         webPort(bookie)));
+    }
+
+    /** A full disk can leave them, and the bookie would never start again. It creates them again from its journal. */
+    private void deleteEmptyIndexFiles(String bookie) throws IOException {
+        try (Stream<Path> empty = Files.find(
+                folder.resolve(bookie),
+                Integer.MAX_VALUE,
+                (file, attributes) -> file.toString().endsWith(".idx") && attributes.size() == 0)) {
+            for (Path file : empty.toList()) {
+                Files.delete(file);
+            }
+        }
     }
 
     /** The bookie comes back without data, as a new one. */
@@ -410,9 +425,16 @@ final class PulsarCluster implements AutoCloseable {
         Awaitility.await()
                 .atMost(START)
                 .pollInterval(Duration.ofMillis(500))
-                .until(() -> listens(ZOOKEEPER)
-                        && Stream.concat(BOOKIES.stream(), BROKERS.stream())
-                                .allMatch(server -> readiness(server) == 200));
+                .untilAsserted(() ->
+                        firstNotReady().ifPresent(server -> fail("%s is not ready, see %s", server, log(server))));
+    }
+
+    private Optional<String> firstNotReady() {
+        return listens(ZOOKEEPER)
+                ? Stream.concat(BOOKIES.stream(), BROKERS.stream())
+                        .filter(server -> readiness(server) != 200)
+                        .findFirst()
+                : Optional.of(ZOOKEEPER);
     }
 
     /** Waits for something that may fail until the cluster has recovered. */
@@ -459,9 +481,9 @@ final class PulsarCluster implements AutoCloseable {
         return HTTP.sendAsync(request, BodyHandlers.ofString());
     }
 
-    /** The output of a broker, with all its starts. */
-    Path log(String broker) {
-        return folder.resolve(broker).resolve("out");
+    /** The output of a server, with all its starts. */
+    Path log(String server) {
+        return folder.resolve(server).resolve("out");
     }
 
     @Override
