@@ -18,6 +18,7 @@ import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.Message;
 import org.apache.pulsar.client.api.SubscriptionType;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.function.Executable;
 class StockDispatcherIT {
 
     /** Not the shared one, because a stock broker can hang at the logs of other tests. */
+    @AutoClose
     private static BrokerCluster cluster;
 
     private static RunningBroker stock;
@@ -46,11 +48,7 @@ class StockDispatcherIT {
 
     @AfterAll
     static void stop() throws Exception {
-        try {
-            stock.close();
-        } finally {
-            cluster.close();
-        }
+        stock.close();
     }
 
     @Test
