@@ -7,8 +7,10 @@ import static io.ackrecovery.it.support.SubscriptionRequests.position;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.Interception;
+import io.ackrecovery.it.support.LogLines;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.TransactionClient;
@@ -107,6 +109,20 @@ class MessageLossIT {
     }
 
     @Test
+    void oursWarnsOnceOfMixedAcknowledgements() throws Exception {
+        try (RunningBroker broker = cluster.run(BrokerCluster.OURS, BrokerCluster::keepMessages);
+                LogLines lines = new LogLines()) {
+            deliveredAfterRefusedAcknowledgement(broker, "cumulative-only");
+            assertThat(isAcknowledgedAfterMixing(broker, "mixed-ours")).isFalse();
+            assertThat(lines.at(Level.WARN))
+                    .filteredOn(line -> line.contains("both individually and cumulatively"))
+                    .singleElement()
+                    .asString()
+                    .contains("mixed-ours");
+        }
+    }
+
+    @Test
     void stock() throws Exception {
         try (RunningBroker broker = cluster.run(BrokerCluster.STOCK, BrokerCluster::keepMessages)) {
             assertThat(deliveredAfterRefusedAcknowledgement(broker, "refused-stock"))
@@ -124,6 +140,7 @@ class MessageLossIT {
                     .isInstanceOf(TransactionConflictException.class);
             assertThat(failureOfLateMessage(broker, "sent-stock")).isNull();
             assertThat(failureOfAbortDuringClose(broker, "closed-stock")).isNull();
+            assertThat(isAcknowledgedAfterMixing(broker, "mixed-stock")).isFalse();
             String moved = commitDuringUnload(broker, "moved-stock");
             broker.unload(moved);
             // The transaction stays open in the topic, and later messages wait for its end.
@@ -155,6 +172,26 @@ class MessageLossIT {
             TransactionClient.commit(accepted);
         }
         return deliveredAfterUnload(broker, topic, SubscriptionType.Failover);
+    }
+
+    /** A transaction acknowledges the last message, and is committed while another one has acknowledged the first cumulatively. */
+    private static boolean isAcknowledgedAfterMixing(RunningBroker broker, String name) throws Exception {
+        String topic = "persistent://public/default/" + name;
+        try (Consumer<Integer> consumer = broker.client().subscribe(topic, SubscriptionType.Failover)) {
+            broker.client().produce(topic, 3);
+            List<Message<Integer>> messages = TransactionClient.receive(consumer, 3);
+            PersistentSubscription subscription = broker.subscription(topic);
+            Transaction individual = broker.client().begin();
+            TransactionClient.ack(consumer, individual, List.of(messages.get(2)));
+            TxnID first = new TxnID(0, 1_000_009);
+            acknowledge(subscription, first, messages.get(0)).get(15, TimeUnit.SECONDS);
+            TransactionClient.commit(individual);
+            end(subscription, first, TxnAction.COMMIT).get(15, TimeUnit.SECONDS);
+            TxnID second = new TxnID(0, 1_000_010);
+            acknowledge(subscription, second, messages.get(1)).get(15, TimeUnit.SECONDS);
+            end(subscription, second, TxnAction.COMMIT).get(15, TimeUnit.SECONDS);
+            return subscription.getCursor().isMessageDeleted(position(messages.get(2)));
+        }
     }
 
     /** All messages were acknowledged in a transaction before the subscription was moved to its start. */

@@ -66,10 +66,11 @@ final class ActorPendingAckStore extends MLPendingAckStore {
 
     private volatile long committedAt;
     private final RecentAborts aborts;
-    /** The last transaction that has kept out another one; null if there is none. This and the next belong to the handle's thread. */
+    /** The last transaction that has kept out another one; null if there is none. This and the next two belong to the handle's thread. */
     private TxnID conflicting;
 
     private long conflictCheckedAt;
+    private boolean warnedOfMixing;
     private final AtomicBoolean askingCoordinator = new AtomicBoolean();
     private final AtomicReference<TopicPosition> highestAcked = new AtomicReference<>(TopicPosition.EARLIEST);
 
@@ -318,6 +319,7 @@ final class ActorPendingAckStore extends MLPendingAckStore {
             return repeatRequest();
         }
         endingCumulative = true;
+        warnIfMixed();
         CompletableFuture<Void> answer = new CompletableFuture<>();
         CompletableFuture<Void> ended = end.get();
         ended.whenComplete((none, failure) -> {
@@ -326,6 +328,20 @@ final class ActorPendingAckStore extends MLPendingAckStore {
             endingCumulative = false;
         });
         return answer;
+    }
+
+    /**
+     * While the handle has a cumulative acknowledgement, it ignores the individual ones of transactions that end. The store cannot prevent that, because
+     * it is not told of the commits of other transactions.
+     */
+    private void warnIfMixed() {
+        if (!warnedOfMixing && checkpointed.handle().getStats(false).ongoingTxnSize > 0) {
+            warnedOfMixing = true;
+            LOG.warn(
+                    "Transactions acknowledge both individually and cumulatively, so Pulsar can lose the individual"
+                            + " acknowledgements. Use one kind per subscription: log={}",
+                    load.log());
+        }
     }
 
     /** A failed append may mean that the log was fenced: then every append fails until the log is loaded again. */
