@@ -40,7 +40,11 @@ final class Checker {
         /** A subscription refuses the cumulative acknowledgement of a transaction although all others have ended. */
         ACKNOWLEDGEMENT_REFUSED,
         /** A lost ledger is not reported with its number. */
-        LOSS_NOT_REPORTED
+        LOSS_NOT_REPORTED,
+        /** A recovery stops although its log has lost nothing. */
+        NEEDLESS_STOP,
+        /** The plug-in or one of Pulsar's classes for transactions throws an exception that points to a bug. */
+        UNEXPECTED_EXCEPTION
     }
 
     /**

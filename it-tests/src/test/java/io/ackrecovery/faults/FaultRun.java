@@ -11,7 +11,6 @@ import io.ackrecovery.faults.Event.History;
 import io.ackrecovery.faults.Event.What;
 import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -137,6 +136,11 @@ public final class FaultRun {
         violations.addAll(checker.checkReceived());
         violations.addAll(open.commitAndCheck());
         say("Checked: %s.", checker.summary());
+        for (String broker : PulsarCluster.BROKERS) {
+            try (Stream<String> lines = cluster.logLines(broker)) {
+                violations.addAll(LogChecker.check(broker, lines));
+            }
+        }
         return violations;
     }
 
@@ -162,7 +166,7 @@ public final class FaultRun {
         try {
             faults.inject(fault);
         } catch (PulsarAdminException refused) {
-            say("Not possible now: %s", refused.getMessage());
+            say("Not possible now: %s", firstLine(refused));
         }
         if (fault.kind() != Fault.Kind.LOSE_LEDGER) {
             history.add(What.HEALED, fault.name());
@@ -247,10 +251,7 @@ public final class FaultRun {
             return violations;
         } catch (PulsarClientException refused) {
             return List.of(new Violation(
-                    Rule.NOT_SUBSCRIBED,
-                    Event.subscription(topic, subscription),
-                    refused.getMessage().lines().findFirst().orElse(""),
-                    null));
+                    Rule.NOT_SUBSCRIBED, Event.subscription(topic, subscription), firstLine(refused), null));
         }
     }
 
@@ -293,7 +294,7 @@ public final class FaultRun {
     private boolean report(List<Violation> violations) throws IOException {
         KnownDefects defects = new KnownDefects(History.read(folder.resolve("application.json")), cluster.stockUntil());
         for (String broker : PulsarCluster.BROKERS) {
-            try (Stream<String> lines = Files.lines(cluster.log(broker), StandardCharsets.ISO_8859_1)) {
+            try (Stream<String> lines = cluster.logLines(broker)) {
                 defects.read(broker, lines);
             }
         }
@@ -307,9 +308,10 @@ public final class FaultRun {
                         Collectors.toList()));
         byCause.forEach((cause, found) -> {
             say("%s: %,d times", cause, found.size());
-            found.stream()
-                    .limit(5)
-                    .forEach(each -> say("  %s: %s, transaction %s", each.where(), each.detail(), each.transaction()));
+            found.stream().limit(5).forEach(each -> {
+                String transaction = each.transaction() == null ? "" : ", transaction " + each.transaction();
+                say("  %s: %s%s", each.where(), each.detail(), transaction);
+            });
         });
         boolean good = violations.stream()
                 .allMatch(violation -> defects.causeOf(violation).isPresent());
@@ -339,6 +341,15 @@ public final class FaultRun {
                         History.read(folder.resolve("application.json")),
                         folder.resolve("seconds.json"))));
         JSON.writeValue(file, document);
+    }
+
+    /** Brokers send their stack trace after the reason. */
+    private static String firstLine(Exception refused) {
+        return String.valueOf(refused.getMessage())
+                .lines()
+                .filter(line -> !line.isBlank() && !line.contains("--- An unexpected error occurred in the server ---"))
+                .findFirst()
+                .orElse("");
     }
 
     private static void say(String format, Object... arguments) {

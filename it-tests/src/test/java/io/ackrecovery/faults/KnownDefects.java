@@ -75,8 +75,7 @@ final class KnownDefects {
         String previous = "";
         for (Iterator<String> lines = log.iterator(); lines.hasNext(); ) {
             String line = lines.next();
-            stock = line.contains("Starting Pulsar Broker service")
-                    || stock && !line.contains("Ack Recovery is active");
+            stock = isStock(line, stock);
             if (stock && line.contains("low water mark")) {
                 add(ABORTED_BY_TOPIC.matcher(line), Defect.COMMIT_NOT_SENT);
             } else if (stock && line.contains("cumulativeAckOfTransaction\" is null")) {
@@ -91,6 +90,11 @@ final class KnownDefects {
             ownership.read(broker, line);
             previous = line;
         }
+    }
+
+    /** Whether a broker without the plug-in has logged this line, given the same for the previous line. */
+    static boolean isStock(String line, boolean wasStock) {
+        return line.contains("Starting Pulsar Broker service") || wasStock && !line.contains("Ack Recovery is active");
     }
 
     /** The time at the beginning of a log line, in milliseconds since 1970. */

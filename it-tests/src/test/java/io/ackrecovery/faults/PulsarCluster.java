@@ -13,6 +13,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -484,6 +485,11 @@ final class PulsarCluster implements AutoCloseable {
     /** The output of a server, with all its starts. */
     Path log(String server) {
         return folder.resolve(server).resolve("out");
+    }
+
+    /** The caller closes the stream. A process that was killed can have left half a character. */
+    Stream<String> logLines(String server) throws IOException {
+        return Files.lines(log(server), StandardCharsets.ISO_8859_1);
     }
 
     @Override
