@@ -19,6 +19,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -28,6 +29,8 @@ class DocumentationTest {
 
     private static final Pattern STRING = Pattern.compile("\"[^\"\n]*\"");
     private static final Pattern KEY = Pattern.compile("ack-recovery(\\.[a-z]+(-[a-z]+)*)+");
+    /** Finds the text of a log line up to its first argument, or to the end of its first clause. */
+    private static final Pattern WARNING = Pattern.compile("\\.(?:warn|error)\\(\\s*\"((?:\\w+: )?[^\"{:;,.]+)");
 
     @Test
     void theFailurePolicyPageMatchesTheCode() {
@@ -92,19 +95,35 @@ class DocumentationTest {
     void everySettingNamedInAMessageExists() throws IOException {
         String documented = ConfigurationPage.text();
         Set<String> named = new TreeSet<>();
-        try (Stream<Path> files = Files.walk(Project.ROOT)) {
-            files.map(Project.ROOT::relativize)
-                    .map(Path::toString)
-                    .filter(file -> file.contains("src/main/java") && file.endsWith(".java"))
-                    .flatMap(file -> STRING.matcher(Project.read(file)).results())
-                    .flatMap(text -> KEY.matcher(text.group()).results())
-                    .forEach(key -> named.add(key.group()));
-        }
+        inSources(STRING).stream()
+                .flatMap(text -> KEY.matcher(text.group()).results())
+                .forEach(key -> named.add(key.group()));
 
         assertThat(named)
                 .hasSizeGreaterThan(30)
                 .filteredOn(key -> !documented.contains("`" + key + "`") && !documented.contains("`" + key + "."))
                 .containsExactly("ack-recovery.approved-gaps"); // A property of a managed ledger.
+    }
+
+    @Test
+    void theRunbookExplainsEveryWarningAndError() throws IOException {
+        String runbook = Project.read("docs/operations.md");
+
+        assertThat(inSources(WARNING))
+                .extracting(start -> start.group(1).strip())
+                .hasSizeGreaterThan(30)
+                .filteredOn(start -> !runbook.contains("`" + start))
+                .isEmpty();
+    }
+
+    private static List<MatchResult> inSources(Pattern pattern) throws IOException {
+        try (Stream<Path> files = Files.walk(Project.ROOT)) {
+            return files.map(Project.ROOT::relativize)
+                    .map(Path::toString)
+                    .filter(file -> file.contains("src/main/java") && file.endsWith(".java"))
+                    .flatMap(file -> pattern.matcher(Project.read(file)).results())
+                    .toList();
+        }
     }
 
     private static String between(String text, String from, String to) {
