@@ -17,11 +17,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.service.Topic;
 import org.apache.pulsar.broker.service.TransactionBufferSnapshotServiceFactory;
 import org.apache.pulsar.broker.transaction.buffer.TransactionBufferProvider;
+import org.apache.pulsar.broker.transaction.buffer.impl.TableView;
 import org.apache.pulsar.broker.transaction.buffer.impl.TopicTransactionBufferProvider;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.transaction.Transaction;
@@ -32,6 +34,7 @@ import org.apache.pulsar.common.api.proto.TxnAction;
 import org.apache.pulsar.common.naming.TopicName;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -50,8 +53,16 @@ class TransactionBufferIT {
         broker = cluster.run(BrokerCluster.OURS, conf -> {
             BrokerCluster.serveApi(conf);
             conf.setNumTransactionReplayThreadPoolSize(4);
+            // On a slow machine, a periodic snapshot would cover the ledgers that the tests damage.
+            conf.setTransactionBufferSnapshotMinTimeInMillis(
+                    (int) Duration.ofHours(1).toMillis());
         });
         ours = broker.broker().getTransactionBufferProvider();
+    }
+
+    @AfterEach
+    void useOurs() {
+        broker.broker().setTransactionBufferProvider(ours);
     }
 
     @AfterAll
@@ -162,6 +173,8 @@ class TransactionBufferIT {
         String topic = "persistent://" + namespace + "/ours";
         writeTransactions(theirs);
         List<Integer> committed = writeTransactions(topic);
+        broker.unload(theirs);
+        broker.unload(topic);
 
         broker.broker()
                 .getAdminClient()
@@ -169,12 +182,63 @@ class TransactionBufferIT {
                 .delete("persistent://" + namespace + "/__transaction_buffer_snapshot", true);
         forgetSnapshots(Duration.ofSeconds(5));
 
-        broker.unload(topic);
-        assertThat(delivered(topic)).isEqualTo(committed);
+        try (LogLines lines = new LogLines()) {
+            assertThat(delivered(topic)).isEqualTo(committed);
+            Pause.until(() -> broker.loaded(topic).getTransactionBufferStats(false).lastSnapshotTimestamps > 0);
+            broker.unload(topic);
+            assertThat(delivered(topic)).isEqualTo(committed);
+            assertThat(readsOfWholeTopic(lines, topic)).hasSize(1);
+        }
         broker.broker().setTransactionBufferProvider(new TopicTransactionBufferProvider());
-        broker.unload(theirs);
         assertThat(delivered(theirs)).hasSizeGreaterThan(committed.size());
-        broker.broker().setTransactionBufferProvider(ours);
+    }
+
+    /** Most topics are like this one, and they can be very large. */
+    @Test
+    void aTopicWithoutTransactionsIsNotReadAfterAShortOutageOfTheSnapshots() throws Exception {
+        String topic = "persistent://public/default/buffer-unused";
+        List<Integer> sent = List.of(0, 1, 2);
+        broker.client().subscribe(topic).close();
+        broker.client().produce(topic, sent.size());
+        broker.unload(topic);
+        AtomicInteger failures = failSnapshotReads(topic, 2);
+        try (LogLines lines = new LogLines()) {
+            assertThat(delivered(topic)).isEqualTo(sent);
+            assertThat(failures).hasValue(-1);
+            broker.unload(topic);
+            assertThat(delivered(topic)).isEqualTo(sent);
+            assertThat(readsOfWholeTopic(lines, topic)).isEmpty();
+        }
+
+        broker.unload(topic);
+        failures.set(2);
+        broker.client().produce(topic, broker.client().begin(), 10, 1);
+        broker.unload(topic);
+        assertThat(delivered(topic))
+                .as("without the message of the open transaction")
+                .isEqualTo(sent);
+    }
+
+    /** Returns how many more reads will fail. Each read lowers it. */
+    private static AtomicInteger failSnapshotReads(String topic, int count) throws Exception {
+        AtomicInteger failures = new AtomicInteger(count);
+        TableView<?> view = broker.broker()
+                .getTransactionBufferSnapshotServiceFactory()
+                .getTxnBufferSnapshotService()
+                .getTableView();
+        Interception.wrapField(TableView.class, "snapshots", view, (snapshots, method, arguments) -> {
+            if (method.getName().equals("get") && topic.equals(arguments[0]) && failures.getAndDecrement() > 0) {
+                throw new IllegalStateException("The reader of the snapshots is not connected");
+            }
+            return Interception.proceed(snapshots, method, arguments);
+        });
+        return failures;
+    }
+
+    private static List<String> readsOfWholeTopic(LogLines lines, String topic) {
+        return lines.at(Level.WARN).stream()
+                .filter(line -> line.contains(topic) && line.contains("reading the whole topic"))
+                .toList();
     }
 
     /**
@@ -228,8 +292,6 @@ class TransactionBufferIT {
                             .filter(current -> current == loaded)
                             .isEmpty());
             assertThat(consumer.receive(0, TimeUnit.SECONDS)).isNull();
-        } finally {
-            broker.broker().setTransactionBufferProvider(ours);
         }
     }
 
@@ -264,7 +326,6 @@ class TransactionBufferIT {
             recovery(topic).end(committed.toString(), "commit");
             assertThat(delivered(topic)).contains(1, 2, 50);
         } finally {
-            broker.broker().setTransactionBufferProvider(ours);
             broker.broker().getConfiguration().setAutoSkipNonRecoverableData(false);
         }
     }

@@ -46,6 +46,14 @@ final class BufferLoadRequest implements LoadRequest {
 
     private static final int PROBE_BYTES = 1;
 
+    /** Where the transactions come from. */
+    private enum Source {
+        SNAPSHOT,
+        WHOLE_TOPIC,
+        /** The topic never had one. */
+        NONE
+    }
+
     private final PersistentTopic topic;
     private final BufferRecovery recovery;
     private final SupervisedTransactionBuffer buffer;
@@ -53,6 +61,7 @@ final class BufferLoadRequest implements LoadRequest {
     private final String log;
     private final BufferTransactions transactions;
     private volatile Position snapshot;
+    private volatile Source source = Source.SNAPSHOT;
 
     /** @param snapshot null if it has to be read again */
     BufferLoadRequest(
@@ -152,7 +161,11 @@ final class BufferLoadRequest implements LoadRequest {
         buffer.recovered(
                 open,
                 transactions.inDoubt().stream().map(BufferLoadRequest::toPulsar).collect(Collectors.toSet()));
-        recovery.complete();
+        switch (source) {
+            case SNAPSHOT -> recovery.complete();
+            case WHOLE_TOPIC -> recovery.completeWithNewSnapshot();
+            case NONE -> recovery.completeWithoutTransactions();
+        }
     }
 
     @Override
@@ -223,9 +236,19 @@ final class BufferLoadRequest implements LoadRequest {
                             TimeoutException::new)
                     .thenApply(position -> {
                         snapshot = position;
-                        return position == null ? wholeTopic(abandoned) : after(position, abandoned);
+                        return position == null ? withMissingSnapshot(abandoned) : after(position, abandoned);
                     })
-                    .exceptionallyCompose(unreadable -> withoutSnapshot(abandoned, unreadable));
+                    .exceptionallyCompose(unreadable -> withUnreadableSnapshot(abandoned, unreadable));
+        }
+
+        /** If an earlier attempt has begun to read the whole topic, it may have found transactions. */
+        private PendingAckLog withMissingSnapshot(Set<Long> abandoned) {
+            if (recovery.hadTransactions() || source == Source.WHOLE_TOPIC) {
+                return wholeTopic(abandoned);
+            }
+            source = Source.NONE;
+            snapshot = topic.getManagedLedger().getLastConfirmedEntry();
+            return after(snapshot, abandoned);
         }
 
         private PendingAckLog after(Position position, Set<Long> abandoned) {
@@ -237,11 +260,12 @@ final class BufferLoadRequest implements LoadRequest {
             LOG.warn(
                     "The transaction buffer of topic {} has no readable snapshot: reading the whole topic instead",
                     topic.getName());
+            source = Source.WHOLE_TOPIC;
             return ManagedLedgerLog.ofTopic(parts, LogPosition.EARLIEST, abandoned);
         }
 
         /** If the topic itself cannot be read either, the snapshot may be readable again when it can. */
-        private CompletableFuture<PendingAckLog> withoutSnapshot(Set<Long> abandoned, Throwable unreadable) {
+        private CompletableFuture<PendingAckLog> withUnreadableSnapshot(Set<Long> abandoned, Throwable unreadable) {
             PendingAckLog probe = ManagedLedgerLog.ofTopic(parts, LogPosition.EARLIEST, abandoned);
             return probe.read(probe.first(), 1, PROBE_BYTES)
                     .toCompletableFuture()

@@ -76,7 +76,7 @@ final class BufferRecovery implements AbortedTxnProcessor {
                     return null;
                 });
             } else {
-                recovered.complete(null);
+                completeWithoutTransactions();
             }
         });
     }
@@ -86,7 +86,7 @@ final class BufferRecovery implements AbortedTxnProcessor {
         return snapshots.read(TopicName.get(topic.getName()).getNamespace(), snapshot::recoverFromSnapshot);
     }
 
-    private boolean hadTransactions() {
+    boolean hadTransactions() {
         return topic.getManagedLedger().getProperties().containsKey(HAD_TRANSACTIONS);
     }
 
@@ -122,6 +122,18 @@ final class BufferRecovery implements AbortedTxnProcessor {
         if (!hadTransactions()) {
             mark();
         }
+    }
+
+    /** Like {@link #complete}, and writes a snapshot. Pulsar would wait for the next message, and until then each load would read the whole topic. */
+    void completeWithNewSnapshot() {
+        buffer.thenAccept(ready ->
+                ready.getTransactionBufferFuture().thenRun(() -> takeAbortedTxnsSnapshot(ready.getMaxReadPosition())));
+        complete();
+    }
+
+    /** The topic never had a transaction. The buffer writes a snapshot before it accepts the first. */
+    void completeWithoutTransactions() {
+        recovered.complete(null);
     }
 
     /** The buffer fails, and its topic is closed. */
