@@ -19,8 +19,11 @@ import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
  */
 public final class BufferSnapshots {
 
-    /** The property with which the plug-in marks the managed ledger of a topic that has transactions. */
-    private static final String HAD_TRANSACTIONS = "ackRecoveryTransactions";
+    /**
+     * The property with which the plug-in marks the managed ledger of a topic that has transactions. Without it, nothing would distinguish a
+     * topic that has lost its snapshot from one that never had a transaction, whose messages can all be read.
+     */
+    public static final String HAD_TRANSACTIONS = "ackRecoveryTransactions";
 
     private static final String SNAPSHOTS = "/__transaction_buffer_snapshot";
 

@@ -1,5 +1,7 @@
 package io.ackrecovery.pulsar.transactions;
 
+import static io.ackrecovery.log.bookkeeper.BufferSnapshots.HAD_TRANSACTIONS;
+
 import io.ackrecovery.pulsar.store.BrokerSupervision;
 import io.ackrecovery.pulsar.store.BrokerSupervisions;
 import io.ackrecovery.supervisor.policy.Causes;
@@ -29,12 +31,6 @@ import org.slf4j.LoggerFactory;
  */
 final class BufferRecovery implements AbortedTxnProcessor {
     private static final Logger LOG = LoggerFactory.getLogger(BufferRecovery.class);
-
-    /**
-     * A property of the topic's managed ledger. Without it, nothing would distinguish a topic that has lost its snapshot from one that never
-     * had a transaction, whose messages can all be read.
-     */
-    private static final String HAD_TRANSACTIONS = "ackRecoveryTransactions";
 
     private static final int SNAPSHOT_ATTEMPTS = 2;
 
@@ -119,9 +115,7 @@ final class BufferRecovery implements AbortedTxnProcessor {
     /** The buffer has its transactions, and becomes ready. */
     void complete() {
         recovered.complete(PositionFactory.LATEST);
-        if (!hadTransactions()) {
-            mark();
-        }
+        mark();
     }
 
     /** Like {@link #complete}, and writes a snapshot. Pulsar would wait for the next message, and until then each load would read the whole topic. */
@@ -141,7 +135,11 @@ final class BufferRecovery implements AbortedTxnProcessor {
         recovered.completeExceptionally(failure);
     }
 
+    /** Marks the topic as one that has transactions, unless that is done or under way. Never fails. */
     private CompletableFuture<Void> mark() {
+        if (hadTransactions() || marked.getAndSet(true)) {
+            return CompletableFuture.completedFuture(null);
+        }
         CompletableFuture<Void> stored = new CompletableFuture<>();
         topic.getManagedLedger()
                 .asyncSetProperty(
@@ -167,12 +165,9 @@ final class BufferRecovery implements AbortedTxnProcessor {
         return stored;
     }
 
-    /** Before the first snapshot, marks the topic as one that has transactions. */
     @Override
     public CompletableFuture<Void> takeAbortedTxnsSnapshot(Position maxReadPosition) {
-        return hadTransactions() || marked.getAndSet(true)
-                ? snapshot.takeAbortedTxnsSnapshot(maxReadPosition)
-                : mark().thenCompose(none -> snapshot.takeAbortedTxnsSnapshot(maxReadPosition));
+        return mark().thenCompose(none -> snapshot.takeAbortedTxnsSnapshot(maxReadPosition));
     }
 
     @Override
