@@ -9,6 +9,7 @@ import io.ackrecovery.store.checkpoint.CheckpointedSubscription;
 import io.ackrecovery.store.record.AckedPosition;
 import io.ackrecovery.store.record.TopicPosition;
 import io.ackrecovery.store.record.TxnId;
+import io.ackrecovery.supervisor.policy.Causes;
 import io.netty.buffer.ByteBuf;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -125,7 +126,7 @@ record CheckpointedHandle(
 
                     @Override
                     public void deleteFailed(ManagedLedgerException failure, Object context) {
-                        LOG.warn("Cannot store the acknowledgements of {}", cursor, failure);
+                        LOG.warn("Cannot store the acknowledgements of {}: {}", cursor, Causes.text(failure));
                     }
                 },
                 null);
