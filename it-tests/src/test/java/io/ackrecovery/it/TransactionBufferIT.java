@@ -1,5 +1,6 @@
 package io.ackrecovery.it;
 
+import static io.ackrecovery.log.bookkeeper.BufferSnapshots.HAD_TRANSACTIONS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -214,6 +215,29 @@ class TransactionBufferIT {
         failures.set(2);
         broker.client().produce(topic, broker.client().begin(), 10, 1);
         broker.unload(topic);
+        assertThat(delivered(topic))
+                .as("without the message of the open transaction")
+                .isEqualTo(sent);
+    }
+
+    /** A marked topic needs a snapshot. The outage can prevent one, and each load would then read the whole topic again. */
+    @Test
+    void aTopicWithoutTransactionsIsNotMarkedAfterALongOutageOfTheSnapshots() throws Exception {
+        String topic = "persistent://public/default/buffer-read-in-vain";
+        List<Integer> sent = List.of(0, 1, 2);
+        broker.client().subscribe(topic).close();
+        broker.client().produce(topic, sent.size());
+        broker.unload(topic);
+        AtomicInteger failures = failSnapshotReads(topic, 3);
+        try (LogLines lines = new LogLines()) {
+            assertThat(delivered(topic)).isEqualTo(sent);
+            assertThat(readsOfWholeTopic(lines, topic)).hasSize(1);
+        }
+        assertThat(broker.loaded(topic).getManagedLedger().getProperties()).doesNotContainKey(HAD_TRANSACTIONS);
+
+        broker.client().produce(topic, broker.client().begin(), 10, 1);
+        broker.unload(topic);
+        failures.set(3);
         assertThat(delivered(topic))
                 .as("without the message of the open transaction")
                 .isEqualTo(sent);

@@ -28,6 +28,7 @@ public final class BufferTransactions implements RecordHandler<MessageRecord> {
     private final Map<TxnId, LogPosition> open = new LinkedHashMap<>();
     private final Map<TxnId, LogPosition> aborted = new LinkedHashMap<>();
     private final List<LogGap> gaps = new ArrayList<>();
+    private boolean found;
 
     /** @param isAborted whether the transaction was aborted before the first message, according to the snapshot of the buffer */
     public BufferTransactions(Predicate<TxnId> isAborted) {
@@ -50,6 +51,7 @@ public final class BufferTransactions implements RecordHandler<MessageRecord> {
     }
 
     private void apply(MessageRecord record) {
+        found = true;
         TxnId transaction = record.txnId();
         if (record.kind() == Kind.ABORT) {
             aborted.put(transaction, record.position());
@@ -64,6 +66,11 @@ public final class BufferTransactions implements RecordHandler<MessageRecord> {
     @Override
     public void onSkipped(LogGap gap) {
         gaps.add(gap);
+    }
+
+    /** Whether any message or marker belonged to a transaction. */
+    public boolean foundAny() {
+        return found;
     }
 
     /** The first message of each transaction that has not ended, in log order. */

@@ -161,6 +161,9 @@ final class BufferLoadRequest implements LoadRequest {
         buffer.recovered(
                 open,
                 transactions.inDoubt().stream().map(BufferLoadRequest::toPulsar).collect(Collectors.toSet()));
+        if (source == Source.WHOLE_TOPIC && !transactions.foundAny() && !recovery.hadTransactions()) {
+            source = Source.NONE;
+        }
         switch (source) {
             case SNAPSHOT -> recovery.complete();
             case WHOLE_TOPIC -> recovery.completeWithNewSnapshot();
