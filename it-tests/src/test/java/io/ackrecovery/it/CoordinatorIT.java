@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Level;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.Coordinators;
+import io.ackrecovery.it.support.Interception;
 import io.ackrecovery.it.support.JavaProcess;
 import io.ackrecovery.it.support.LogLines;
 import io.ackrecovery.it.support.Pause;
@@ -23,6 +24,8 @@ import java.util.concurrent.TimeUnit;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.transaction.coordinator.TransactionCoordinatorID;
+import org.apache.pulsar.transaction.coordinator.impl.MLTransactionMetadataStore;
 import org.apache.pulsar.transaction.coordinator.proto.TxnStatus;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -277,15 +280,36 @@ class CoordinatorIT {
         }
     }
 
+    /** The broker forgets a timeout if it cannot write the abort to the log, for example without enough bookies. */
+    @Test
+    void aTransactionIsAbortedAlthoughTheBrokerHasForgottenItsTimeout() throws Exception {
+        try (BrokerCluster cluster = new BrokerCluster();
+                RunningBroker running = runWithFastHousekeeping(cluster)) {
+            Coordinators coordinators = Coordinators.of(running.broker());
+            coordinators.loadEventually(0);
+            Interception.wrapField(
+                    MLTransactionMetadataStore.class,
+                    "timeoutTracker",
+                    running.broker()
+                            .getTransactionMetadataStoreService()
+                            .getStores()
+                            .get(TransactionCoordinatorID.get(0)),
+                    (tracker, method, arguments) -> method.getName().equals("addTransaction")
+                            ? null
+                            : Interception.proceed(tracker, method, arguments));
+            coordinators.begin(0, 1);
+            TxnID later = coordinators.begin(0);
+            Pause.until(() -> coordinators.unfinished(0).equals(List.of(later.getLeastSigBits())));
+            assertThat(coordinators.status(later)).isEqualTo(TxnStatus.OPEN);
+        }
+    }
+
     /** As after a failure that it does not retry, for example if a topic needs too long to load. */
     @Test
     void aTransactionIsCommittedAlthoughTheBrokerHasGivenUp() throws Exception {
         String topic = "persistent://public/default/given-up";
         try (BrokerCluster cluster = new BrokerCluster();
-                RunningBroker running = cluster.run(
-                        BrokerCluster.OURS,
-                        conf -> conf.getProperties()
-                                .setProperty("ackRecoverySupervisorHousekeepingInterval", "200ms"))) {
+                RunningBroker running = runWithFastHousekeeping(cluster)) {
             Coordinators coordinators = Coordinators.of(running.broker());
             try (Consumer<Integer> consumer = running.client().subscribe(topic)) {
                 running.client().produce(topic, 2);
@@ -301,5 +325,11 @@ class CoordinatorIT {
                 assertThat(TransactionClient.delivered(consumer)).containsExactly(1);
             }
         }
+    }
+
+    private static RunningBroker runWithFastHousekeeping(BrokerCluster cluster) throws Exception {
+        return cluster.run(
+                BrokerCluster.OURS,
+                conf -> conf.getProperties().setProperty("ackRecoverySupervisorHousekeepingInterval", "200ms"));
     }
 }

@@ -192,12 +192,17 @@ final class CoordinatorLoadRequest implements LoadRequest {
                 .endTransaction(transaction, commit ? TxnAction.COMMIT_VALUE : TxnAction.ABORT_VALUE, false);
     }
 
-    /** The broker logs why an attempt fails. */
+    /** The broker logs why an attempt fails. It takes the times of transactions from the system clock. */
     @Override
     public void endGivenUp() {
-        for (TxnMeta transaction : store.givenUp()) {
+        for (TxnMeta transaction : store.givenUp(System.currentTimeMillis())) {
             LOG.info("Ending transaction {} again, which the broker had given up", transaction.id());
-            end(transaction.id(), transaction.status() == TxnStatus.COMMITTING);
+            TxnStatus status = transaction.status();
+            if (status == TxnStatus.OPEN) {
+                broker.getTransactionMetadataStoreService().endTransactionForTimeout(transaction.id());
+            } else {
+                end(transaction.id(), status == TxnStatus.COMMITTING);
+            }
         }
     }
 

@@ -182,8 +182,9 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
     }
 
     /** See {@link TransactionStore#givenUp}. */
-    List<TxnMeta> givenUp() {
-        return store.givenUp();
+    List<TxnMeta> givenUp(long now) {
+        return store.givenUp(
+                now, id -> inDoubt == null || inDoubt.contains(new TxnId(id.getMostSigBits(), id.getLeastSigBits())));
     }
 
     /** Gives the replayed transactions to the store, which becomes ready. */

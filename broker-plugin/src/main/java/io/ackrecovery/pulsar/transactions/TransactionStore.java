@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.transaction.coordinator.TransactionCoordinatorID;
 import org.apache.pulsar.transaction.coordinator.TransactionTimeoutTracker;
@@ -18,8 +19,8 @@ import org.apache.pulsar.transaction.coordinator.proto.TxnStatus;
 
 /**
  * Pulsar's own store of a coordinator's transactions, which also knows those that the broker has stopped ending. The broker retries only after some
- * failures. Otherwise, for example if a topic needs too long to load, the transaction stays until the coordinator is loaded again, and its cumulative
- * acknowledgement keeps the subscription from accepting another.
+ * failures. Otherwise, for example if a topic needs too long to load or the log cannot be written at a timeout, the transaction stays until the
+ * coordinator is loaded again, and its cumulative acknowledgement keeps the subscription from accepting another.
  */
 class TransactionStore extends MLTransactionMetadataStore {
 
@@ -28,6 +29,8 @@ class TransactionStore extends MLTransactionMetadataStore {
 
     /** The transactions that are ending, with the number of checks that found no attempt. */
     private Map<TxnID, Integer> missed = Map.of();
+
+    private long lastCheck;
 
     TransactionStore(
             TransactionCoordinatorID id,
@@ -50,12 +53,20 @@ class TransactionStore extends MLTransactionMetadataStore {
         return getSlowTransactions(any);
     }
 
-    /** Checks which transactions the broker has stopped ending. Returns each at the 1st, 2nd, 4th, 8th, ... check that finds no attempt. Not thread-safe. */
-    List<TxnMeta> givenUp() {
+    /**
+     * Checks which transactions the broker has stopped ending. Returns each at the 1st, 2nd, 4th, 8th, ... check that finds no attempt. Not thread-safe.
+     *
+     * @param now milliseconds since 1970
+     * @param inDoubt the transactions that must stay open after their timeout
+     */
+    List<TxnMeta> givenUp(long now, Predicate<TxnID> inDoubt) {
         Map<TxnID, Integer> ending = new HashMap<>();
         List<TxnMeta> due = new ArrayList<>();
         for (TxnMeta transaction : unfinished()) {
-            if (transaction.status() == TxnStatus.COMMITTING || transaction.status() == TxnStatus.ABORTING) {
+            TxnStatus status = transaction.status();
+            if (status == TxnStatus.COMMITTING
+                    || status == TxnStatus.ABORTING
+                    || status == TxnStatus.OPEN && hadTimedOut(transaction) && !inDoubt.test(transaction.id())) {
                 boolean tried = read.contains(transaction.id());
                 int checks = missed.getOrDefault(transaction.id(), 0) + (tried ? 0 : 1);
                 ending.put(transaction.id(), checks);
@@ -65,7 +76,13 @@ class TransactionStore extends MLTransactionMetadataStore {
             }
         }
         missed = ending;
+        lastCheck = now;
         read.clear();
         return due;
+    }
+
+    /** Already at the last check, so that the broker has had time to abort it. Despite its name, {@code getTimeoutAt} is a duration. */
+    private boolean hadTimedOut(TxnMeta transaction) {
+        return lastCheck - transaction.getOpenTimestamp() > transaction.getTimeoutAt();
     }
 }

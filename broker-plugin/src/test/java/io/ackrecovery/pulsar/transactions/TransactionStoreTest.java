@@ -14,6 +14,10 @@ import org.junit.jupiter.api.Test;
 
 class TransactionStoreTest {
 
+    /** All transactions begin at 0. */
+    private static final long TIMEOUT = 1_000;
+
+    private final List<TxnID> inDoubt = new ArrayList<>();
     private final List<TxnMeta> unfinished = new ArrayList<>();
     private final TransactionStore store =
             new TransactionStore(
@@ -29,7 +33,7 @@ class TransactionStoreTest {
         add(TxnStatus.ABORTING);
         List<Integer> returned = new ArrayList<>();
         for (int check = 1; check <= 20; check++) {
-            if (!store.givenUp().isEmpty()) {
+            if (!givenUp(TIMEOUT).isEmpty()) {
                 returned.add(check);
             }
         }
@@ -42,9 +46,21 @@ class TransactionStoreTest {
         TxnID ending = add(TxnStatus.COMMITTING);
         for (int i = 0; i < 5; i++) {
             store.getTxnMeta(ending);
-            assertThat(store.givenUp()).isEmpty();
+            assertThat(givenUp(TIMEOUT)).isEmpty();
         }
-        assertThat(store.givenUp()).extracting(TxnMeta::id).containsExactly(ending);
+        assertThat(givenUp(TIMEOUT)).extracting(TxnMeta::id).containsExactly(ending);
+    }
+
+    @Test
+    void aTransactionThatIsStillOpenOneCheckAfterItsTimeoutIsReturnedUnlessItIsInDoubt() {
+        TxnID timedOut = add(TxnStatus.OPEN);
+        inDoubt.add(add(TxnStatus.OPEN));
+        assertThat(givenUp(TIMEOUT + 1)).isEmpty();
+        assertThat(givenUp(TIMEOUT + 2)).extracting(TxnMeta::id).containsExactly(timedOut);
+    }
+
+    private List<TxnMeta> givenUp(long now) {
+        return store.givenUp(now, inDoubt::contains);
     }
 
     /** Pulsar's own class for the state of a transaction is not public. */
@@ -53,7 +69,12 @@ class TransactionStoreTest {
         unfinished.add((TxnMeta) Proxy.newProxyInstance(
                 TxnMeta.class.getClassLoader(),
                 new Class<?>[] {TxnMeta.class},
-                (proxy, method, arguments) -> method.getName().equals("id") ? id : status));
+                (proxy, method, arguments) -> switch (method.getName()) {
+                    case "id" -> id;
+                    case "getOpenTimestamp" -> 0L;
+                    case "getTimeoutAt" -> TIMEOUT;
+                    default -> status;
+                }));
         return id;
     }
 }
