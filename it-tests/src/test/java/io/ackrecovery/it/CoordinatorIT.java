@@ -282,25 +282,37 @@ class CoordinatorIT {
 
     /** The broker forgets a timeout if it cannot write the abort to the log, for example without enough bookies. */
     @Test
-    void aTransactionIsAbortedAlthoughTheBrokerHasForgottenItsTimeout() throws Exception {
+    void aTransactionIsAbortedAlthoughTheBrokerHasForgottenItsTimeoutUnlessItIsInDoubt() throws Exception {
         try (BrokerCluster cluster = new BrokerCluster();
                 RunningBroker running = runWithFastHousekeeping(cluster)) {
             Coordinators coordinators = Coordinators.of(running.broker());
-            coordinators.loadEventually(0);
+            long id = ++lastId;
+            coordinators.load(id);
+            TxnID inDoubt = coordinators.begin(id, 10_000);
+            coordinators.beginMany(id, 2 * BrokerCluster.ENTRIES_PER_LEDGER);
+            long lost = coordinators.ledgers(id).get(1);
+            coordinators.unload(id);
+            running.broker().getBookKeeperClient().deleteLedger(lost);
+            assertThatThrownBy(() -> coordinators.load(id)).hasMessageContaining("ledger " + lost);
+            RecoveryResource recovery = new RecoveryResource(running, Coordinators.log(id));
+            recovery.skip();
+            recovery.awaitRecovered();
+            coordinators.loadEventually(id);
+
             Interception.wrapField(
                     MLTransactionMetadataStore.class,
                     "timeoutTracker",
                     running.broker()
                             .getTransactionMetadataStoreService()
                             .getStores()
-                            .get(TransactionCoordinatorID.get(0)),
+                            .get(TransactionCoordinatorID.get(id)),
                     (tracker, method, arguments) -> method.getName().equals("addTransaction")
                             ? null
                             : Interception.proceed(tracker, method, arguments));
-            coordinators.begin(0, 1);
-            TxnID later = coordinators.begin(0);
-            Pause.until(() -> coordinators.unfinished(0).equals(List.of(later.getLeastSigBits())));
-            assertThat(coordinators.status(later)).isEqualTo(TxnStatus.OPEN);
+            long forgotten = coordinators.begin(id, 10_000).getLeastSigBits();
+            Pause.until(() -> coordinators.unfinished(id).contains(forgotten));
+            Pause.until(() -> !coordinators.unfinished(id).contains(forgotten));
+            assertThat(coordinators.status(inDoubt)).isEqualTo(TxnStatus.OPEN);
         }
     }
 
@@ -328,8 +340,9 @@ class CoordinatorIT {
     }
 
     private static RunningBroker runWithFastHousekeeping(BrokerCluster cluster) throws Exception {
-        return cluster.run(
-                BrokerCluster.OURS,
-                conf -> conf.getProperties().setProperty("ackRecoverySupervisorHousekeepingInterval", "200ms"));
+        return cluster.run(BrokerCluster.OURS, conf -> {
+            BrokerCluster.serveApi(conf);
+            conf.getProperties().setProperty("ackRecoverySupervisorHousekeepingInterval", "200ms");
+        });
     }
 }
