@@ -198,10 +198,7 @@ class TransactionBufferIT {
     @Test
     void aTopicWithoutTransactionsIsNotReadAfterAShortOutageOfTheSnapshots() throws Exception {
         String topic = "persistent://public/default/buffer-unused";
-        List<Integer> sent = List.of(0, 1, 2);
-        broker.client().subscribe(topic).close();
-        broker.client().produce(topic, sent.size());
-        broker.unload(topic);
+        List<Integer> sent = writeWithoutTransactions(topic);
         AtomicInteger failures = failSnapshotReads(topic, 2);
         try (LogLines lines = new LogLines()) {
             assertThat(delivered(topic)).isEqualTo(sent);
@@ -224,10 +221,7 @@ class TransactionBufferIT {
     @Test
     void aTopicWithoutTransactionsIsNotMarkedAfterALongOutageOfTheSnapshots() throws Exception {
         String topic = "persistent://public/default/buffer-read-in-vain";
-        List<Integer> sent = List.of(0, 1, 2);
-        broker.client().subscribe(topic).close();
-        broker.client().produce(topic, sent.size());
-        broker.unload(topic);
+        List<Integer> sent = writeWithoutTransactions(topic);
         AtomicInteger failures = failSnapshotReads(topic, 3);
         try (LogLines lines = new LogLines()) {
             assertThat(delivered(topic)).isEqualTo(sent);
@@ -241,6 +235,15 @@ class TransactionBufferIT {
         assertThat(delivered(topic))
                 .as("without the message of the open transaction")
                 .isEqualTo(sent);
+    }
+
+    /** Returns the messages. The topic is unloaded afterwards. */
+    private static List<Integer> writeWithoutTransactions(String topic) throws Exception {
+        List<Integer> sent = List.of(0, 1, 2);
+        broker.client().subscribe(topic).close();
+        broker.client().produce(topic, sent.size());
+        broker.unload(topic);
+        return sent;
     }
 
     /** Returns how many more reads will fail. Each read lowers it. */
