@@ -66,6 +66,7 @@ public final class BrokerSupervision {
     private static final String RELOADS = "The topic is closed and loaded again. Its clients reconnect automatically.";
 
     private final BrokerSettings settings;
+    private final InstantSource clock;
     private final BatchReads batches;
     private final ActorSystem<Command> system;
     private final ActorRef<BrokerLogs.Command> logs;
@@ -78,6 +79,7 @@ public final class BrokerSupervision {
 
     private BrokerSupervision(
             BrokerSettings settings,
+            InstantSource clock,
             BatchReads batches,
             ActorSystem<Command> system,
             ActorRef<BrokerLogs.Command> logs,
@@ -85,6 +87,7 @@ public final class BrokerSupervision {
             Optional<BrokerPeers> peers,
             AdminServlet api) {
         this.settings = settings;
+        this.clock = clock;
         this.batches = batches;
         this.system = system;
         this.logs = logs;
@@ -102,8 +105,9 @@ public final class BrokerSupervision {
 
     static BrokerSupervision start(BrokerSettings settings, PulsarService broker) {
         RecoverySettings recovery = settings.recovery();
+        InstantSource clock = InstantSource.system();
         RecoveryFeed feed = new RecoveryFeed();
-        RecoveryHistory history = new RecoveryHistory(settings.admin().maxHistory(), InstantSource.system());
+        RecoveryHistory history = new RecoveryHistory(settings.admin().maxHistory(), clock);
         LossBook losses = new LossBook();
         RecoveryMetrics telemetry =
                 RecoveryMetrics.create(broker.getOpenTelemetry().getMeter(), BrokerSupervision::kind);
@@ -140,7 +144,7 @@ public final class BrokerSupervision {
                 history,
                 List.of(broker.getOpenTelemetry().getMeter(), prometheus.meter()));
         BrokerSupervision supervision =
-                new BrokerSupervision(settings, batches, system, logs.get(), checkpoints, peers, api);
+                new BrokerSupervision(settings, clock, batches, system, logs.get(), checkpoints, peers, api);
         supervision.watch(settings.checkpoints().interval(), checkpoints::check);
         return supervision;
     }
@@ -254,6 +258,11 @@ public final class BrokerSupervision {
 
     BrokerSettings brokerSettings() {
         return settings;
+    }
+
+    /** The clock from which the broker takes the times of transactions. */
+    public InstantSource clock() {
+        return clock;
     }
 
     public BatchReads batches() {

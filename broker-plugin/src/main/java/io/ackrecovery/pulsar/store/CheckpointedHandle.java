@@ -54,7 +54,7 @@ record CheckpointedHandle(
         synchronized (handle) {
             StockInternals.individualAcks(handle)
                     .forEach((transaction, positions) -> open.put(
-                            new TxnId(transaction.getMostSigBits(), transaction.getLeastSigBits()),
+                            TxnIds.fromPulsar(transaction),
                             positions.values().stream()
                                     .map(position -> acked(position, batchSize(position)))
                                     .toList()));

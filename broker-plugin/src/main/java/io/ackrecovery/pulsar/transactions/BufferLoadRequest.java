@@ -13,6 +13,7 @@ import io.ackrecovery.pulsar.logs.BrokerLog;
 import io.ackrecovery.pulsar.logs.BrokerLogs;
 import io.ackrecovery.pulsar.logs.LoadRequest;
 import io.ackrecovery.pulsar.store.BrokerSupervision;
+import io.ackrecovery.pulsar.store.TxnIds;
 import io.ackrecovery.store.BufferTransactions;
 import io.ackrecovery.store.LogRecovery;
 import io.ackrecovery.store.TransactionRecovery;
@@ -76,11 +77,8 @@ final class BufferLoadRequest implements LoadRequest {
         this.supervision = supervision;
         this.snapshot = snapshot;
         log = LogKind.bufferOf(TopicName.get(topic.getName()).getPersistenceNamingEncoding());
-        transactions = new BufferTransactions(transaction -> recovery.checkAbortedTransaction(toPulsar(transaction)));
-    }
-
-    private static TxnID toPulsar(TxnId transaction) {
-        return new TxnID(transaction.mostBits(), transaction.leastBits());
+        transactions =
+                new BufferTransactions(transaction -> recovery.checkAbortedTransaction(TxnIds.toPulsar(transaction)));
     }
 
     private static Position toPulsar(LogPosition position) {
@@ -155,12 +153,11 @@ final class BufferLoadRequest implements LoadRequest {
         transactions
                 .aborted()
                 .forEach((transaction, marker) ->
-                        recovery.putAbortedTxnAndPosition(toPulsar(transaction), toPulsar(marker)));
+                        recovery.putAbortedTxnAndPosition(TxnIds.toPulsar(transaction), toPulsar(marker)));
         Map<TxnID, Position> open = new LinkedHashMap<>();
-        transactions.open().forEach((transaction, first) -> open.put(toPulsar(transaction), toPulsar(first)));
+        transactions.open().forEach((transaction, first) -> open.put(TxnIds.toPulsar(transaction), toPulsar(first)));
         buffer.recovered(
-                open,
-                transactions.inDoubt().stream().map(BufferLoadRequest::toPulsar).collect(Collectors.toSet()));
+                open, transactions.inDoubt().stream().map(TxnIds::toPulsar).collect(Collectors.toSet()));
         if (source == Source.WHOLE_TOPIC && !transactions.foundAny() && !recovery.hadTransactions()) {
             source = Source.NONE;
         }
@@ -185,17 +182,14 @@ final class BufferLoadRequest implements LoadRequest {
     @Override
     public List<TxnId> doubtful() {
         return buffer.getTransactionBufferFuture().isDone()
-                ? buffer.inDoubt().stream()
-                        .map(transaction -> new TxnId(transaction.getMostSigBits(), transaction.getLeastSigBits()))
-                        .sorted()
-                        .toList()
+                ? buffer.inDoubt().stream().map(TxnIds::fromPulsar).sorted().toList()
                 : List.copyOf(transactions.open().keySet());
     }
 
     @Override
     public CompletionStage<Void> end(TxnId transaction, boolean commit) {
         return doubtful().contains(transaction)
-                ? buffer.decide(toPulsar(transaction), commit)
+                ? buffer.decide(TxnIds.toPulsar(transaction), commit)
                 : LoadRequest.super.end(transaction, commit);
     }
 

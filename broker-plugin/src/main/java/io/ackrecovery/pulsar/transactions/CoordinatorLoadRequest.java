@@ -10,6 +10,7 @@ import io.ackrecovery.pulsar.logs.BrokerLog;
 import io.ackrecovery.pulsar.logs.BrokerLogs;
 import io.ackrecovery.pulsar.logs.LoadRequest;
 import io.ackrecovery.pulsar.store.BrokerSupervision;
+import io.ackrecovery.pulsar.store.TxnIds;
 import io.ackrecovery.store.LogRecovery;
 import io.ackrecovery.store.TransactionRecovery;
 import io.ackrecovery.store.record.TxnId;
@@ -184,7 +185,7 @@ final class CoordinatorLoadRequest implements LoadRequest {
         if (!store.doubtful().contains(transaction)) {
             return LoadRequest.super.end(transaction, commit);
         }
-        return end(new TxnID(transaction.mostBits(), transaction.leastBits()), commit);
+        return end(TxnIds.toPulsar(transaction), commit);
     }
 
     private CompletableFuture<Void> end(TxnID transaction, boolean commit) {
@@ -192,10 +193,10 @@ final class CoordinatorLoadRequest implements LoadRequest {
                 .endTransaction(transaction, commit ? TxnAction.COMMIT_VALUE : TxnAction.ABORT_VALUE, false);
     }
 
-    /** The broker logs why an attempt fails. It takes the times of transactions from the system clock. */
+    /** The broker logs why an attempt fails. */
     @Override
     public void endGivenUp() {
-        for (TxnMeta transaction : store.givenUp(System.currentTimeMillis())) {
+        for (TxnMeta transaction : store.givenUp(supervision.clock().millis())) {
             LOG.info("Ending transaction {} again, which the broker had given up", transaction.id());
             TxnStatus status = transaction.status();
             if (status == TxnStatus.OPEN) {

@@ -4,6 +4,7 @@ import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.bookkeeper.LogParts;
 import io.ackrecovery.pulsar.logs.LoadRequest;
 import io.ackrecovery.pulsar.store.StockInternals;
+import io.ackrecovery.pulsar.store.TxnIds;
 import io.ackrecovery.store.CoordinatorTransactions;
 import io.ackrecovery.store.CoordinatorTransactions.Unfinished;
 import io.ackrecovery.store.record.CoordinatorRecord;
@@ -13,6 +14,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.util.Timer;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -71,7 +73,7 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
     private volatile LogParts parts;
     private volatile TransactionLogReplayCallback replay;
     private volatile boolean released;
-    private volatile List<TxnId> inDoubt;
+    private volatile Set<TxnId> inDoubt;
 
     /** @param config the configuration with which the log must be opened */
     CoordinatorStore(
@@ -171,7 +173,7 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
             return transactions.open();
         }
         if (store.getState() != MLTransactionMetadataStore.State.Ready) {
-            return inDoubt;
+            return List.copyOf(inDoubt);
         }
         Set<Long> unfinished = store.unfinished().stream()
                 .map(transaction -> transaction.id().getLeastSigBits())
@@ -183,8 +185,7 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
 
     /** See {@link TransactionStore#givenUp}. */
     List<TxnMeta> givenUp(long now) {
-        return store.givenUp(
-                now, id -> inDoubt == null || inDoubt.contains(new TxnId(id.getMostSigBits(), id.getLeastSigBits())));
+        return store.givenUp(now, id -> inDoubt == null || inDoubt.contains(TxnIds.fromPulsar(id)));
     }
 
     /** Gives the replayed transactions to the store, which becomes ready. */
@@ -193,7 +194,7 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
         inDoubt = unfinished.stream()
                 .filter(Unfinished::inDoubt)
                 .map(transaction -> transaction.records().get(0).txnId())
-                .toList();
+                .collect(Collectors.toCollection(LinkedHashSet::new));
         return reserveIds().thenRun(() -> {
             unfinished.forEach(this::publish);
             replay.replayComplete();
