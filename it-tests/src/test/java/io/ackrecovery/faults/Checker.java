@@ -121,7 +121,7 @@ final class Checker {
     }
 
     /**
-     * Checks one subscription.
+     * Checks one subscription. Several threads may do so at the same time.
      *
      * @param delivered the messages with their values; the value of a message that was sent in a transaction begins with the transaction
      */
@@ -180,12 +180,12 @@ final class Checker {
         });
     }
 
-    private void addEffect(String transaction, boolean tookEffect) {
+    private synchronized void addEffect(String transaction, boolean tookEffect) {
         effects.computeIfAbsent(transaction, unused -> new HashSet<>()).add(tookEffect);
     }
 
     /** Checks the transactions with an unknown outcome. Call this after {@link #check} for all subscriptions. */
-    List<Violation> checkUnknown() {
+    synchronized List<Violation> checkUnknown() {
         return effects.entrySet().stream()
                 .filter(effect -> effect.getValue().size() > 1)
                 .map(effect -> new Violation(Rule.HALF_COMMITTED, "transaction", "its parts differ", effect.getKey()))

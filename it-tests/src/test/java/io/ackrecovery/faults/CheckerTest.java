@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -64,6 +65,24 @@ class CheckerTest {
         assertThat(check(Application.SINGLE)).isEmpty();
         assertThat(check(Application.SINGLE, 0, 1)).isEmpty();
         assertThat(check(Application.SINGLE, 1)).containsExactly(Rule.HALF_COMMITTED);
+    }
+
+    @Test
+    void findsEachHalfCommittedTransactionIfSubscriptionsAreCheckedAtTheSameTime() {
+        int transactions = 20_000;
+        for (int i = 0; i < transactions; i++) {
+            acknowledged("unknown-" + i, i);
+            add(What.SENT, Application.RESULTS, new MessageKey(1, i, 0), "unknown-" + i);
+            add(What.COMMITTING, null, null, "unknown-" + i);
+        }
+        Checker checker = new Checker(history);
+
+        CompletableFuture<?> results =
+                CompletableFuture.runAsync(() -> checker.check(Application.RESULTS, "reader", Map.of()));
+        checker.check(TOPIC, Application.SINGLE, Map.of());
+        results.join();
+
+        assertThat(checker.checkUnknown().size()).isEqualTo(transactions);
     }
 
     @Test

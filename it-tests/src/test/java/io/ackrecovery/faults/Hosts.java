@@ -4,10 +4,10 @@ import io.ackrecovery.it.support.FreePort;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The hosts of a cluster. If possible, each is a network namespace, and connections between any two can be cut. If not, all are 127.0.0.1
@@ -23,7 +23,7 @@ final class Hosts {
     private static final String UNUSED_MAC = "02:00:00:00:00:ff";
 
     private final Map<String, Integer> numbers = new LinkedHashMap<>();
-    private final Map<String, Integer> ports = new HashMap<>();
+    private final Map<String, Integer> ports = new ConcurrentHashMap<>();
     private final List<List<String>> cuts = new ArrayList<>();
 
     Hosts(List<String> names) throws IOException, InterruptedException {

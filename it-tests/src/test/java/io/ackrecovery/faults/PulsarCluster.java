@@ -19,7 +19,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -70,8 +69,8 @@ final class PulsarCluster implements AutoCloseable {
     private final Map<String, JavaProcess> processes = new ConcurrentHashMap<>();
     private final Map<JavaProcess, ServerDefects> defects = new WeakHashMap<>();
     private final Set<String> stopped = new HashSet<>();
-    private final Map<String, String> providers = new HashMap<>();
-    private final Map<String, Integer> generations = new HashMap<>();
+    private final Map<String, String> providers = new ConcurrentHashMap<>();
+    private final Map<String, Integer> generations = new ConcurrentHashMap<>();
     private final Consumer<String> restarted;
     private final ScheduledExecutorService operator = Executors.newSingleThreadScheduledExecutor();
     private String[] application;
