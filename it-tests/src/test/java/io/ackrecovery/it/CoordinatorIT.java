@@ -61,9 +61,7 @@ class CoordinatorIT {
         long id = ++lastId;
         ours.load(id);
         ours.beginMany(id, 35);
-        long lost = ours.ledgers(id).get(1);
-        ours.unload(id);
-        broker.broker().getBookKeeperClient().deleteLedger(lost);
+        long lost = loseSecondLedger(broker, ours, id);
 
         try (LogLines lines = LogLines.withBroker()) {
             CompletableFuture<Void> looping = stock.connect(id);
@@ -271,9 +269,7 @@ class CoordinatorIT {
                 RunningBroker damaged = cluster.run(BrokerCluster.OURS)) {
             Coordinators coordinators = Coordinators.of(damaged.broker());
             coordinators.beginMany(0, 25);
-            long lost = coordinators.ledgers(0).get(1);
-            coordinators.unload(0);
-            damaged.broker().getBookKeeperClient().deleteLedger(lost);
+            long lost = loseSecondLedger(damaged, coordinators, 0);
 
             assertThatThrownBy(() -> new TransactionClient(damaged.broker(), Duration.ofSeconds(3)))
                     .hasMessageContaining("ledger " + lost);
@@ -290,9 +286,7 @@ class CoordinatorIT {
             coordinators.load(id);
             TxnID inDoubt = coordinators.begin(id, 10_000);
             coordinators.beginMany(id, 2 * BrokerCluster.ENTRIES_PER_LEDGER);
-            long lost = coordinators.ledgers(id).get(1);
-            coordinators.unload(id);
-            running.broker().getBookKeeperClient().deleteLedger(lost);
+            long lost = loseSecondLedger(running, coordinators, id);
             assertThatThrownBy(() -> coordinators.load(id)).hasMessageContaining("ledger " + lost);
             RecoveryResource recovery = new RecoveryResource(running, Coordinators.log(id));
             recovery.skip();
@@ -337,6 +331,14 @@ class CoordinatorIT {
                 assertThat(TransactionClient.delivered(consumer)).containsExactly(1);
             }
         }
+    }
+
+    /** Unloads the coordinator first. Returns the id of the ledger. */
+    private static long loseSecondLedger(RunningBroker running, Coordinators coordinators, long id) throws Exception {
+        long lost = coordinators.ledgers(id).get(1);
+        coordinators.unload(id);
+        running.broker().getBookKeeperClient().deleteLedger(lost);
+        return lost;
     }
 
     private static RunningBroker runWithFastHousekeeping(BrokerCluster cluster) throws Exception {
