@@ -50,11 +50,16 @@ final class Checker {
     /**
      * @param transaction that was not treated as it should, or null
      * @param received the message that the application got again; null for all other violations
+     * @param missing the message that a subscription does not deliver at the end; null for all other violations
      */
-    record Violation(Rule rule, String where, String detail, String transaction, Event received) {
+    record Violation(Rule rule, String where, String detail, String transaction, Event received, MessageKey missing) {
 
         Violation(Rule rule, String where, String detail, String transaction) {
-            this(rule, where, detail, transaction, null);
+            this(rule, where, detail, transaction, null, null);
+        }
+
+        Violation seen(String when) {
+            return new Violation(rule, where, detail + ", " + when, transaction, received, missing);
         }
     }
 
@@ -132,8 +137,8 @@ final class Checker {
         for (MessageKey message : expected(topic, subscription)) {
             if (!delivered.containsKey(message)) {
                 String transaction = isResult ? results.get(topic).get(message) : splitBatch(where, message);
-                violations.add(
-                        new Violation(isResult ? Rule.RESULT_LOST : Rule.LOST, where, message.toString(), transaction));
+                Rule rule = isResult ? Rule.RESULT_LOST : Rule.LOST;
+                violations.add(new Violation(rule, where, message.toString(), transaction, null, message));
             }
         }
         if (isResult) {
@@ -213,7 +218,8 @@ final class Checker {
                                 event.where(),
                                 "%s at %tT".formatted(event.message(), event.at()),
                                 transaction,
-                                event)));
+                                event,
+                                null)));
             }
         }
         sent.forEach((topic, messages) -> {

@@ -231,10 +231,7 @@ public final class FaultRun {
             threads.shutdownNow();
         }
         violations.addAll(checker.checkUnknown());
-        return violations.stream()
-                .map(violation -> new Violation(
-                        violation.rule(), violation.where(), violation.detail() + ", " + when, violation.transaction()))
-                .toList();
+        return violations.stream().map(violation -> violation.seen(when)).toList();
     }
 
     private List<Violation> check(Checker checker, String topic, String subscription) throws Exception {

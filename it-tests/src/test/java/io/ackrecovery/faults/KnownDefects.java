@@ -5,6 +5,7 @@ import io.ackrecovery.faults.Checker.Violation;
 import io.ackrecovery.faults.Event.What;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -34,7 +35,9 @@ final class KnownDefects {
         /** A broker has not noticed yet that another one has taken over a topic, and delivers what has been acknowledged there. */
         FORMER_OWNER,
         /** The last message of a batch is acknowledged while the batch is being read. All its messages are delivered. Nothing is logged. */
-        WHOLE_BATCH
+        WHOLE_BATCH,
+        /** A ledger has one entry more than its topic has counted. The cursor then overlooks the first entry of the next ledger. */
+        UNCOUNTED_ENTRY
     }
 
     private static final Pattern ABORTED_BY_TOPIC =
@@ -44,12 +47,16 @@ final class KnownDefects {
     private static final Pattern CURSOR =
             Pattern.compile("^(?=.*public/default/persistent/([\\w-]+))(?=.*cursor[ =]([\\w-]+))");
 
+    private static final Pattern CLOSED_LEDGER = Pattern.compile("Closing ledger (?:.*ledgerId=)?(\\d+)");
+
     /** @param at milliseconds since 1970 */
     private record Rewind(String subscription, long at) {}
 
     private final List<Event> history;
     private final Map<String, Defect> byTransaction = new HashMap<>();
     private final List<Rewind> rewinds = new ArrayList<>();
+    /** Ledgers whose writer has given up because it could not reach ZooKeeper. */
+    private final Set<Long> abandoned = new HashSet<>();
     /** By transaction: when the application requested the commit. */
     private final Map<String, Long> commits;
 
@@ -86,6 +93,8 @@ final class KnownDefects {
                         .forEach(cursor -> rewinds.add(new Rewind(
                                 Event.subscription("persistent://public/default/" + cursor.group(1), cursor.group(2)),
                                 timeOf(line))));
+            } else if (line.contains("ERROR LedgerHandle") && line.contains("ZKException")) {
+                CLOSED_LEDGER.matcher(line).results().forEach(ledger -> abandoned.add(Long.valueOf(ledger.group(1))));
             }
             ownership.read(broker, line);
             previous = line;
@@ -124,6 +133,9 @@ final class KnownDefects {
         }
         if (rule == Rule.LOST && replayedByStock.contains(violation.transaction())) {
             return Optional.of(Defect.REST_OF_BATCH);
+        }
+        if (rule == Rule.LOST && followsUncountedEntry(violation.where(), violation.missing())) {
+            return Optional.of(Defect.UNCOUNTED_ENTRY);
         }
         return Optional.ofNullable(byTransaction.get(violation.transaction()));
     }
@@ -167,6 +179,22 @@ final class KnownDefects {
         }
         return committed.keySet().containsAll(batch)
                 && committed.values().stream().anyMatch(commit -> commit >= connected);
+    }
+
+    /** Whether this is in the first entry of its ledger, and the entry before it was delivered although its write had failed. */
+    private boolean followsUncountedEntry(String where, MessageKey missing) {
+        if (missing == null || missing.entry() > 0) {
+            return false;
+        }
+        return history.stream()
+                .filter(event -> event.what() == What.RECEIVED && event.where().equals(where))
+                .map(Event::message)
+                .filter(message -> message.ledger() < missing.ledger())
+                .max(Comparator.naturalOrder())
+                .filter(previous -> abandoned.contains(previous.ledger()))
+                .filter(previous -> history.stream()
+                        .noneMatch(event -> event.what() == What.SENT && previous.equals(event.message())))
+                .isPresent();
     }
 
     /** The time of the last such event of the same subscription, up to the given one; 0 if there is none. */

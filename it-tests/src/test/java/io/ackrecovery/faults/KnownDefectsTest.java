@@ -88,6 +88,47 @@ class KnownDefectsTest {
         assertThat(causeOf(Rule.ACKNOWLEDGED_TWICE, "in-0/single", null)).isEmpty();
     }
 
+    @Test
+    void anUncountedEntryExplainsOnlyTheLossOfTheNextEntry() {
+        KnownDefects uncounted = new KnownDefects(
+                List.of(
+                        event(What.RECEIVED, "single", "10:5:0"),
+                        event(What.RECEIVED, "single", "20:5:0"),
+                        event(What.SENT, "in-0", "30:5:0"),
+                        event(What.RECEIVED, "single", "30:5:0"),
+                        event(What.RECEIVED, "single", "40:5:0")),
+                0);
+        uncounted.read("broker-1", """
+                ERROR LedgerHandle Closing ledger 10 due to ZKException: Error while using ZooKeeper
+                ERROR LedgerHandle Closing ledger due to error {ledgerId=20, managedLedger=public/default/persistent/in-0, rc=ZKException: Error while using ZooKeeper}
+                ERROR LedgerHandle Closing ledger 30 due to ZKException: Error while using ZooKeeper
+                ERROR LedgerHandle Closing ledger 40 due to LedgerFencedException: Ledger has been fenced off
+                """.lines());
+
+        assertThat(uncounted.causeOf(lost("single", "20:0:12"))).contains(Defect.UNCOUNTED_ENTRY);
+        assertThat(uncounted.causeOf(lost("single", "30:0:0"))).contains(Defect.UNCOUNTED_ENTRY);
+        assertThat(uncounted.causeOf(lost("single", "20:1:0")))
+                .as("a later entry")
+                .isEmpty();
+        assertThat(uncounted.causeOf(lost("other", "20:0:0")))
+                .as("another subscription")
+                .isEmpty();
+        assertThat(uncounted.causeOf(lost("single", "40:0:0")))
+                .as("after a confirmed entry")
+                .isEmpty();
+        assertThat(uncounted.causeOf(lost("single", "50:0:0")))
+                .as("after a takeover")
+                .isEmpty();
+    }
+
+    private static Event event(What what, String where, String message) {
+        return new Event(0, what, where, MessageKey.parse(message), null, null, 0);
+    }
+
+    private static Violation lost(String where, String message) {
+        return new Violation(Rule.LOST, where, "", null, null, MessageKey.parse(message));
+    }
+
     private static Event commit(String transaction, String time) {
         return new Event(Instant.parse(time).toEpochMilli(), What.COMMITTING, null, null, null, transaction, 0);
     }
@@ -96,7 +137,7 @@ class KnownDefectsTest {
         long at = Instant.parse(time).toEpochMilli();
         String where = "persistent://public/default/" + subscription;
         Event received = new Event(at, What.RECEIVED, where, new MessageKey(1, 0, 0), null, null, 0);
-        return defects.causeOf(new Violation(Rule.DELIVERED_AGAIN, where, "", EARLY, received));
+        return defects.causeOf(new Violation(Rule.DELIVERED_AGAIN, where, "", EARLY, received, null));
     }
 
     private Optional<Defect> causeOf(Rule rule, String subscription, String transaction) {

@@ -100,6 +100,28 @@ class UnloadIT {
         }
     }
 
+    /** The first ledger of the log stays open in BookKeeper, and has one entry more than the managed ledger knows. */
+    @Test
+    void anUncountedEntryDoesNotChangeTheReplay(BrokerCluster cluster) throws Exception {
+        String topic = "persistent://public/default/uncounted-ack";
+        try (RunningBroker ours = cluster.run(BrokerCluster.OURS)) {
+            Transaction open = ours.client().begin();
+            try (Consumer<Integer> consumer = ours.client().subscribe(topic)) {
+                ours.client().produce(topic, ACKED + 1);
+                TransactionClient.ack(consumer, open, 1);
+                ours.tap().leaveUncountedEntry(ours.ledgersOfLog(topic).get(0));
+                TransactionClient.ack(consumer, open, ACKED - 1);
+            }
+            assertThat(ours.ledgersOfLog(topic)).hasSize(2);
+            ours.unload(topic);
+            TransactionClient.commit(open);
+
+            try (Consumer<Integer> consumer = ours.client().subscribe(topic)) {
+                assertThat(ours.client().deliveredBeforeNext(consumer)).containsExactly(ACKED);
+            }
+        }
+    }
+
     private static void assertNoLedgerIsOpenedForThreeSeconds(RunningBroker ours) {
         List<String> created = ours.tap().created();
         int lookups = ours.tap().lookups();

@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -38,6 +39,7 @@ public final class BookKeeperTap {
     private final Map<Long, AtomicInteger> readsToFail = new ConcurrentHashMap<>();
     private final Map<Long, AtomicInteger> addsToFail = new ConcurrentHashMap<>();
     private final Map<String, AtomicInteger> creationsToFail = new ConcurrentHashMap<>();
+    private final Set<Long> unconfirmed = ConcurrentHashMap.newKeySet();
 
     private BookKeeperTap(BookKeeper client) {
         this.client = client;
@@ -109,10 +111,23 @@ public final class BookKeeperTap {
         addsToFail.put(ledger, new AtomicInteger(1));
     }
 
+    /**
+     * Lets the bookie store the next entry of this ledger, but loses its response, and ZooKeeper fails when the writer closes the ledger. The managed
+     * ledger does not count the entry and writes it again, to its next ledger. A reader that recovers the ledger finds it.
+     */
+    public void leaveUncountedEntry(long ledger) {
+        unconfirmed.add(ledger);
+    }
+
     private Object onMetadataCall(Object real, Method method, Object[] arguments) throws Throwable {
         if (method.getName().equals("readLedgerMetadata")) {
             lookups.computeIfAbsent((Long) arguments[0], first -> new AtomicInteger())
                     .incrementAndGet();
+        } else if (method.getName().equals("writeLedgerMetadata") && unconfirmed.contains(arguments[0])) {
+            if (((LedgerMetadata) arguments[1]).getState() != LedgerMetadata.State.IN_RECOVERY) {
+                return CompletableFuture.failedFuture(new BKException.ZKException());
+            }
+            unconfirmed.remove(arguments[0]);
         } else if (method.getName().equals("createLedgerMetadata")) {
             Map<String, byte[]> purpose = ((LedgerMetadata) arguments[1]).getCustomMetadata();
             byte[] managedLedger = purpose.get("pulsar/managed-ledger");
@@ -140,6 +155,10 @@ public final class BookKeeperTap {
                     Interception.wrap(answers, arguments[request.callback()], this::countFailure);
         }
         long ledger = (Long) arguments[1];
+        if (add && unconfirmed.contains(ledger)) {
+            arguments[request.callback()] =
+                    Interception.wrap(answers, arguments[request.callback()], BookKeeperTap::loseResponse);
+        }
         if (!takeOne((add ? addsToFail : readsToFail).get(ledger))) {
             return Interception.proceed(real, method, arguments);
         }
@@ -164,6 +183,11 @@ public final class BookKeeperTap {
         if (answer != null && answer.length > 0 && !answer[0].equals(BKException.Code.OK)) {
             failedReads.incrementAndGet();
         }
+        return Interception.proceed(callback, method, answer);
+    }
+
+    private static Object loseResponse(Object callback, Method method, Object[] answer) throws Throwable {
+        answer[0] = UNAVAILABLE;
         return Interception.proceed(callback, method, answer);
     }
 

@@ -26,11 +26,11 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.function.Executable;
 
 /**
- * Shows two defects of Pulsar's dispatchers that fault tests have found. They need a slow read, but neither the plug-in nor a transaction. If one of
+ * Shows defects of Pulsar's dispatchers and cursors that fault tests have found. They need neither the plug-in nor a transaction. If one of
  * these tests fails on a new version, Pulsar has fixed the defect, and the fault test should no longer allow for it.
  */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
-class StockDispatcherIT {
+class StockDefectsIT {
 
     /** Not the shared one, because a stock broker can hang at the logs of other tests. */
     @AutoClose
@@ -100,6 +100,30 @@ class StockDispatcherIT {
             assertThat(TransactionClient.receive(consumer, 1))
                     .map(Message::getValue)
                     .containsExactly(2);
+        }
+    }
+
+    @Test
+    void dropsTheMessageAfterAnUncountedEntry() throws Exception {
+        String topic = "persistent://public/default/uncounted-entry";
+        stock.client().subscribe(topic).close();
+        stock.client().produce(topic, 0, 1);
+        stock.tap().leaveUncountedEntry(stock.ledgersOf(topic).get(0));
+        stock.client().produce(topic, 1, 2);
+        stock.unload(topic);
+
+        try (Consumer<Integer> consumer = stock.client().subscribe(topic)) {
+            List<Message<Integer>> messages = TransactionClient.receive(consumer, 4);
+            assertThat(messages).map(Message::getValue).containsExactly(0, 1, 1, 2);
+            ManagedCursor cursor = stock.subscription(topic).getCursor();
+            consumer.acknowledge(messages.get(0));
+            consumer.acknowledge(messages.get(1));
+            Pause.until(() -> cursor.getMarkDeletedPosition().getEntryId() == 1);
+            consumer.acknowledge(messages.get(3));
+
+            // Also past the first entry of the second ledger, which nobody has acknowledged.
+            Pause.until(() -> cursor.getMarkDeletedPosition()
+                    .equals(cursor.getManagedLedger().getLastConfirmedEntry()));
         }
     }
 
