@@ -23,6 +23,8 @@ final class ServerDefects {
     private static final String BOOKIE_CLOSED = "Closed component bookie-server in shutdown hook";
     private static final String WATCH_LOST = "Failed to recreate persistent watch";
     private static final String WATCH_RENEWED = "session has been re-established";
+    private static final List<String> SESSION_LOST = List.of("server has expired", "Notifying session is lost");
+    private static final String SESSION_REPLACED = "Reconnecting zookeeper";
 
     /** A client that still tries to renew its watch does so about once per session timeout. */
     private static final Duration RENEWAL = Duration.ofSeconds(20);
@@ -30,14 +32,12 @@ final class ServerDefects {
     private String last = "";
     /** Null while the client has a watch. */
     private Instant watchLost;
+    /** Whether the client has renewed its watch since it last knew that its session was lost. */
+    private boolean renewed;
 
     /** Takes what was logged since the last call, and returns the reason for a restart. */
     Optional<String> check(String added, Instant now) {
-        int lost = added.lastIndexOf(WATCH_LOST);
-        int renewed = added.lastIndexOf(WATCH_RENEWED);
-        if (lost != renewed) {
-            watchLost = lost > renewed ? now : null;
-        }
+        added.lines().forEach(line -> followWatch(line, now));
         last += added;
         if (last.contains(BOOKIE_CLOSED)) {
             return Optional.of("has shut down");
@@ -47,6 +47,17 @@ final class ServerDefects {
             return Optional.of("has lost its watch in ZooKeeper");
         }
         return loops() ? Optional.of("is in an endless loop") : Optional.empty();
+    }
+
+    private void followWatch(String line, Instant now) {
+        if (line.contains(WATCH_RENEWED)) {
+            renewed = true;
+            watchLost = null;
+        } else if (SESSION_LOST.stream().anyMatch(line::contains)) {
+            renewed = false;
+        } else if (line.contains(WATCH_LOST) || renewed && line.contains(SESSION_REPLACED)) {
+            watchLost = now;
+        }
     }
 
     private boolean loops() {

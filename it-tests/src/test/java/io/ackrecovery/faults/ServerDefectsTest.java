@@ -11,6 +11,9 @@ class ServerDefectsTest {
     private static final String LOST = "00:20:03.995 ERROR Failed to recreate persistent watch on ZooKeeper\n";
     private static final String RENEWED = "00:20:04.004 INFO Metadata store session has been re-established.\n";
     private static final String RECONNECTED = "00:20:04.004 INFO Metadata store connection has been re-established.\n";
+    private static final String EXPIRED =
+            "00:20:05.000 ERROR ZooKeeper client connection to the ZooKeeper server has expired!\n";
+    private static final String NEW_SESSION = "00:20:06.008 INFO Reconnecting zookeeper 10.99.0.2:2181.\n";
 
     private final ServerDefects defects = new ServerDefects();
 
@@ -18,6 +21,19 @@ class ServerDefectsTest {
     void aServerThatReconnectsWithoutItsWatchNeedsARestart() {
         assertThat(check(RENEWED + LOST + RECONNECTED, 0)).isEmpty();
         assertThat(check("", 30)).contains("has lost its watch in ZooKeeper");
+    }
+
+    @Test
+    void aServerThatReplacesAWorkingSessionNeedsARestart() {
+        assertThat(check(EXPIRED + NEW_SESSION + RENEWED, 0)).isEmpty();
+        assertThat(check(NEW_SESSION, 3)).isEmpty();
+        assertThat(check("", 30)).contains("has lost its watch in ZooKeeper");
+    }
+
+    @Test
+    void aServerThatReplacesAnExpiredSessionIsLeftAlone() {
+        assertThat(check(RENEWED + EXPIRED + NEW_SESSION, 0)).isEmpty();
+        assertThat(check("", 100)).isEmpty();
     }
 
     @Test
