@@ -36,7 +36,7 @@ final class KnownDefects {
         FORMER_OWNER,
         /** The last message of a batch is acknowledged while the batch is being read. All its messages are delivered. Nothing is logged. */
         WHOLE_BATCH,
-        /** A ledger has one entry more than its topic has counted. The cursor then overlooks the first entry of the next ledger. */
+        /** A ledger has one entry more than its topic has counted. The mark-delete position then skips the first entry of the next ledger. */
         UNCOUNTED_ENTRY
     }
 

@@ -121,7 +121,7 @@ class StockDefectsIT {
             Pause.until(() -> cursor.getMarkDeletedPosition().getEntryId() == 1);
             consumer.acknowledge(messages.get(3));
 
-            // Also past the first entry of the second ledger, which nobody has acknowledged.
+            // The mark-delete position skips the unacknowledged first entry of the second ledger.
             Pause.until(() -> cursor.getMarkDeletedPosition()
                     .equals(cursor.getManagedLedger().getLastConfirmedEntry()));
         }
