@@ -13,16 +13,20 @@ import io.ackrecovery.it.support.RecoveryResource;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.SharedCluster;
 import io.ackrecovery.it.support.TransactionClient;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.service.Topic;
 import org.apache.pulsar.broker.service.TransactionBufferSnapshotServiceFactory;
+import org.apache.pulsar.broker.service.persistent.PersistentTopic;
 import org.apache.pulsar.broker.transaction.buffer.TransactionBufferProvider;
 import org.apache.pulsar.broker.transaction.buffer.impl.TableView;
 import org.apache.pulsar.broker.transaction.buffer.impl.TopicTransactionBufferProvider;
@@ -31,8 +35,11 @@ import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.client.impl.PulsarClientImpl;
 import org.apache.pulsar.client.impl.conf.ClientConfigurationData;
+import org.apache.pulsar.client.impl.transaction.TransactionImpl;
+import org.apache.pulsar.common.api.proto.MessageMetadata;
 import org.apache.pulsar.common.api.proto.TxnAction;
 import org.apache.pulsar.common.naming.TopicName;
+import org.apache.pulsar.common.protocol.Commands;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -163,6 +170,49 @@ class TransactionBufferIT {
         broker.tap().failReads(broker.ledgersOf(topic).get(2), 4);
         broker.unload(topic);
         assertThat(delivered(topic)).isEqualTo(committed);
+    }
+
+    /** Consumers read each ledger to its end, also past the entries that the topic has counted. */
+    @Test
+    void anUncountedMessageOfAnOpenTransactionIsHeldBack() throws Exception {
+        String topic = "persistent://public/default/buffer-uncounted";
+        broker.client().subscribe(topic).close();
+        Transaction committed = broker.client().begin();
+        broker.client().produce(topic, committed, 0, 1);
+        TransactionClient.commit(committed);
+        Transaction open = broker.client().begin();
+        leaveUncountedMessage(topic, open, 1);
+        broker.client().produce(topic, 2, 1);
+
+        for (TransactionBufferProvider provider : List.of(ours, new TopicTransactionBufferProvider(), ours)) {
+            broker.broker().setTransactionBufferProvider(provider);
+            broker.unload(topic);
+            assertThat(delivered(topic)).containsExactly(0);
+        }
+        TransactionClient.abort(open);
+        assertThat(delivered(topic)).containsExactly(0, 2);
+    }
+
+    /** A bookie stores the message, but its write fails. Without a producer, which would send it again. */
+    private static void leaveUncountedMessage(String topic, Transaction transaction, int value) throws Exception {
+        ((TransactionImpl) transaction).registerProducedTopic(topic).get(15, TimeUnit.SECONDS);
+        TxnID id = transaction.getTxnID();
+        MessageMetadata metadata = new MessageMetadata()
+                .setProducerName("failing")
+                .setSequenceId(0)
+                .setPublishTime(1)
+                .setTxnidMostBits(id.getMostSigBits())
+                .setTxnidLeastBits(id.getLeastSigBits());
+        ByteBuf message =
+                Commands.serializeMetadataAndPayload(Commands.ChecksumType.Crc32c, metadata, Unpooled.copyInt(value));
+        PersistentTopic loaded = broker.loaded(topic);
+        broker.tap().leaveUncountedEntry(broker.ledgersOf(topic).get(0));
+        broker.tap().failCreation(loaded.getManagedLedger().getName());
+        assertThat(loaded.getTransactionBuffer().appendBufferToTxn(id, 0, message))
+                .failsWithin(Pause.TIMEOUT)
+                .withThrowableOfType(ExecutionException.class);
+        message.release();
+        loaded.getManagedLedger().readyToCreateNewLedger();
     }
 
     /** Pulsar's own provider takes a topic without a snapshot for one that never had a transaction. */

@@ -9,13 +9,14 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ToIntFunction;
 import org.apache.bookkeeper.client.api.BookKeeper;
+import org.apache.bookkeeper.client.api.OpenBuilder;
 import org.apache.bookkeeper.client.api.ReadHandle;
 import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
 import org.apache.bookkeeper.mledger.impl.NullLedgerOffloader;
 import org.apache.pulsar.common.protocol.Commands;
 
 /**
- * Opens ledgers for reading. Does not recover them, so that their writers are not fenced.
+ * Opens ledgers for reading. Only {@link #recoverEntryCount} recovers one, which fences its writer.
  *
  * @param neededBytes how many bytes of an entry are needed; the rest is not copied
  */
@@ -74,12 +75,25 @@ record LedgerOpener(
     }
 
     static CompletableFuture<ReadHandle> handle(BookKeeper client, ManagedLedgerConfig config, long ledger) {
+        return openOp(client, config, ledger).withRecovery(false).execute();
+    }
+
+    /** Closes the ledger if its writer has not, as a managed ledger does before it reads one. */
+    CompletableFuture<Long> recoverEntryCount(long ledger) {
+        return Stages.call(
+                        () -> openOp(client, config, ledger).withRecovery(true).execute())
+                .thenApply(handle -> {
+                    long entries = handle.getLastAddConfirmed() + 1;
+                    Stages.call(handle::closeAsync);
+                    return entries;
+                });
+    }
+
+    private static OpenBuilder openOp(BookKeeper client, ManagedLedgerConfig config, long ledger) {
         return client.newOpenLedgerOp()
                 .withLedgerId(ledger)
                 .withDigestType(config.getDigestType())
-                .withPassword(config.getPassword())
-                .withRecovery(false)
-                .execute();
+                .withPassword(config.getPassword());
     }
 
     CompletableFuture<LedgerReader> openOffloaded(String log, Ledger ledger, Offloaded copy) {

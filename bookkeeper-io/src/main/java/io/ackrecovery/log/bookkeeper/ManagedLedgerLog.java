@@ -49,12 +49,9 @@ public final class ManagedLedgerLog extends BookKeeperLog {
         return new ManagedLedgerLog(parts, abandoned, false, beforeTrim);
     }
 
-    private ManagedLedgerLog(LogParts parts, LogPosition after, Set<Long> abandoned) {
-        super(
-                LedgerOpener.ofMessages(parts.client(), parts.managedLedger().getConfig(), parts.batches()),
-                LedgerChain.of(parts.managedLedger()),
-                after,
-                abandoned);
+    private ManagedLedgerLog(
+            LogParts parts, LedgerOpener opener, LedgerChain chain, LogPosition after, Set<Long> abandoned) {
+        super(opener, chain, after, abandoned);
         this.parts = parts;
         this.topicStart = after;
         this.owning = false;
@@ -62,14 +59,18 @@ public final class ManagedLedgerLog extends BookKeeperLog {
     }
 
     /**
-     * The messages of an open topic, without their payloads. Cannot be trimmed.
+     * The messages of an open topic, without their payloads. Includes {@link UncountedEntries}. Cannot be trimmed.
      *
      * @param parts without a cursor
      * @param after the log starts after this position
      * @param abandoned ledgers to skip if they are lost
      */
-    public static PendingAckLog ofTopic(LogParts parts, LogPosition after, Set<Long> abandoned) {
-        return new ManagedLedgerLog(parts, after, abandoned);
+    public static CompletableFuture<PendingAckLog> ofTopic(LogParts parts, LogPosition after, Set<Long> abandoned) {
+        LedgerOpener opener =
+                LedgerOpener.ofMessages(parts.client(), parts.managedLedger().getConfig(), parts.batches());
+        return new UncountedEntries(parts.managedLedger(), opener)
+                .chain(after.ledgerId())
+                .thenApply(chain -> new ManagedLedgerLog(parts, opener, chain, after, abandoned));
     }
 
     private LogPosition start() {

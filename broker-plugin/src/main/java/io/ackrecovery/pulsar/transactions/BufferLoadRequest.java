@@ -1,7 +1,6 @@
 package io.ackrecovery.pulsar.transactions;
 
 import io.ackrecovery.log.ApprovedGaps;
-import io.ackrecovery.log.LogException;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.LogLoss;
 import io.ackrecovery.log.LogPosition;
@@ -83,6 +82,10 @@ final class BufferLoadRequest implements LoadRequest {
 
     private static Position toPulsar(LogPosition position) {
         return PositionFactory.create(position.ledgerId(), position.entryId());
+    }
+
+    private static LogPosition fromPulsar(Position position) {
+        return new LogPosition(position.getLedgerId(), position.getEntryId());
     }
 
     void start() {
@@ -224,8 +227,13 @@ final class BufferLoadRequest implements LoadRequest {
 
         @Override
         public CompletionStage<PendingAckLog> read(Set<Long> abandoned) {
+            return findStart(abandoned).thenCompose(after -> ManagedLedgerLog.ofTopic(parts, after, abandoned));
+        }
+
+        /** The position after which the replay starts. */
+        private CompletableFuture<LogPosition> findStart(Set<Long> abandoned) {
             if (snapshot != null) {
-                return CompletableFuture.completedFuture(after(snapshot, abandoned));
+                return CompletableFuture.completedFuture(fromPulsar(snapshot));
             }
             return Stages.withTimeout(
                             supervision.settings().store().openTimeout().dividedBy(2),
@@ -233,48 +241,42 @@ final class BufferLoadRequest implements LoadRequest {
                             TimeoutException::new)
                     .thenApply(position -> {
                         snapshot = position;
-                        return position == null ? withMissingSnapshot(abandoned) : after(position, abandoned);
+                        return position == null ? withMissingSnapshot() : fromPulsar(position);
                     })
                     .exceptionallyCompose(unreadable -> withUnreadableSnapshot(abandoned, unreadable));
         }
 
         /** If an earlier attempt has begun to read the whole topic, it may have found transactions. */
-        private PendingAckLog withMissingSnapshot(Set<Long> abandoned) {
+        private LogPosition withMissingSnapshot() {
             if (recovery.hadTransactions() || source == Source.WHOLE_TOPIC) {
-                return wholeTopic(abandoned);
+                return wholeTopic();
             }
             source = Source.NONE;
             snapshot = topic.getManagedLedger().getLastConfirmedEntry();
-            return after(snapshot, abandoned);
+            return fromPulsar(snapshot);
         }
 
-        private PendingAckLog after(Position position, Set<Long> abandoned) {
-            return ManagedLedgerLog.ofTopic(
-                    parts, new LogPosition(position.getLedgerId(), position.getEntryId()), abandoned);
-        }
-
-        private PendingAckLog wholeTopic(Set<Long> abandoned) {
+        private LogPosition wholeTopic() {
             LOG.warn(
                     "The transaction buffer of topic {} has no readable snapshot: reading the whole topic instead",
                     topic.getName());
             source = Source.WHOLE_TOPIC;
-            return ManagedLedgerLog.ofTopic(parts, LogPosition.EARLIEST, abandoned);
+            return LogPosition.EARLIEST;
         }
 
         /** If the topic itself cannot be read either, the snapshot may be readable again when it can. */
-        private CompletableFuture<PendingAckLog> withUnreadableSnapshot(Set<Long> abandoned, Throwable unreadable) {
-            PendingAckLog probe = ManagedLedgerLog.ofTopic(parts, LogPosition.EARLIEST, abandoned);
-            return probe.read(probe.first(), 1, PROBE_BYTES)
-                    .toCompletableFuture()
+        private CompletableFuture<LogPosition> withUnreadableSnapshot(Set<Long> abandoned, Throwable unreadable) {
+            return ManagedLedgerLog.ofTopic(parts, LogPosition.EARLIEST, abandoned)
+                    .thenCompose(probe ->
+                            probe.read(probe.first(), 1, PROBE_BYTES).whenComplete((batch, failure) -> probe.close()))
                     .handle((batch, failure) -> {
-                        probe.close();
                         if (failure != null && !(Causes.unwrap(failure) instanceof LogLoss)) {
-                            return CompletableFuture.<PendingAckLog>failedFuture((LogException) Causes.unwrap(failure));
+                            return CompletableFuture.<LogPosition>failedFuture(Causes.unwrap(failure));
                         }
                         LOG.debug("Cannot read the snapshot of topic {}", topic.getName(), unreadable);
-                        return CompletableFuture.completedFuture(wholeTopic(abandoned));
+                        return CompletableFuture.completedFuture(wholeTopic());
                     })
-                    .thenCompose(log -> log);
+                    .thenCompose(start -> start);
         }
 
         /** The topic notices itself that it was fenced. */

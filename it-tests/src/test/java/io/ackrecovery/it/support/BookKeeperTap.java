@@ -107,8 +107,13 @@ public final class BookKeeperTap {
 
     /** Lets the next add to this last ledger of the log, and the next creation of one, fail as if bookies were unavailable. */
     public void failAddAndCreation(String log, long ledger) {
-        creationsToFail.put(log, new AtomicInteger(1));
+        failCreation(log);
         addsToFail.put(ledger, new AtomicInteger(1));
+    }
+
+    /** Lets the next creation of a ledger for this log fail. */
+    public void failCreation(String log) {
+        creationsToFail.put(log, new AtomicInteger(1));
     }
 
     /**

@@ -1,0 +1,55 @@
+package io.ackrecovery.log.bookkeeper;
+
+import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Ledger;
+import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Offloaded;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.bookkeeper.mledger.ManagedLedger;
+
+/**
+ * Finds the entries of a topic that its managed ledger has not counted: their writes failed, but a bookie stored them, and the writer could not
+ * close the ledger. Consumers read each ledger to its end, so the transaction buffer has to know these entries too.
+ */
+record UncountedEntries(ManagedLedger topic, LedgerOpener opener) {
+
+    private static final int LEDGERS_AT_ONCE = 32;
+
+    /** The ledgers of the topic, with all entries of those from {@code firstLedger} on. Reads the metadata of each of them. */
+    CompletableFuture<LedgerChain> chain(long firstLedger) {
+        LogPosition confirmed = Positions.fromManagedLedger(topic.getLastConfirmedEntry());
+        List<Ledger> listed = StoredMetadata.FORMAT.ledgers(topic);
+        // The topic may be writing to its last ledger, which must not be fenced.
+        long lastLedger = listed.stream().mapToLong(Ledger::id).max().orElse(-1);
+        return Stages.forEach(
+                        listed,
+                        LEDGERS_AT_ONCE,
+                        ledger -> ledger.id() >= firstLedger && ledger.id() < lastLedger && isOnBookies(ledger)
+                                ? recount(ledger)
+                                : CompletableFuture.completedFuture(ledger))
+                .thenApply(ledgers -> new LedgerChain(topic.getName(), end(ledgers, confirmed), ledgers));
+    }
+
+    private static boolean isOnBookies(Ledger ledger) {
+        return ledger.offloaded().filter(Offloaded::only).isEmpty();
+    }
+
+    /** Never lowers the count: a loss is reported by the read that needs the entries. */
+    private CompletableFuture<Ledger> recount(Ledger ledger) {
+        return Stages.classified(
+                        Stages.orElse(opener.recoverEntryCount(ledger.id()), FailureClassifier::isLoss, 0L),
+                        FailureContext.of(topic.getName(), "find the last entry of ledger " + ledger.id()))
+                .thenApply(stored -> stored <= ledger.entries()
+                        ? ledger
+                        : new Ledger(ledger.id(), stored, ledger.bytes(), ledger.closedAt(), ledger.offloaded()));
+    }
+
+    private static LogPosition end(List<Ledger> ledgers, LogPosition confirmed) {
+        return ledgers.stream()
+                .filter(ledger -> ledger.id() == confirmed.ledgerId())
+                .map(ledger -> new LogPosition(ledger.id(), ledger.entries() - 1))
+                .filter(last -> last.isAfter(confirmed))
+                .findFirst()
+                .orElse(confirmed);
+    }
+}
