@@ -5,15 +5,16 @@ import org.apache.bookkeeper.mledger.Position;
 import org.apache.bookkeeper.mledger.PositionFactory;
 
 /** Converts positions from and to those of the managed ledger. */
-final class Positions {
+public final class Positions {
 
     private Positions() {}
 
-    static LogPosition fromManagedLedger(Position position) {
+    /** Null, which means that nothing is stored yet, becomes {@link LogPosition#EARLIEST}. */
+    public static LogPosition fromManagedLedger(Position position) {
         return position == null ? LogPosition.EARLIEST : new LogPosition(position.getLedgerId(), position.getEntryId());
     }
 
-    static Position toManagedLedger(LogPosition position) {
+    public static Position toManagedLedger(LogPosition position) {
         return PositionFactory.create(position.ledgerId(), position.entryId());
     }
 }

@@ -2,6 +2,7 @@ package io.ackrecovery.pulsar.store;
 
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.bookkeeper.LogParts;
+import io.ackrecovery.log.bookkeeper.Positions;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.store.PendingAckTarget.Appended;
 import io.ackrecovery.store.checkpoint.Checkpoints;
@@ -394,12 +395,12 @@ final class ActorPendingAckStore extends MLPendingAckStore {
         Position last = parts.managedLedger().getLastConfirmedEntry();
         return last == null || last.getEntryId() < 0
                 ? Optional.empty()
-                : Optional.of(new Appended(new LogPosition(last.getLedgerId(), last.getEntryId()), highestAcked.get()));
+                : Optional.of(new Appended(Positions.fromManagedLedger(last), highestAcked.get()));
     }
 
     /** Removes positions from Pulsar's trim index that are about to be trimmed: otherwise its next trim would move backwards. */
     void beforeTrim(LogPosition upTo) {
-        Position position = PositionFactory.create(upTo.ledgerId(), upTo.entryId());
+        Position position = Positions.toManagedLedger(upTo);
         StockInternals.trimIndex(this).values().removeIf(indexed -> indexed.compareTo(position) <= 0);
     }
 

@@ -4,6 +4,7 @@ import com.google.common.collect.Range;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.bookkeeper.LogParts;
 import io.ackrecovery.log.bookkeeper.ManagedLedgerLog;
+import io.ackrecovery.log.bookkeeper.Positions;
 import io.ackrecovery.store.checkpoint.Checkpoint;
 import io.ackrecovery.store.checkpoint.CheckpointedSubscription;
 import io.ackrecovery.store.record.AckedPosition;
@@ -177,8 +178,7 @@ record CheckpointedHandle(
 
     @Override
     public LogPosition last() {
-        Position last = log.managedLedger().getLastConfirmedEntry();
-        return new LogPosition(last.getLedgerId(), last.getEntryId());
+        return Positions.fromManagedLedger(log.managedLedger().getLastConfirmedEntry());
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.ackrecovery.pulsar.store;
 
 import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.bookkeeper.Positions;
 import io.ackrecovery.store.checkpoint.Checkpoint;
 import io.ackrecovery.store.checkpoint.Checkpoints;
 import org.apache.bookkeeper.mledger.AsyncCallbacks.MarkDeleteCallback;
@@ -77,7 +78,7 @@ final class SeekWatch {
 
     private boolean isTrimmed() {
         Position stored = log.log().cursor().getPersistentMarkDeletedPosition();
-        return stored != null && !untrimmed.isAfter(new LogPosition(stored.getLedgerId(), stored.getEntryId()));
+        return stored != null && !untrimmed.isAfter(Positions.fromManagedLedger(stored));
     }
 
     /** After a seek, Pulsar has stored the new position with the old acknowledgements. The next write corrects that. */

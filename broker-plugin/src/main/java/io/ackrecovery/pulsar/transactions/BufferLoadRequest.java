@@ -7,6 +7,7 @@ import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.bookkeeper.LogParts;
 import io.ackrecovery.log.bookkeeper.ManagedLedgerLog;
+import io.ackrecovery.log.bookkeeper.Positions;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.logs.BrokerLog;
 import io.ackrecovery.pulsar.logs.BrokerLogs;
@@ -24,12 +25,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import org.apache.bookkeeper.mledger.ManagedLedger;
 import org.apache.bookkeeper.mledger.Position;
-import org.apache.bookkeeper.mledger.PositionFactory;
 import org.apache.bookkeeper.mledger.impl.ManagedLedgerFactoryImpl;
 import org.apache.pulsar.broker.service.BrokerService;
 import org.apache.pulsar.broker.service.BrokerServiceException.ServiceUnitNotReadyException;
@@ -78,14 +79,6 @@ final class BufferLoadRequest implements LoadRequest {
         log = LogKind.bufferOf(TopicName.get(topic.getName()).getPersistenceNamingEncoding());
         transactions =
                 new BufferTransactions(transaction -> recovery.checkAbortedTransaction(TxnIds.toPulsar(transaction)));
-    }
-
-    private static Position toPulsar(LogPosition position) {
-        return PositionFactory.create(position.ledgerId(), position.entryId());
-    }
-
-    private static LogPosition fromPulsar(Position position) {
-        return new LogPosition(position.getLedgerId(), position.getEntryId());
     }
 
     void start() {
@@ -155,10 +148,13 @@ final class BufferLoadRequest implements LoadRequest {
     public void recovered() {
         transactions
                 .aborted()
-                .forEach((transaction, marker) ->
-                        recovery.putAbortedTxnAndPosition(TxnIds.toPulsar(transaction), toPulsar(marker)));
+                .forEach((transaction, marker) -> recovery.putAbortedTxnAndPosition(
+                        TxnIds.toPulsar(transaction), Positions.toManagedLedger(marker)));
         Map<TxnID, Position> open = new LinkedHashMap<>();
-        transactions.open().forEach((transaction, first) -> open.put(TxnIds.toPulsar(transaction), toPulsar(first)));
+        transactions
+                .open()
+                .forEach((transaction, first) ->
+                        open.put(TxnIds.toPulsar(transaction), Positions.toManagedLedger(first)));
         buffer.recovered(
                 open, transactions.inDoubt().stream().map(TxnIds::toPulsar).collect(Collectors.toSet()));
         if (source == Source.WHOLE_TOPIC && !transactions.foundAny() && !recovery.hadTransactions()) {
@@ -227,13 +223,17 @@ final class BufferLoadRequest implements LoadRequest {
 
         @Override
         public CompletionStage<PendingAckLog> read(Set<Long> abandoned) {
-            return findStart(abandoned).thenCompose(after -> ManagedLedgerLog.ofTopic(parts, after, abandoned));
+            return findStart()
+                    .handle((after, unreadable) -> unreadable == null
+                            ? ManagedLedgerLog.ofTopic(parts, after, abandoned)
+                            : withUnreadableSnapshot(abandoned, unreadable))
+                    .thenCompose(opened -> opened);
         }
 
-        /** The position after which the replay starts. */
-        private CompletableFuture<LogPosition> findStart(Set<Long> abandoned) {
+        /** The position after which the replay starts. Fails if the snapshot cannot be read. */
+        private CompletableFuture<LogPosition> findStart() {
             if (snapshot != null) {
-                return CompletableFuture.completedFuture(fromPulsar(snapshot));
+                return CompletableFuture.completedFuture(Positions.fromManagedLedger(snapshot));
             }
             return Stages.withTimeout(
                             supervision.settings().store().openTimeout().dividedBy(2),
@@ -241,42 +241,41 @@ final class BufferLoadRequest implements LoadRequest {
                             TimeoutException::new)
                     .thenApply(position -> {
                         snapshot = position;
-                        return position == null ? withMissingSnapshot() : fromPulsar(position);
-                    })
-                    .exceptionallyCompose(unreadable -> withUnreadableSnapshot(abandoned, unreadable));
+                        return position == null ? withMissingSnapshot() : Positions.fromManagedLedger(position);
+                    });
         }
 
         /** If an earlier attempt has begun to read the whole topic, it may have found transactions. */
         private LogPosition withMissingSnapshot() {
             if (recovery.hadTransactions() || source == Source.WHOLE_TOPIC) {
-                return wholeTopic();
+                useWholeTopic();
+                return LogPosition.EARLIEST;
             }
             source = Source.NONE;
             snapshot = topic.getManagedLedger().getLastConfirmedEntry();
-            return fromPulsar(snapshot);
+            return Positions.fromManagedLedger(snapshot);
         }
 
-        private LogPosition wholeTopic() {
+        private void useWholeTopic() {
             LOG.warn(
                     "The transaction buffer of topic {} has no readable snapshot: reading the whole topic instead",
                     topic.getName());
             source = Source.WHOLE_TOPIC;
-            return LogPosition.EARLIEST;
         }
 
         /** If the topic itself cannot be read either, the snapshot may be readable again when it can. */
-        private CompletableFuture<LogPosition> withUnreadableSnapshot(Set<Long> abandoned, Throwable unreadable) {
+        private CompletableFuture<PendingAckLog> withUnreadableSnapshot(Set<Long> abandoned, Throwable unreadable) {
             return ManagedLedgerLog.ofTopic(parts, LogPosition.EARLIEST, abandoned)
-                    .thenCompose(probe ->
-                            probe.read(probe.first(), 1, PROBE_BYTES).whenComplete((batch, failure) -> probe.close()))
-                    .handle((batch, failure) -> {
-                        if (failure != null && !(Causes.unwrap(failure) instanceof LogLoss)) {
-                            return CompletableFuture.<LogPosition>failedFuture(Causes.unwrap(failure));
-                        }
-                        LOG.debug("Cannot read the snapshot of topic {}", topic.getName(), unreadable);
-                        return CompletableFuture.completedFuture(wholeTopic());
-                    })
-                    .thenCompose(start -> start);
+                    .thenCompose(whole -> whole.read(whole.first(), 1, PROBE_BYTES)
+                            .handle((batch, failure) -> {
+                                if (failure != null && !(Causes.unwrap(failure) instanceof LogLoss)) {
+                                    whole.close();
+                                    throw new CompletionException(Causes.unwrap(failure));
+                                }
+                                LOG.debug("Cannot read the snapshot of topic {}", topic.getName(), unreadable);
+                                useWholeTopic();
+                                return whole;
+                            }));
         }
 
         /** The topic notices itself that it was fenced. */

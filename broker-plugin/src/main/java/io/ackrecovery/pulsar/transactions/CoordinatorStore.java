@@ -2,6 +2,7 @@ package io.ackrecovery.pulsar.transactions;
 
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.bookkeeper.LogParts;
+import io.ackrecovery.log.bookkeeper.Positions;
 import io.ackrecovery.pulsar.logs.LoadRequest;
 import io.ackrecovery.pulsar.store.StockInternals;
 import io.ackrecovery.pulsar.store.TxnIds;
@@ -138,8 +139,7 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
 
     @Override
     public boolean isDeleted(CoordinatorRecord record) {
-        Position entry = PositionFactory.create(
-                record.entry().position().ledgerId(), record.entry().position().entryId());
+        Position entry = Positions.toManagedLedger(record.entry().position());
         long[] remaining = parts.cursor().getDeletedBatchIndexesAsLongArray(entry);
         return remaining != null && !BitSet.valueOf(remaining).get(record.index());
     }
@@ -152,8 +152,7 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
     /** If this fails, the entries are deleted after the next replay. */
     @Override
     public void deleteBefore(LogPosition entry) {
-        Position last =
-                getManagedLedger().getPreviousPosition(PositionFactory.create(entry.ledgerId(), entry.entryId()));
+        Position last = getManagedLedger().getPreviousPosition(Positions.toManagedLedger(entry));
         if (last.compareTo(parts.cursor().getMarkDeletedPosition()) > 0) {
             parts.cursor().asyncMarkDelete(last, IGNORED, null);
         }
