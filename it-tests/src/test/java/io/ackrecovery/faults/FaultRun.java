@@ -235,7 +235,7 @@ public final class FaultRun {
     }
 
     private List<Violation> check(Checker checker, String topic, String subscription) throws Exception {
-        try (Consumer<String> consumer = Application.subscribe(client, topic, subscription)) {
+        try (Consumer<String> consumer = subscribe(topic, subscription)) {
             List<Violation> violations = new ArrayList<>(
                     checker.check(topic, subscription, delivered(consumer, checker.expected(topic, subscription))));
             if (subscription.equals(Application.CUMULATIVE) && !acceptsTransactions(consumer)) {
@@ -249,6 +249,21 @@ public final class FaultRun {
         } catch (PulsarClientException refused) {
             return List.of(new Violation(
                     Rule.NOT_SUBSCRIBED, Event.subscription(topic, subscription), firstLine(refused), null));
+        }
+    }
+
+    /** After a restart, a slow machine can need longer to load the topic than the client waits for one request. */
+    private Consumer<String> subscribe(String topic, String subscription) throws PulsarClientException {
+        long start = System.nanoTime();
+        while (true) {
+            try {
+                return Application.subscribe(client, topic, subscription);
+            } catch (PulsarClientException.TimeoutException slow) {
+                if (System.nanoTime() - start >= RECOVERY.toNanos()) {
+                    throw slow;
+                }
+                say("%s has not answered yet", Event.subscription(topic, subscription));
+            }
         }
     }
 
