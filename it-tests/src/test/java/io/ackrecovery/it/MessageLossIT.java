@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
 import io.ackrecovery.it.support.BrokerCluster;
+import io.ackrecovery.it.support.HeldAppends;
 import io.ackrecovery.it.support.Interception;
 import io.ackrecovery.it.support.LogLines;
 import io.ackrecovery.it.support.Pause;
@@ -25,9 +26,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import org.apache.bookkeeper.mledger.impl.ManagedLedgerImpl;
 import org.apache.commons.lang3.tuple.MutablePair;
 import org.apache.pulsar.broker.service.BrokerServiceException.NotAllowedException;
 import org.apache.pulsar.broker.service.BrokerServiceException.ServiceUnitNotReadyException;
@@ -249,12 +248,14 @@ class MessageLossIT {
             TxnID committed = new TxnID(0, 1_000_000);
             TxnID aborted = new TxnID(0, 1_000_001);
             acknowledge(subscription, committed, messages.get(9)).get(15, TimeUnit.SECONDS);
+            HeldAppends held = new HeldAppends(broker, topic);
             if (isSlow) {
-                delayEnd(broker, topic, 2, 2);
+                held.overtakeEnd(2, 2);
             }
             CompletableFuture<Void> first = end(subscription, committed, TxnAction.COMMIT);
             CompletableFuture<Void> next = acknowledge(subscription, aborted, messages.get(19));
             CompletableFuture<Void> second = end(subscription, committed, TxnAction.COMMIT);
+            held.releaseAfterRequests();
             CompletableFuture.allOf(first, next).get(15, TimeUnit.SECONDS);
             if (failure(second) != null) {
                 end(subscription, committed, TxnAction.COMMIT).get(15, TimeUnit.SECONDS);
@@ -274,11 +275,13 @@ class MessageLossIT {
             TxnID aborted = new TxnID(0, 1_000_002);
             acknowledge(subscription, aborted, consumer.receive(15, TimeUnit.SECONDS))
                     .get(15, TimeUnit.SECONDS);
+            HeldAppends held = new HeldAppends(broker, topic);
             if (isSlow) {
-                delayEnd(broker, topic, 2, 1);
+                held.overtakeEnd(2, 1);
             }
             CompletableFuture<Void> first = end(subscription, aborted, TxnAction.ABORT);
             CompletableFuture<Void> second = end(subscription, aborted, TxnAction.ABORT);
+            held.releaseAfterRequests();
             first.get(15, TimeUnit.SECONDS);
             return failure(second);
         }
@@ -291,36 +294,17 @@ class MessageLossIT {
             broker.client().produce(topic, 1);
             Message<Integer> message = consumer.receive(15, TimeUnit.SECONDS);
             PersistentSubscription subscription = broker.subscription(topic);
-            // Loads the log.
-            end(subscription, new TxnID(0, 1_000_006), TxnAction.ABORT).get(15, TimeUnit.SECONDS);
+            loadLog(subscription);
             TxnID aborted = new TxnID(0, 1_000_007);
-            delayEnd(broker, topic, 1, 1);
+            new HeldAppends(broker, topic).overtakeEnd(1, 1);
             acknowledge(subscription, aborted, message);
             Pause.until(() -> failure(end(subscription, aborted, TxnAction.ABORT)) == null);
             return failure(acknowledge(subscription, new TxnID(0, 1_000_008), message));
         }
     }
 
-    /**
-     * The next appends to the log complete after the handle has checked a commit or abort, but before it passes that to the store.
-     *
-     * @param delayed which of the next commits and aborts, counted from 1
-     */
-    private static void delayEnd(RunningBroker broker, String topic, int delayed, int appends) throws Exception {
-        ManagedLedgerImpl log = (ManagedLedgerImpl) broker.cursorOfLog(topic).getManagedLedger();
-        long entries = log.getEntriesAddedCounter() + appends;
-        CompletableFuture<Void> checked = new CompletableFuture<>();
-        log.getExecutor().execute(checked::join);
-        AtomicInteger ends = new AtomicInteger();
-        interceptStore(broker.subscription(topic), (store, method, arguments) -> {
-            if (method.getName().endsWith("Mark") && ends.incrementAndGet() == delayed) {
-                checked.complete(null);
-                Pause.until(() -> log.getEntriesAddedCounter() == entries);
-                // The log's thread also runs the callbacks.
-                CompletableFuture.runAsync(() -> {}, log.getExecutor()).get(15, TimeUnit.SECONDS);
-            }
-            return Interception.proceed(store, method, arguments);
-        });
+    private static void loadLog(PersistentSubscription subscription) throws Exception {
+        end(subscription, new TxnID(0, 1_000_006), TxnAction.ABORT).get(15, TimeUnit.SECONDS);
     }
 
     /** The network delays an acknowledgement until its transaction was aborted. An older transaction is still open. */
@@ -351,9 +335,12 @@ class MessageLossIT {
             PersistentSubscription subscription = broker.subscription(topic);
             TxnID aborted = new TxnID(0, 1_000_004);
             if (isBeingWritten) {
+                loadLog(subscription);
+                HeldAppends held = new HeldAppends(broker, topic);
                 CompletableFuture<Void> acknowledged = acknowledge(subscription, aborted, message);
-                end(subscription, aborted, TxnAction.ABORT).get(15, TimeUnit.SECONDS);
-                acknowledged.get(15, TimeUnit.SECONDS);
+                CompletableFuture<Void> abort = end(subscription, aborted, TxnAction.ABORT);
+                held.releaseAfterRequests();
+                CompletableFuture.allOf(acknowledged, abort).get(15, TimeUnit.SECONDS);
             } else {
                 end(subscription, aborted, TxnAction.ABORT).get(15, TimeUnit.SECONDS);
                 acknowledge(subscription, aborted, message).get(15, TimeUnit.SECONDS);
