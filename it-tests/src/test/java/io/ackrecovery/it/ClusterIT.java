@@ -39,7 +39,7 @@ class ClusterIT {
     private static final Duration OUTAGE = Duration.ofSeconds(Integer.getInteger("cluster.outage", 6));
     /** Low enough that recoveries have to wait for permits. */
     private static final int CAP = LOG_COUNT < 1_000 ? 12 : 50;
-    /** Requests of an ended attempt may still reach the bookies for this long. */
+    /** Requests of a call that has ended may still reach the bookies for this long, for example those of a killed process. */
     private static final long LATE_REQUEST_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final String SETTINGS = """
@@ -232,10 +232,11 @@ class ClusterIT {
         Attempts attempts = nodes.attempts(ends);
         List<BookieTap.Request> requests = tap.requests();
         Attempts seen = attempts.seenIn(requests);
-        List<BookieTap.Request> unmatched = attempts.unmatched(requests, LATE_REQUEST_NANOS);
+        Attempts calls = nodes.calls(ends);
+        List<BookieTap.Request> unmatched = calls.unmatched(requests, LATE_REQUEST_NANOS);
         System.out.printf(
                 "cluster, %s: failed attempts before detection %d, during the outage %d, after it %d; concurrent at most %d;"
-                        + " %d requests at the bookies, %d of them without an attempt; attempts seen there %d, concurrent at most %d;"
+                        + " %d requests at the bookies, %d of them without a call; attempts seen there %d, concurrent at most %d;"
                         + " recoveries per second after the outage %s%n",
                 what,
                 events.count(Kind.FAILED, 0, detected),
@@ -248,8 +249,10 @@ class ClusterIT {
                 seen.maxConcurrent(),
                 perSecond(events, over));
         assertThat(attempts.maxConcurrent()).as("first attempts and retries").isLessThanOrEqualTo(2 * CAP);
-        // Every request at the bookies belongs to an attempt counted above.
-        assertThat(unmatched).isEmpty();
+        // Every request at the bookies belongs to an attempt counted above. The last call of a stalled attempt
+        // continues after its end.
+        assertThat(unmatched).as("requests without a call").isEmpty();
+        assertThat(calls.begunOutside(attempts)).as("calls without an attempt").isEmpty();
         assertThat(seen.count()).isGreaterThan(LOG_COUNT * 9 / 10);
         assertThat(attempts.withConcurrentAttempts()).isEmpty();
         assertThat(events.count(Kind.VIOLATION, 0, Long.MAX_VALUE)).isZero();

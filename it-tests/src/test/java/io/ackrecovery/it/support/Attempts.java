@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Recovery attempts of all processes, timed with the machine's monotonic clock. */
+/** Recovery attempts of all processes, or their calls to the logs, timed with the machine's monotonic clock. */
 public final class Attempts {
     private final Map<String, List<Attempt>> byLog;
 
@@ -73,6 +73,14 @@ public final class Attempts {
     public List<BookieTap.Request> unmatched(List<BookieTap.Request> requests, long afterNanos) {
         return requests.stream()
                 .filter(request -> of(request.log()).noneMatch(attempt -> attempt.covers(request.at(), afterNanos)))
+                .toList();
+    }
+
+    /** Those that began while their log had none of the others. */
+    public List<Attempt> begunOutside(Attempts others) {
+        return byLog.values().stream()
+                .flatMap(List::stream)
+                .filter(attempt -> others.of(attempt.log()).noneMatch(other -> other.covers(attempt.from(), 0)))
                 .toList();
     }
 

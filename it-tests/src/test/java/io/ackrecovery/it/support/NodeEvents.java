@@ -1,6 +1,9 @@
 package io.ackrecovery.it.support;
 
+import io.ackrecovery.log.ForwardingLog;
+import io.ackrecovery.log.LogBatch;
 import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.PendingAckLogs;
 import io.ackrecovery.store.PendingAckEntry;
 import io.ackrecovery.store.PendingAckTarget;
 import io.ackrecovery.supervisor.cluster.ClusterNode;
@@ -22,17 +25,23 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** The events of cluster processes, read from files. Times are from the machine's monotonic clock, which all processes share. */
 public record NodeEvents(List<Event> all) {
 
-    /** The kinds of events. {@code VIOLATION} means that an entry was repeated or out of order, or that a recovery was not complete. */
+    /**
+     * The kinds of events. {@code VIOLATION} means that an entry was repeated or out of order, or that a recovery was not complete. {@code CALLED} and
+     * {@code ANSWERED} surround a call that opens or reads a log.
+     */
     public enum Kind {
         BEGAN,
         FAILED,
         RECOVERED,
         VIOLATION,
+        CALLED,
+        ANSWERED,
         MEMBERS,
         GOVERNOR,
         OUTAGE
@@ -113,6 +122,22 @@ public record NodeEvents(List<Event> all) {
         @Override
         public void ended(String id, Outcome outcome, int attempts, Duration took) {
             write(outcome instanceof Outcome.Complete ? Kind.RECOVERED : Kind.VIOLATION, id);
+        }
+
+        /** Records the calls that open and read these logs. */
+        PendingAckLogs recorded(PendingAckLogs logs) {
+            return (name, abandoned) -> call(name, () -> logs.open(name, abandoned))
+                    .thenApply(opened -> new ForwardingLog(opened) {
+                        @Override
+                        public CompletionStage<LogBatch> read(LogPosition from, int maxEntries, int maxBytes) {
+                            return call(name, () -> log.read(from, maxEntries, maxBytes));
+                        }
+                    });
+        }
+
+        private <T> CompletionStage<T> call(String log, Supplier<CompletionStage<T>> call) {
+            write(Kind.CALLED, log);
+            return call.get().whenComplete((result, failure) -> write(Kind.ANSWERED, log));
         }
 
         /** A target that takes 20 ms for each batch, and reports entries that are repeated or out of order. */

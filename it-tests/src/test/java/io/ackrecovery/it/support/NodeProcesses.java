@@ -1,15 +1,19 @@
 package io.ackrecovery.it.support;
 
+import io.ackrecovery.it.support.NodeEvents.Kind;
 import java.io.IOException;
 import java.io.Writer;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
@@ -90,10 +94,10 @@ public final class NodeProcesses implements AutoCloseable {
     /** Waits until this many nodes answer, as seen by one node. Waits for the start of that node's process first. */
     public void awaitMembers(int node, int count) {
         long from = System.nanoTime();
-        await(node, event -> event.kind() == NodeEvents.Kind.MEMBERS);
+        await(node, event -> event.kind() == Kind.MEMBERS);
         await(
                 node,
-                event -> event.kind() == NodeEvents.Kind.MEMBERS
+                event -> event.kind() == Kind.MEMBERS
                         && event.at() > from
                         && event.what().equals(Integer.toString(count)));
     }
@@ -145,18 +149,28 @@ public final class NodeProcesses implements AutoCloseable {
      * @param ends by number, when each process ended that was stopped early
      */
     public Attempts attempts(Map<Integer, Long> ends) throws IOException {
+        return between(Kind.BEGAN, Set.of(Kind.FAILED, Kind.RECOVERED, Kind.VIOLATION), ends);
+    }
+
+    /** Like {@link #attempts}, for the calls that open and read logs. */
+    public Attempts calls(Map<Integer, Long> ends) throws IOException {
+        return between(Kind.CALLED, Set.of(Kind.ANSWERED), ends);
+    }
+
+    private Attempts between(Kind first, Set<Kind> last, Map<Integer, Long> ends) throws IOException {
         List<Attempts.Attempt> attempts = new ArrayList<>();
         for (int i = 0; i < files.size(); i++) {
-            Map<String, Long> open = new HashMap<>();
+            Map<String, Queue<Long>> open = new HashMap<>();
             for (NodeEvents.Event event : NodeEvents.read(List.of(files.get(i))).all()) {
-                if (event.kind() == NodeEvents.Kind.BEGAN) {
-                    open.putIfAbsent(event.what(), event.at());
-                } else if (open.containsKey(event.what())) {
-                    attempts.add(new Attempts.Attempt(event.what(), open.remove(event.what()), event.at()));
+                Queue<Long> starts = open.computeIfAbsent(event.what(), log -> new ArrayDeque<>());
+                if (event.kind() == first) {
+                    starts.add(event.at());
+                } else if (last.contains(event.kind()) && !starts.isEmpty()) {
+                    attempts.add(new Attempts.Attempt(event.what(), starts.remove(), event.at()));
                 }
             }
             long end = ends.getOrDefault(i, Long.MAX_VALUE);
-            open.forEach((log, from) -> attempts.add(new Attempts.Attempt(log, from, end)));
+            open.forEach((log, starts) -> starts.forEach(from -> attempts.add(new Attempts.Attempt(log, from, end))));
         }
         return new Attempts(attempts);
     }

@@ -97,7 +97,7 @@ public final class RecoveryNodeProcess {
         ClusterSettings cluster = ClusterSettings.create(config);
         events.gauge(new OutcomeGauge(
                 PendingAckFailurePolicy.standard(), cluster.governor().outage().window(), Ticker.system()));
-        return RecoveryService.of(config, logs)
+        return RecoveryService.of(config, events.recorded(logs))
                 .name("supervisor")
                 .observe(events.gauge(), events)
                 .silent()
