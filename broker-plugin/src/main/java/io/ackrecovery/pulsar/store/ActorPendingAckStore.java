@@ -121,10 +121,11 @@ final class ActorPendingAckStore extends MLPendingAckStore {
     }
 
     /**
-     * Initializes Pulsar's trim index after the replay. On each append the index may trim the log up to an entry, based on the highest
+     * Initializes the checkpoints and Pulsar's trim index after the replay. On each append the index may trim the log up to an entry, based on the highest
      * position acknowledged so far. If that ignored the replayed records, entries of open transactions would be trimmed.
      */
     void continueFrom(HandleTarget replayed) {
+        checkpoints.replayed();
         TopicPosition highest = replayed.highestAcked();
         updateHighestAcked(highest);
         Position position = PositionFactory.create(highest.ledgerId(), highest.entryId());
@@ -237,8 +238,8 @@ final class ActorPendingAckStore extends MLPendingAckStore {
 
     @Override
     public CompletableFuture<Void> appendCommitMark(TxnID txn, AckType ackType) {
-        Supplier<CompletableFuture<Void>> append =
-                () -> checkLogOnFailure(checkpoints.commit(() -> super.appendCommitMark(txn, ackType)));
+        Supplier<CompletableFuture<Void>> append = () -> checkLogOnFailure(
+                checkpoints.commit(checkpointed.highestOf(txn), () -> super.appendCommitMark(txn, ackType)));
         if (ackType != AckType.Cumulative) {
             return append.get();
         }

@@ -31,6 +31,9 @@ final class CheckpointSchedule {
     /** An idle log needs this many times fewer new entries for a checkpoint, because no appends are held meanwhile. */
     private static final int IDLE_FACTOR = 20;
 
+    /** Between attempts to store a subscription before its last checkpoint. */
+    private static final Duration STORE_INTERVAL = Duration.ofMillis(100);
+
     private static final AttributeKey<String> RESULT = AttributeKey.stringKey("ack_recovery.result");
 
     private final CheckpointSettings settings;
@@ -102,7 +105,19 @@ final class CheckpointSchedule {
         if (log == null || !log.seeks().check()) {
             return CompletableFuture.completedFuture(null);
         }
-        return Stages.withTimeout(limit, start(log), TimeoutException::new).handle((result, failure) -> null);
+        long deadline = ticker.nanos() + limit.toNanos();
+        return Stages.withTimeout(limit, Stages.call(() -> startWhenStored(log, deadline)), TimeoutException::new)
+                .handle((result, failure) -> null);
+    }
+
+    /** Each check tries to store the subscription. Pulsar skips that if the last write was less than a second ago. */
+    private CompletableFuture<Checkpoint.Result> startWhenStored(Scheduled log, long deadline) {
+        if (!log.checkpoints().needsStoredSubscription() || ticker.nanos() - deadline >= 0) {
+            return start(log);
+        }
+        CompletableFuture<Void> later = new CompletableFuture<>();
+        timer.accept(STORE_INTERVAL, () -> later.complete(null));
+        return later.thenRun(log.seeks()::check).thenCompose(checked -> startWhenStored(log, deadline));
     }
 
     /** Called periodically. */
@@ -129,6 +144,7 @@ final class CheckpointSchedule {
 
     private CompletableFuture<Checkpoint.Result> start(Scheduled log) {
         long before = log.growth().entries();
+        long seeks = log.seeks().noticed();
         CompletableFuture<Checkpoint.Result> result = log.checkpoints()
                 .start(settings.maxHold(), settings.timeout(), timer, worker)
                 .toCompletableFuture();
@@ -136,7 +152,7 @@ final class CheckpointSchedule {
             long now = ticker.nanos();
             nextNanos = now + ended.committed() * Duration.ofSeconds(1).toNanos() / settings.maxRate();
             log.growth().ended(ended, now, settings.timeout());
-            log.seeks().ended(ended);
+            log.seeks().ended(ended, seeks);
             count(ended.shortened() ? "shortened" : "abandoned", 1);
             if (ended.shortened()) {
                 history.checkpoint(

@@ -12,9 +12,11 @@ import io.ackrecovery.store.record.TopicPosition;
 import io.ackrecovery.store.record.TxnId;
 import io.ackrecovery.supervisor.policy.Causes;
 import io.netty.buffer.ByteBuf;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -63,6 +65,27 @@ record CheckpointedHandle(
         return open;
     }
 
+    /** The highest position that a commit of this transaction would acknowledge in the cursor; empty if there is none. */
+    Optional<AckedPosition> highestOf(TxnID transaction) {
+        boolean keepsParts = cursor.getManagedLedger().getConfig().isDeletionAtBatchIndexLevelEnabled();
+        Pair<TxnID, Position> cumulative = StockInternals.cumulativeAck(handle);
+        if (cumulative != null && cumulative.getKey().equals(transaction)) {
+            Position last = cumulative.getValue();
+            return Optional.of(acked(keepsParts ? last : markDeleteOf(last), AckedPosition.NO_BATCH_SIZE));
+        }
+        synchronized (handle) {
+            return StockInternals.individualAcks(handle).getOrDefault(transaction, Map.of()).values().stream()
+                    .map(position -> acked(position, AckedPosition.NO_BATCH_SIZE))
+                    .filter(position -> keepsParts || position.isWholeEntry())
+                    .max(Comparator.comparing(AckedPosition::position));
+        }
+    }
+
+    /** Where a cumulative acknowledgement moves the mark-delete position. */
+    private Position markDeleteOf(Position last) {
+        return AckSetStateUtil.hasAckSet(last) ? cursor.getManagedLedger().getPreviousPosition(last) : last;
+    }
+
     private int batchSize(Position position) {
         MutablePair<Position, Integer> pending =
                 handle.getIndividualAckPositions().get(position);
@@ -108,10 +131,8 @@ record CheckpointedHandle(
      */
     void prepareAcknowledgement(Pair<TxnID, Position> committed) {
         Position last = committed.getValue();
-        Position markDelete =
-                AckSetStateUtil.hasAckSet(last) ? cursor.getManagedLedger().getPreviousPosition(last) : last;
         Position current = cursor.getMarkDeletedPosition();
-        if (markDelete.compareTo(current) < 0) {
+        if (markDeleteOf(last).compareTo(current) < 0) {
             // Only a part of the first batch in a ledger can be left.
             delete(List.of(last));
             committed.setValue(current);
@@ -171,9 +192,13 @@ record CheckpointedHandle(
         return stored == null ? TopicPosition.EARLIEST : topicPosition(stored);
     }
 
+    /**
+     * If a write ends during a seek, Pulsar 4.2 keeps its position as the persistent one, and skips all writes below it. This counts as stored: without a
+     * checkpoint, the next load would undo the seek.
+     */
     @Override
     public boolean isStored() {
-        return cursor.getMarkDeletedPosition().equals(cursor.getPersistentMarkDeletedPosition());
+        return stored().compareTo(topicPosition(cursor.getMarkDeletedPosition())) >= 0;
     }
 
     @Override

@@ -23,6 +23,8 @@ final class SeekWatch {
     private final LogGrowth growth;
     private final ManagedCursor subscription;
     private boolean needsCheckpoint;
+    /** How many seeks were noticed. */
+    private long noticed;
     /** Whether the subscription has yet to be stored. */
     private boolean unstored;
 
@@ -40,6 +42,7 @@ final class SeekWatch {
     /** Call this periodically. Returns whether the log needs a checkpoint because of a seek. */
     synchronized boolean check() {
         if (checkpoints.wasMovedBack() && growth.hasAcknowledgements()) {
+            noticed++;
             needsCheckpoint = true;
             unstored = true;
             writesBefore = writes();
@@ -53,7 +56,7 @@ final class SeekWatch {
     /** Pulsar skips writes that follow each other too fast, and reports them as successful. So this repeats them until they have been made. */
     private void repair() {
         unstored &= writes() == writesBefore;
-        if (unstored) {
+        if (unstored || needsCheckpoint && checkpoints.needsStoredSubscription()) {
             storeSubscription();
         }
         if (untrimmed != null && isTrimmed()) {
@@ -98,9 +101,17 @@ final class SeekWatch {
                 null);
     }
 
-    /** A checkpoint of the log has ended. */
-    synchronized void ended(Checkpoint.Result result) {
-        if (needsCheckpoint && result.shortened()) {
+    synchronized long noticed() {
+        return noticed;
+    }
+
+    /**
+     * A checkpoint of the log has ended.
+     *
+     * @param noticedBefore {@link #noticed} at its start: it may have repeated acknowledgements that a later seek has undone
+     */
+    synchronized void ended(Checkpoint.Result result, long noticedBefore) {
+        if (needsCheckpoint && result.shortened() && noticedBefore == noticed) {
             needsCheckpoint = false;
             untrimmed = result.trimmedUpTo();
         }

@@ -31,6 +31,10 @@ public final class StockInternals {
     /** Read for each commit and abort. */
     private static final Field CUMULATIVE_ACK = field(PendingAckHandleImpl.class, Pair.class::equals);
 
+    /** Read for each commit. */
+    private static final Field INDIVIDUAL_ACKS = field(
+            PendingAckHandleImpl.class, declared -> declared.getSimpleName().equals("LinkedMap"));
+
     private StockInternals() {}
 
     /** The broker's metrics for batched writes to pending-ack logs; disabled ones if it has none. */
@@ -71,12 +75,7 @@ public final class StockInternals {
     /** The individual acknowledgements of the open transactions. The caller must hold the lock of the handle. */
     @SuppressWarnings("unchecked")
     static Map<TxnID, Map<Position, Position>> individualAcks(PendingAckHandleImpl handle) {
-        Map<TxnID, Map<Position, Position>> acks = read(
-                field(
-                        PendingAckHandleImpl.class,
-                        declared -> declared.getSimpleName().equals("LinkedMap")),
-                Map.class,
-                handle);
+        Map<TxnID, Map<Position, Position>> acks = read(INDIVIDUAL_ACKS, Map.class, handle);
         return acks == null ? Map.of() : acks;
     }
 

@@ -29,23 +29,23 @@ final class AppendGate {
     /**
      * Appends, or waits for {@link #release}.
      *
-     * @param processed runs when the owner has processed the result
+     * @param written runs if the append has succeeded, after the callbacks that the owner has added so far
      * @return completes like the append. Callbacks that the owner adds immediately count as processing the result.
      */
-    CompletableFuture<Void> append(Supplier<CompletionStage<Void>> append, Runnable processed) {
+    CompletableFuture<Void> append(Supplier<CompletionStage<Void>> append, Runnable written) {
         CompletableFuture<Void> answer = new CompletableFuture<>();
         synchronized (this) {
             if (holding) {
-                held.add(() -> start(append, answer, processed));
+                held.add(() -> start(append, answer, written));
                 return answer;
             }
             unfinished++;
         }
-        start(append, answer, processed);
+        start(append, answer, written);
         return answer;
     }
 
-    private void start(Supplier<CompletionStage<Void>> append, CompletableFuture<Void> answer, Runnable processed) {
+    private void start(Supplier<CompletionStage<Void>> append, CompletableFuture<Void> answer, Runnable written) {
         CompletionStage<Void> appended;
         try {
             appended = append.get();
@@ -55,10 +55,10 @@ final class AppendGate {
         appended.whenComplete((none, failure) -> {
             if (failure == null) {
                 answer.complete(null);
+                written.run();
             } else {
                 answer.completeExceptionally(failure);
             }
-            processed.run();
             finished();
         });
     }

@@ -26,12 +26,10 @@ public final class Checkpoints {
     private final CheckpointedSubscription subscription;
     private final Executor owner;
     private final AppendGate appends;
+    private final HighestCommitted highest;
     private final LoggedPositions logged = new LoggedPositions();
     /** Whether the log has cumulative acknowledgements. */
     private volatile boolean cumulative;
-
-    /** A position that stays acknowledged unless the subscription is moved. */
-    private volatile TopicPosition witness = TopicPosition.EARLIEST;
 
     private volatile TopicPosition prunedUpTo = TopicPosition.EARLIEST;
     private volatile Checkpoint running;
@@ -42,6 +40,7 @@ public final class Checkpoints {
         this.subscription = subscription;
         this.owner = owner;
         this.appends = new AppendGate(owner);
+        this.highest = new HighestCommitted(subscription);
     }
 
     /** Appends acknowledgements of individual positions. */
@@ -73,8 +72,27 @@ public final class Checkpoints {
                 () -> {});
     }
 
-    public CompletableFuture<Void> commit(Supplier<CompletionStage<Void>> append) {
-        return append(append, () -> witness = subscription.highestAcknowledged());
+    /** @param last the highest position that the subscription will have acknowledged for this transaction; empty if there is none */
+    public CompletableFuture<Void> commit(Optional<AckedPosition> last, Supplier<CompletionStage<Void>> append) {
+        return append(
+                () -> {
+                    if (subscription.hasCumulativeAck()) {
+                        highest.checkAndForgetParts();
+                    } else {
+                        highest.check();
+                    }
+                    return append.get();
+                },
+                () -> last.ifPresent(this::onCommitted));
+    }
+
+    /** If the append was faster than the owner, the subscription receives the acknowledgement later in the owner's current task. */
+    private void onCommitted(AckedPosition last) {
+        if (highest.isAcknowledged(last)) {
+            highest.add(last);
+        } else {
+            owner.execute(() -> highest.add(last));
+        }
     }
 
     public CompletableFuture<Void> abort(Supplier<CompletionStage<Void>> append) {
@@ -82,8 +100,8 @@ public final class Checkpoints {
     }
 
     /** After a failure, the owner's state and the log may differ. */
-    private CompletableFuture<Void> append(Supplier<CompletionStage<Void>> append, Runnable processed) {
-        CompletableFuture<Void> appended = appends.append(append, processed);
+    private CompletableFuture<Void> append(Supplier<CompletionStage<Void>> append, Runnable written) {
+        CompletableFuture<Void> appended = appends.append(append, written);
         appended.whenComplete((none, failure) -> {
             Checkpoint checkpoint = running;
             if (failure != null && checkpoint != null) {
@@ -113,6 +131,13 @@ public final class Checkpoints {
             int batchSize = BitSet.valueOf(last.ackSet()).length();
             logged.add(new AckedPosition(last.ledgerId(), last.entryId(), batchSize, last.ackSet()));
         }
+    }
+
+    /** Call this when the subscription has received all replayed records. */
+    public void replayed() {
+        TopicPosition whole = subscription.highestAcknowledged();
+        highest.add(HighestCommitted.whole(whole));
+        logged.lastBatch(whole, this::current).forEach(highest::add);
     }
 
     /** Whether the subscription would refuse this acknowledgement because a part of it is not new. */
@@ -173,11 +198,12 @@ public final class Checkpoints {
      * deliver again, until the next checkpoint.
      */
     public boolean wasMovedBack() {
-        boolean moved = !subscription.isAcknowledged(witness);
-        if (moved) {
-            witness = subscription.highestAcknowledged();
-        }
-        return moved;
+        return highest.wasUndone();
+    }
+
+    /** Whether a checkpoint has to wait until the mark-delete position is stored, because it cannot repeat cumulative acknowledgements. */
+    public boolean needsStoredSubscription() {
+        return cumulative && !subscription.isStored();
     }
 
     /** Releases the memory for positions that the subscription has stored. */
@@ -200,7 +226,7 @@ public final class Checkpoints {
      * represent.
      */
     Optional<List<IndividualAck>> open() {
-        if (subscription.hasCumulativeAck() || cumulative && !subscription.isStored()) {
+        if (subscription.hasCumulativeAck() || needsStoredSubscription()) {
             return Optional.empty();
         }
         removeStored();

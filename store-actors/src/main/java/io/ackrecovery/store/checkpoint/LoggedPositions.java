@@ -85,6 +85,16 @@ final class LoggedPositions {
         return new Part(positions, Optional.of(last));
     }
 
+    /** What is acknowledged now of the highest batch after this position that has such parts. See {@link #part}. */
+    synchronized List<AckedPosition> lastBatch(
+            TopicPosition after, Function<AckedPosition, List<AckedPosition>> current) {
+        return batches.tailMap(after, false).descendingMap().values().stream()
+                .map(current)
+                .filter(parts -> !parts.isEmpty())
+                .findFirst()
+                .orElse(List.of());
+    }
+
     /** The first position after this one; null if there is none. */
     private AckedPosition next(TopicPosition after) {
         AckedPosition whole = nextWhole(after);

@@ -22,6 +22,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -66,6 +67,12 @@ public final class SimulatedCheckpoints implements CheckpointedSubscription {
     private Map<TopicPosition, BitSet> storedAcks = Map.of();
     private int transactions;
     private final Set<TxnId> ending = new HashSet<>();
+    /** The highest position of each commit since the last seek. */
+    private final List<TopicPosition> committed = new ArrayList<>();
+
+    /** Those that seeks have undone since the broker last noticed one. */
+    private final List<TopicPosition> unnoticed = new ArrayList<>();
+
     private boolean checkpointing;
     private boolean sought;
     private boolean moved;
@@ -96,6 +103,8 @@ public final class SimulatedCheckpoints implements CheckpointedSubscription {
         bookies = new ArrayDeque<>();
         sent = new ArrayDeque<>();
         ending.clear();
+        committed.clear();
+        unnoticed.clear();
         checkpointing = false;
         checkpoints = new Checkpoints(this, owner::add);
     }
@@ -146,7 +155,9 @@ public final class SimulatedCheckpoints implements CheckpointedSubscription {
             }
         } else if (choice < 80 && !limited) {
             TopicPosition at = position();
-            if (!subscription.isDeleted(at)
+            // Outside of a transaction, an acknowledgement can hide a seek that was not noticed yet.
+            if (unnoticed.isEmpty()
+                    && !subscription.isDeleted(at)
                     && subscription.messages().get(at + "#0").equals("deliverable")
                     && StockSubscription.batchSize(at) == 1) {
                 subscription.acknowledge(new AckedPosition(at.ledgerId(), at.entryId()));
@@ -168,13 +179,29 @@ public final class SimulatedCheckpoints implements CheckpointedSubscription {
     private void seek(TopicPosition to) {
         sought = true;
         moved = true;
+        unnoticed.addAll(committed);
+        unnoticed.removeIf(position -> position.compareTo(to) <= 0);
+        committed.clear();
         subscription.seek(to);
         stored = subscription.markDelete;
+    }
+
+    /** The broker's periodic check. */
+    private void checkForSeek() {
+        if (checkpoints.wasMovedBack()) {
+            unnoticed.clear();
+            if (!sought) {
+                violations.add("a seek was noticed, but there was none");
+            }
+        } else if (!unnoticed.isEmpty() && owner.isEmpty()) {
+            violations.add("a seek has undone a commit, but was not noticed");
+        }
     }
 
     private void checkpoint() {
         checkpointing = true;
         checkpoints.prune();
+        checkForSeek();
         if (moved) {
             moved = false;
             outdated = true;
@@ -250,7 +277,25 @@ public final class SimulatedCheckpoints implements CheckpointedSubscription {
     }
 
     private void end(PendingAckRecord record) {
-        checkpoints.commit(() -> write(record)).thenRun(() -> subscription.apply(record));
+        if (record instanceof Abort) {
+            checkpoints.abort(() -> write(record)).thenRun(() -> subscription.apply(record));
+            return;
+        }
+        Optional<AckedPosition> highest = subscription.highestOf(record.txnId());
+        boolean isRepeated =
+                highest.filter(last -> subscription.isDeleted(last.position())).isPresent();
+        checkpoints.commit(highest, () -> write(record)).thenRun(() -> {
+            subscription.apply(record);
+            if (isRepeated) {
+                // A commit of a message that was acknowledged already can hide a seek during its append.
+                unnoticed.clear();
+            }
+            highest.ifPresent(last -> committed.add(last.position()));
+            // The client has its answer now, and can be faster than this thread.
+            if (seeks && random.nextInt(100) == 0) {
+                seek(position());
+            }
+        });
     }
 
     private CompletionStage<Void> write(PendingAckRecord record) {
@@ -288,6 +333,7 @@ public final class SimulatedCheckpoints implements CheckpointedSubscription {
         int from = random.nextBoolean() ? trimmed : durablyTrimmed;
         restart();
         subscription = replay(known, log.subList(from, log.size()), true);
+        checkpoints.replayed();
         trimmed = from;
         durablyTrimmed = from;
         compare(before, expected);
@@ -391,7 +437,10 @@ public final class SimulatedCheckpoints implements CheckpointedSubscription {
 
     @Override
     public TopicPosition highestAcknowledged() {
-        return subscription.markDelete;
+        return subscription.acked.descendingKeySet().stream()
+                .filter(subscription::isDeleted)
+                .findFirst()
+                .orElse(subscription.markDelete);
     }
 
     @Override

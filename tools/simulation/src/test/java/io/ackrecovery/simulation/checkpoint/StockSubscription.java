@@ -10,10 +10,12 @@ import io.ackrecovery.store.record.PendingAckRecord.IndividualAck;
 import io.ackrecovery.store.record.TopicPosition;
 import io.ackrecovery.store.record.TxnId;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -241,6 +243,13 @@ final class StockSubscription {
                 .map(held -> "held by " + held.getKey())
                 .findFirst()
                 .orElse("deliverable");
+    }
+
+    Optional<AckedPosition> highestOf(TxnId transaction) {
+        return cumulativeBy != null
+                ? Optional.of(cumulative)
+                : open.getOrDefault(transaction, Map.of()).values().stream()
+                        .max(Comparator.comparing(AckedPosition::position));
     }
 
     List<TxnId> openTransactions() {
