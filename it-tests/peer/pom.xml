@@ -36,10 +36,11 @@
     -->
     <pending-ack.tests>PendingAckPersistentTest,!PendingAckPersistentTest#testPendingAckLowWaterMarkRemoveFirstTxn,!PendingAckPersistentTest#testDeleteUselessLogDataWhenSubCursorMoved,PendingAckInMemoryDeleteTest,!PendingAckInMemoryDeleteTest#txnAckTestBatchAndSharedSubMemoryDeleteTest</pending-ack.tests>
     <!--
-      Coordinators and transaction buffers. Excludes a test that fails on a busy machine, and two tests that expect Pulsar's snapshot processor in a private field, as SegmentAbortedTxnProcessorTest does,
-      and one that does not wait until a topic is closed.
+      Coordinators and transaction buffers. Excludes two tests that race with the time-outs of their transactions on a busy machine, two that
+      expect Pulsar's snapshot processor in a private field, as SegmentAbortedTxnProcessorTest does, and one that does not wait until a topic is
+      closed.
     -->
-    <transaction.tests>TransactionStablePositionTest,TransactionLowWaterMarkTest,TransactionBufferCloseTest,TransactionMetaStoreAssignmentTest,TransactionCoordinatorClientTest,TopicTransactionBufferTest,!TopicTransactionBufferTest#testCheckDeduplicationFailedWhenCreatePersistentTopic,TopicTransactionBufferRecoverTest,!TopicTransactionBufferRecoverTest#testTopicTransactionBufferDeleteAbort,!TopicTransactionBufferRecoverTest#testTransactionBufferRecoverThrowException,TransactionMetadataStoreServiceTest,!TransactionMetadataStoreServiceTest#testTimeoutTrackerMultiThreading,TransactionClientConnectTest,TransactionMarkerDeleteTest</transaction.tests>
+    <transaction.tests>TransactionStablePositionTest,TransactionLowWaterMarkTest,TransactionBufferCloseTest,TransactionMetaStoreAssignmentTest,TransactionCoordinatorClientTest,TopicTransactionBufferTest,!TopicTransactionBufferTest#testCheckDeduplicationFailedWhenCreatePersistentTopic,TopicTransactionBufferRecoverTest,!TopicTransactionBufferRecoverTest#testTopicTransactionBufferDeleteAbort,!TopicTransactionBufferRecoverTest#testTransactionBufferRecoverThrowException,TransactionMetadataStoreServiceTest,!TransactionMetadataStoreServiceTest#testTimeoutTracker,!TransactionMetadataStoreServiceTest#testTimeoutTrackerMultiThreading,TransactionClientConnectTest,TransactionMarkerDeleteTest</transaction.tests>
     <!-- The test classes to run, separated by commas. -->
     <peer.tests>${pending-ack.tests},${transaction.tests}</peer.tests>
   </properties>

@@ -3,6 +3,7 @@ package io.ackrecovery.peer;
 import static net.bytebuddy.matcher.ElementMatchers.isConstructor;
 import static net.bytebuddy.matcher.ElementMatchers.named;
 import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
+import static net.bytebuddy.matcher.ElementMatchers.takesNoArguments;
 
 import net.bytebuddy.agent.ByteBuddyAgent;
 import net.bytebuddy.agent.builder.AgentBuilder;
@@ -12,7 +13,7 @@ import net.bytebuddy.matcher.ElementMatcher;
 
 /**
  * Makes brokers use our providers where their configuration names Pulsar's own. The tests create these configurations themselves. Gives
- * transactions more time too: some tests need half of it even on an idle machine.
+ * transactions more time too: some tests need half of it even on an idle machine. And closes a race of the tests with their consumers.
  */
 final class ProviderOverride {
 
@@ -33,6 +34,10 @@ final class ProviderOverride {
                                 "getTransactionBufferProviderClassName")))
                 .type(named("org.apache.pulsar.client.impl.transaction.TransactionBuilderImpl"))
                 .transform(add(LongerTimeout.class, named("withTransactionTimeout")))
+                .type(named("org.apache.pulsar.client.impl.ConsumerImpl"))
+                .transform(add(
+                        RedeliverWhenConnected.class,
+                        named("redeliverUnacknowledgedMessages").and(takesNoArguments())))
                 .type(namedOneOf(PluginUse.EXTENDED_CLASSES))
                 .transform(add(CountInstance.class, isConstructor()))
                 .installOnByteBuddyAgent();
