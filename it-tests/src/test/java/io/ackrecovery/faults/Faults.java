@@ -1,5 +1,7 @@
 package io.ackrecovery.faults;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
@@ -50,7 +52,11 @@ final class Faults {
                 // If its first start is interrupted, a bookie can have its cookie on disk only, and never starts again.
                 cluster.awaitPort(fault.target());
             }
-            case FULL_DISK -> fillDisk(fault);
+            case FULL_DISK -> {
+                Path filler = cluster.fillDisk(fault.target());
+                awaitEnd(fault);
+                Files.delete(filler);
+            }
             case PARTITION -> {
                 cluster.hosts().cut(fault.targets(), fault.others());
                 awaitEnd(fault);
@@ -103,14 +109,6 @@ final class Faults {
             cluster.signal(fault.target(), "CONT");
             TimeUnit.MILLISECONDS.sleep(30);
         }
-    }
-
-    private void fillDisk(Fault fault) throws Exception {
-        String filler = cluster.data(fault.target()).resolve("filler").toString();
-        // Ends with an error when the disk is full.
-        Hosts.run("sh", "-c", "head -c " + PulsarCluster.DISK_MEBIBYTES + "M /dev/zero > \"$0\" || true", filler);
-        awaitEnd(fault);
-        Hosts.run("rm", "-f", filler);
     }
 
     private void moveBundle(String topic) throws PulsarAdminException {

@@ -56,7 +56,13 @@ final class PulsarCluster implements AutoCloseable {
     static final Duration RECOVERY = Duration.ofMinutes(2);
 
     /** The size of a bookie's disk if the hosts are isolated. */
-    static final int DISK_MEBIBYTES = 512;
+    private static final int DISK_MEBIBYTES = 768;
+
+    /**
+     * What a full disk has left: too little for {@code diskUsageThreshold}, but enough to flush what the bookie has confirmed, for which RocksDB
+     * preallocates 141 MiB. A bookie whose flush fails can lose entries.
+     */
+    private static final long RESERVE_BYTES = 192L << 20;
 
     /** Time for a process to start on a busy machine. */
     static final Duration START = Duration.ofMinutes(4);
@@ -259,7 +265,7 @@ final class PulsarCluster implements AutoCloseable {
     }
 
     /** The folder with the ledgers and the journal of a bookie. */
-    Path data(String bookie) {
+    private Path data(String bookie) {
         return folder.resolve(bookie).resolve("data");
     }
 
@@ -284,7 +290,6 @@ final class PulsarCluster implements AutoCloseable {
             process = JavaProcess.server(home, prefix, "org.apache.zookeeper.server.ZooKeeperServerMain", "zoo.cfg");
         } else if (BOOKIES.contains(name)) {
             writeBookieConf(name);
-            deleteEmptyIndexFiles(name);
             process = JavaProcess.server(
                     home,
                     prefix,
@@ -307,6 +312,7 @@ final class PulsarCluster implements AutoCloseable {
         processes.put(name, process);
     }
 
+    /** The storage class is that of Pulsar's distribution, not BookKeeper's default. */
     private void writeBookieConf(String bookie) throws IOException {
         Files.writeString(folder.resolve(bookie).resolve("bookkeeper.conf"), """
                 bookieId=%1$s-%2$d
@@ -322,13 +328,16 @@ final class PulsarCluster implements AutoCloseable {
                 statsProviderClass=org.apache.pulsar.broker.stats.prometheus.metrics.PrometheusMetricsProvider
                 journalDirectory=data/journal
                 ledgerDirectories=data/ledgers
+                ledgerStorageClass=org.apache.bookkeeper.bookie.storage.ldb.DbLedgerStorage
+                dbStorage_writeCacheMaxSizeMb=16
+                dbStorage_readAheadCacheMaxSizeMb=16
                 journalPreAllocSizeMB=1
                 journalMaxSizeMB=16
                 logSizeLimit=33554432
                 diskCheckInterval=1000
-                diskUsageThreshold=0.90
-                diskUsageWarnThreshold=0.85
-                isForceGCAllowWhenNoSpace=true
+                diskUsageThreshold=0.70
+                diskUsageWarnThreshold=0.65
+                minUsableSizeForHighPriorityWrites=%8$d
                 minUsableSizeForIndexFileCreation=1000000
                 minUsableSizeForEntryLogCreation=1000000
                 autoRecoveryDaemonEnabled=true
@@ -341,19 +350,16 @@ final class PulsarCluster implements AutoCloseable {
                         hosts.address(bookie),
                         hosts.networkInterface(),
                         metadataUrl(),
-                        webPort(bookie)));
+                        webPort(bookie),
+                        2 * RESERVE_BYTES));
     }
 
-    /** A full disk can leave them, and the bookie would never start again. It creates them again from its journal. */
-    private void deleteEmptyIndexFiles(String bookie) throws IOException {
-        try (Stream<Path> empty = Files.find(
-                folder.resolve(bookie),
-                Integer.MAX_VALUE,
-                (file, attributes) -> file.toString().endsWith(".idx") && attributes.size() == 0)) {
-            for (Path file : empty.toList()) {
-                Files.delete(file);
-            }
-        }
+    /** Returns the file that takes the space. Only if the hosts are isolated. */
+    Path fillDisk(String bookie) throws IOException, InterruptedException {
+        Path filler = data(bookie).resolve("filler");
+        long length = Files.getFileStore(data(bookie)).getUsableSpace() - RESERVE_BYTES;
+        Hosts.run("fallocate", "--length", Long.toString(length), filler.toString());
+        return filler;
     }
 
     /** The bookie comes back without data, as a new one. */
