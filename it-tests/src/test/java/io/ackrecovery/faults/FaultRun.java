@@ -365,7 +365,6 @@ public final class FaultRun {
     }
 
     private static void say(String format, Object... arguments) {
-        System.out.printf("%tT ", System.currentTimeMillis());
-        System.out.printf(format + "%n", arguments);
+        System.out.printf("%tT %s%n", System.currentTimeMillis(), format.formatted(arguments));
     }
 }
