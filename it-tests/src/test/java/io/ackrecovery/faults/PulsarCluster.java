@@ -335,7 +335,7 @@ final class PulsarCluster implements AutoCloseable {
                 journalMaxSizeMB=16
                 logSizeLimit=33554432
                 diskCheckInterval=1000
-                diskUsageThreshold=0.70
+                diskUsageThreshold=%9$s
                 diskUsageWarnThreshold=0.65
                 minUsableSizeForHighPriorityWrites=%8$d
                 minUsableSizeForIndexFileCreation=1000000
@@ -351,7 +351,9 @@ final class PulsarCluster implements AutoCloseable {
                         hosts.networkInterface(),
                         metadataUrl(),
                         webPort(bookie),
-                        2 * RESERVE_BYTES));
+                        2 * RESERVE_BYTES,
+                        // Without isolation, this is the disk of the machine, which may be quite full.
+                        Hosts.ISOLATED ? "0.70" : "0.90"));
     }
 
     /** Returns the file that takes the space. Only if the hosts are isolated. */
