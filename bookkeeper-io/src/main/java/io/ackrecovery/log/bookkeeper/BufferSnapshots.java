@@ -6,6 +6,7 @@ import io.ackrecovery.log.PendingAckLog;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -79,14 +80,32 @@ public final class BufferSnapshots {
                 .thenApply(none -> found);
     }
 
-    /** Like the plug-in, ignores snapshots that are lost: their topics are read from the first message. */
+    /** Reads once more if the topic was compacted in the meantime, because its owner then deletes the ledgers that we were reading. */
     private CompletableFuture<Void> read(String systemTopic, SnapshotDecoder decoder) {
-        CompletableFuture<Void> read = stored.cursor(systemTopic, COMPACTION_CURSOR)
-                .thenCompose(compaction -> compaction
-                        .property(COMPACTED_LEDGER)
-                        .map(ledger -> readAll(compactedLedgers().openLedger(ledger), decoder::addCompacted))
-                        .orElse(CompletableFuture.completedFuture(null)))
+        CompletableFuture<Void> read = compactedLedger(systemTopic)
+                .thenCompose(before -> read(systemTopic, before, decoder)
+                        .thenCompose(none -> compactedLedger(systemTopic))
+                        .thenCompose(after -> after.equals(before)
+                                ? CompletableFuture.completedFuture(null)
+                                : read(systemTopic, after, decoder)));
+        return ignoringLoss(systemTopic, read);
+    }
+
+    private CompletableFuture<Optional<Long>> compactedLedger(String systemTopic) {
+        return stored.cursor(systemTopic, COMPACTION_CURSOR)
+                .thenApply(compaction -> compaction.property(COMPACTED_LEDGER));
+    }
+
+    private CompletableFuture<Void> read(String systemTopic, Optional<Long> compacted, SnapshotDecoder decoder) {
+        CompletableFuture<Void> read = compacted
+                .map(ledger -> readAll(compactedLedgers().openLedger(ledger), decoder::addCompacted))
+                .orElse(CompletableFuture.completedFuture(null))
                 .thenCompose(none -> readAll(logs(stored).open(systemTopic, Set.of()), decoder::add));
+        return ignoringLoss(systemTopic, read);
+    }
+
+    /** Like the plug-in, ignores snapshots that are lost: their topics are read from the first message. */
+    private static CompletableFuture<Void> ignoringLoss(String systemTopic, CompletableFuture<Void> read) {
         return Stages.orElse(
                 Stages.classified(read, FailureContext.of(systemTopic, "read the snapshots of transactions")),
                 failure -> !(failure instanceof LogUnavailable),

@@ -83,7 +83,14 @@ public record StoredMetadata(MetaStore metaStore, BookKeeper client, ManagedLedg
 
     /** The cursor as an owner would find it; {@link StoredCursor#NONE} if it does not exist. */
     public CompletableFuture<StoredCursor> cursor(String log, String cursor) {
-        return orIfAbsent(metadata(log, cursor).thenCompose(this::current), StoredCursor.NONE);
+        // The owner deletes the ledger of a cursor when it starts another one or closes the cursor, which can happen
+        // between our two reads.
+        CompletableFuture<StoredCursor> found = metadata(log, cursor)
+                .thenCompose(this::current)
+                .exceptionallyCompose(failure -> FailureClassifier.isLoss(failure)
+                        ? metadata(log, cursor).thenCompose(this::currentOrStored)
+                        : CompletableFuture.failedFuture(failure));
+        return orIfAbsent(found, StoredCursor.NONE);
     }
 
     /**
@@ -108,13 +115,16 @@ public record StoredMetadata(MetaStore metaStore, BookKeeper client, ManagedLedg
     }
 
     /** If the ledger of the cursor is lost, the state in the metadata store applies. */
+    private CompletableFuture<StoredCursor> currentOrStored(Cursor cursor) {
+        return Stages.orElse(current(cursor), FailureClassifier::isLoss, StoredCursor.of(cursor.state()));
+    }
+
     private CompletableFuture<StoredCursor> current(Cursor cursor) {
         if (isClosed(cursor)) {
             return CompletableFuture.completedFuture(StoredCursor.of(cursor.state()));
         }
-        CompletableFuture<Optional<CursorState>> last = withHandle(
-                cursor.ledgerId(), handle -> LastEntry.of(handle).thenCompose(entry -> stateAt(handle, entry)));
-        return Stages.orElse(last, FailureClassifier::isLoss, Optional.empty())
+        return withHandle(
+                        cursor.ledgerId(), handle -> LastEntry.of(handle).thenCompose(entry -> stateAt(handle, entry)))
                 .thenApply(state -> StoredCursor.of(state.orElse(cursor.state())));
     }
 

@@ -1,6 +1,7 @@
 package io.ackrecovery.log.bookkeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.ackrecovery.log.Answers;
 import io.ackrecovery.log.ApprovedGaps;
@@ -11,18 +12,28 @@ import io.ackrecovery.log.LogRefused;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Cursor;
 import io.netty.buffer.ByteBufUtil;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.bookkeeper.client.BookKeeper.DigestType;
 import org.apache.bookkeeper.client.LedgerHandle;
 import org.apache.bookkeeper.client.api.LedgerMetadata.State;
 import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
 import org.apache.bookkeeper.mledger.impl.AckSetStateUtil;
+import org.apache.bookkeeper.mledger.impl.MetaStore;
+import org.apache.bookkeeper.mledger.impl.MetaStore.MetaStoreCallback;
+import org.apache.pulsar.common.api.proto.CommandSubscribe.InitialPosition;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -143,23 +154,76 @@ class ReadOnlyLogsTest {
         List<LogPosition> busy = logs.write("t/n/persistent/busy", 2, 10);
         List<LogPosition> idle = logs.write("t/n/persistent/idle", 1, 10);
         List<LogPosition> other = logs.write("t/n/persistent/other", 1, 10);
-        LedgerHandle compacted = logs.client.createLedger(1, 1, DigestType.CRC32, new byte[0]);
-        compacted.addEntry(ByteBufUtil.getBytes(
-                SnapshotMessages.compacted(SnapshotMessages.snapshot("persistent://t/n/idle", idle.get(4)))));
-        compacted.close();
+        long compacted = compactedLedger("persistent://t/n/idle", idle.get(4));
         try (Writer snapshots = logs.writer("t/n/persistent/__transaction_buffer_snapshot")) {
             ManagedCursor compaction = snapshots.managedLedger().openCursor("__compaction");
             for (LogPosition position : List.of(busy.get(3), busy.get(12))) {
                 LogPosition written = snapshots.append(
                         ByteBufUtil.getBytes(SnapshotMessages.snapshot("persistent://t/n/busy", position)));
-                compaction.markDelete(
-                        Positions.toManagedLedger(written), Map.of("CompactedTopicLedger", compacted.getId()));
+                compaction.markDelete(Positions.toManagedLedger(written), Map.of("CompactedTopicLedger", compacted));
             }
 
             assertThat(transactionsOf("busy")).isEqualTo(busy.subList(13, 20));
             assertThat(transactionsOf("idle")).isEqualTo(idle.subList(5, 10));
             assertThat(transactionsOf("other")).isEqualTo(other);
         }
+    }
+
+    @Test
+    void findsASnapshotThatIsCompactedAgainWhileItIsRead() throws Exception {
+        LogPosition snapshot = new LogPosition(3, 4);
+        long before = compactedLedger("persistent://t/compacting/topic", snapshot);
+        long after = compactedLedger("persistent://t/compacting/topic", snapshot);
+        String name = "t/compacting/persistent/__transaction_buffer_snapshot";
+        List<LogPosition> written = logs.write(name, 1, 2);
+        compact(name, written.get(0), before);
+
+        BufferSnapshots snapshots = new BufferSnapshots(afterTheFirstCursorRead(() -> {
+            compact(name, written.get(1), after);
+            logs.deleteLedger(before);
+        }));
+
+        assertThat(Answers.of(snapshots.replayedAfter("t/compacting/persistent/topic")))
+                .isEqualTo(snapshot);
+    }
+
+    private static long compactedLedger(String topic, LogPosition snapshot) throws Exception {
+        LedgerHandle compacted = logs.client.createLedger(1, 1, DigestType.CRC32, new byte[0]);
+        compacted.addEntry(
+                ByteBufUtil.getBytes(SnapshotMessages.compacted(SnapshotMessages.snapshot(topic, snapshot))));
+        compacted.close();
+        return compacted.getId();
+    }
+
+    private static void compact(String topic, LogPosition upTo, long ledger) throws Exception {
+        try (Writer owner = logs.writer(topic)) {
+            owner.managedLedger()
+                    .openCursor("__compaction", InitialPosition.Earliest)
+                    .markDelete(Positions.toManagedLedger(upTo), Map.of("CompactedTopicLedger", ledger));
+        }
+    }
+
+    /** Runs {@code change} when the metadata of a cursor has been read for the first time, but not yet returned. */
+    private static StoredMetadata afterTheFirstCursorRead(Executable change) {
+        AtomicBoolean isFirst = new AtomicBoolean(true);
+        InvocationHandler handler = (proxy, method, arguments) -> {
+            if (!method.getName().equals("asyncGetCursorInfo") || !isFirst.getAndSet(false)) {
+                return method.invoke(logs.factory.getMetaStore(), arguments);
+            }
+            CompletableFuture<Callable<?>> answer = new CompletableFuture<>();
+            MetaStoreCallback<?> holding = proxy(
+                    MetaStoreCallback.class,
+                    (callback, result, values) -> answer.complete(() -> result.invoke(arguments[2], values)));
+            method.invoke(logs.factory.getMetaStore(), arguments[0], arguments[1], holding);
+            Callable<?> outdated = Answers.of(answer);
+            change.execute();
+            return outdated.call();
+        };
+        return new StoredMetadata(proxy(MetaStore.class, handler), logs.client, logs.config());
+    }
+
+    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
     }
 
     private static List<LogPosition> transactionsOf(String topic) {
@@ -195,8 +259,7 @@ class ReadOnlyLogsTest {
             List<LogPosition> written = owner.append(20);
             owner.cursor().markDelete(Positions.toManagedLedger(written.get(4)));
             owner.cursor().markDelete(Positions.toManagedLedger(written.get(11)));
-            Cursor cursor = Answers.of(
-                    StoredMetadata.FORMAT.cursor(logs.factory.getMetaStore(), "cursor-lost", ManagedLedgerLogs.CURSOR));
+            Cursor cursor = storedCursor("cursor-lost");
             logs.client.deleteLedger(cursor.ledgerId());
 
             assertThat(open("cursor-lost").first())
@@ -208,18 +271,63 @@ class ReadOnlyLogsTest {
         }
     }
 
+    private static Cursor storedCursor(String log) {
+        return Answers.of(StoredMetadata.FORMAT.cursor(logs.factory.getMetaStore(), log, ManagedLedgerLogs.CURSOR));
+    }
+
+    @Test
+    void followsACursorWhoseLedgerIsReplacedWhileItIsRead() throws Exception {
+        String name = "cursor-replaced";
+        ManagedLedgerConfig config = logs.config().setMetadataMaxEntriesPerLedger(3);
+        try (Writer owner = new Writer(logs.factory, name, config)) {
+            List<LogPosition> written = owner.append(20);
+            owner.cursor().markDelete(Positions.toManagedLedger(written.get(4)));
+            long cursorLedger = storedCursor(name).ledgerId();
+
+            StoredMetadata stored = afterTheFirstCursorRead(() -> {
+                for (LogPosition position : written.subList(5, 12)) {
+                    owner.cursor().markDelete(Positions.toManagedLedger(position));
+                }
+                await().until(() -> isDeleted(cursorLedger));
+            });
+
+            assertThat(Answers.of(stored.markDelete(name, ManagedLedgerLogs.CURSOR)))
+                    .isBetween(written.get(4), written.get(11));
+        }
+    }
+
     @Test
     void skipsALedgerThatItsOwnerTrims() throws Exception {
-        logs.write("trimmed-during-read", 2, 10);
+        logs.write("trimmed-during-read", 1, 10);
         try (Writer owner = logs.writer("trimmed-during-read")) {
             List<LogPosition> written = owner.append(10);
             PendingAckLog log = open("trimmed-during-read");
 
-            LogPosition first = log.first();
             owner.cursor().markDelete(Positions.toManagedLedger(written.get(3)));
-            logs.client.deleteLedger(first.ledgerId());
+            await().until(() -> isDeleted(log.first().ledgerId()));
 
-            assertThat(Answers.positions(Answers.readAll(log, first, 100))).endsWith(written.get(9));
+            assertThat(Answers.positions(Answers.readAll(log))).isEqualTo(written);
+        }
+    }
+
+    private static boolean isDeleted(long ledger) {
+        StoredMetadata stored = new StoredMetadata(logs.factory.getMetaStore(), logs.client, logs.config());
+        return Answers.of(stored.entries(ledger)).isEmpty();
+    }
+
+    @Test
+    void skipsALostLedgerThatItsOwnerStillListsButNoLongerNeeds() throws Exception {
+        ManagedLedgerConfig retaining = logs.config();
+        retaining.setRetentionTime(-1, TimeUnit.SECONDS).setRetentionSizeInMB(-1);
+        logs.write("retained", 1, 10);
+        try (Writer owner = new Writer(logs.factory, "retained", retaining)) {
+            List<LogPosition> written = owner.append(10);
+            PendingAckLog log = open("retained");
+
+            owner.cursor().markDelete(Positions.toManagedLedger(written.get(3)));
+            logs.client.deleteLedger(log.first().ledgerId());
+
+            assertThat(Answers.positions(Answers.readAll(log))).isEqualTo(written);
         }
     }
 
