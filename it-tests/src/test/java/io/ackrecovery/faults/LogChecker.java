@@ -40,6 +40,7 @@ final class LogChecker {
         Set<Violation> violations = new LinkedHashSet<>();
         boolean stock = true;
         String thrown = null;
+        boolean withoutStore = false;
         for (Iterator<String> lines = log.iterator(); lines.hasNext(); ) {
             String line = lines.next();
             stock = KnownDefects.isStock(line, stock);
@@ -53,15 +54,21 @@ final class LogChecker {
                                 violations.add(new Violation(Rule.NEEDLESS_STOP, stop.group(1), stop.group(2), null)));
             } else if (!line.startsWith("\tat ")) {
                 thrown = group(PROGRAMMING_ERROR, line);
+                withoutStore = line.endsWith("pendingAckStoreFuture\" is null");
             } else if (thrown != null) {
                 String method = group(FRAME, line);
-                if (isIn(CHECKED, method)) {
+                if (isIn(CHECKED, method) && !(withoutStore && isCommitToClosedHandle(lines))) {
                     violations.add(new Violation(Rule.UNEXPECTED_EXCEPTION, broker, thrown + " at " + method, null));
                 }
                 thrown = isIn(LIBRARIES, method) ? thrown : null;
             }
         }
         return violations;
+    }
+
+    /** A known defect of Pulsar: a closed handle does not refuse a commit. Takes the next frame, which is the caller of the failed method. */
+    private static boolean isCommitToClosedHandle(Iterator<String> frames) {
+        return frames.hasNext() && frames.next().contains("PendingAckHandleImpl.lambda$commitTxn$");
     }
 
     /** Null if the line does not match. */

@@ -53,6 +53,17 @@ class LogCheckerTest {
     }
 
     @Test
+    void aCommitToAClosedHandleIsAKnownDefect() {
+        assertThat(check(ACTIVE + commitWithoutStore("lambda$commitTxn$0"))).isEmpty();
+    }
+
+    @Test
+    void aQueuedCommitThatFindsNoStoreIsReported() {
+        assertThat(check(ACTIVE + commitWithoutStore("lambda$addCommitTxnRequest$0")))
+                .hasSize(1);
+    }
+
+    @Test
     void aTimeoutIsExpected() {
         assertThat(check(ACTIVE + """
                         java.util.concurrent.TimeoutException: no answer
@@ -67,6 +78,14 @@ class LogCheckerTest {
                         ERROR RecoveryLogger Recovery stopped: id=in-0-single, entries=2, cause=EntryLost: ledger 5
                         """))
                 .containsExactly(new Violation(Rule.NEEDLESS_STOP, "in-0-single", "cause=EntryLost: ledger 5", null));
+    }
+
+    private static String commitWithoutStore(String caller) {
+        return """
+                java.lang.NullPointerException: Cannot invoke "thenAccept()" because "this.pendingAckStoreFuture" is null
+                \tat %1$s.internalCommitTxn(PendingAckHandleImpl.java:504)
+                \tat %1$s.%2$s(PendingAckHandleImpl.java:564)
+                """.formatted("org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl", caller);
     }
 
     private static Set<Violation> check(String log) {

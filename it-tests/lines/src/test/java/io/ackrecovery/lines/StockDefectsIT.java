@@ -6,17 +6,23 @@ import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.Interception;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RunningBroker;
+import io.ackrecovery.it.support.SubscriptionRequests;
 import io.ackrecovery.it.support.TransactionClient;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.bookkeeper.mledger.impl.ManagedCursorImpl;
 import org.apache.bookkeeper.mledger.impl.ManagedLedgerImpl;
+import org.apache.pulsar.broker.service.BrokerServiceException.ServiceUnitNotReadyException;
+import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.Message;
 import org.apache.pulsar.client.api.SubscriptionType;
+import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.common.api.proto.TxnAction;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -26,7 +32,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.function.Executable;
 
 /**
- * Shows defects of Pulsar's dispatchers and cursors that fault tests have found. They need neither the plug-in nor a transaction. If one of
+ * Shows defects of Pulsar's subscriptions that fault tests have found. They do not need the plug-in. If one of
  * these tests fails on a new version, Pulsar has fixed the defect, and the fault test should no longer allow for it.
  */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
@@ -125,6 +131,23 @@ class StockDefectsIT {
             Pause.until(() -> cursor.getMarkDeletedPosition()
                     .equals(cursor.getManagedLedger().getLastConfirmedEntry()));
         }
+    }
+
+    @Test
+    void doesNotAnswerACommitIfTheSubscriptionWasClosedBeforeItOpenedALog() throws Exception {
+        String topic = "persistent://public/default/unanswered-commit";
+        stock.client().subscribe(topic).close();
+        PersistentSubscription closed = stock.subscription(topic);
+        stock.unload(topic);
+
+        CompletableFuture<Void> commit = SubscriptionRequests.end(closed, new TxnID(0, 1), TxnAction.COMMIT);
+
+        // The abort runs after the commit, on the same thread.
+        assertThat(SubscriptionRequests.end(closed, new TxnID(0, 2), TxnAction.ABORT))
+                .failsWithin(Pause.TIMEOUT)
+                .withThrowableThat()
+                .withCauseInstanceOf(ServiceUnitNotReadyException.class);
+        assertThat(commit).isNotDone();
     }
 
     /** From now on, reads of the topic wait in {@link #reads}. */
