@@ -6,6 +6,7 @@ import io.ackrecovery.it.support.TransactionClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import org.apache.pulsar.client.admin.PulsarAdmin;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.transaction.Transaction;
@@ -16,13 +17,15 @@ final class LongTransaction {
 
     private static final Duration TIMEOUT = Duration.ofDays(7);
 
+    private final Callable<TransactionClient> clients;
     private final TransactionClient client;
     private final Transaction transaction;
     private final ReplayedLog replayed;
     private final DamagedLog damaged;
 
     LongTransaction(PulsarCluster cluster, PulsarAdmin admin) throws Exception {
-        client = new TransactionClient(cluster.serviceUrl(), Duration.ofSeconds(15));
+        clients = () -> new TransactionClient(cluster.serviceUrl(), Duration.ofSeconds(15));
+        client = clients.call();
         transaction = client.begin(TIMEOUT);
         replayed = new ReplayedLog(admin, client, transaction);
         damaged = new DamagedLog(cluster, admin, client, transaction);
@@ -43,13 +46,20 @@ final class LongTransaction {
             return violations;
         }
         try {
-            PulsarCluster.awaitRecovery().untilAsserted(() -> client.end(transaction.getTxnID(), true));
+            PulsarCluster.awaitRecovery().untilAsserted(this::commit);
         } catch (ConditionTimeoutException refused) {
             return List.of(violation(Rule.ENDLESS_TRANSACTION, "coordinator", "cannot commit: " + refused.getCause()));
         }
         violations.addAll(check(ReplayedLog.TOPIC, List.of()));
         violations.addAll(check(DamagedLog.TOPIC, damaged.affected()));
         return violations;
+    }
+
+    /** Uses a new client, because one that has lived through the faults can be left without a connection to the coordinator. */
+    private void commit() throws Exception {
+        try (TransactionClient committer = clients.call()) {
+            committer.end(transaction.getTxnID(), true);
+        }
     }
 
     private List<Violation> check(String topic, List<Integer> expected) throws Exception {
