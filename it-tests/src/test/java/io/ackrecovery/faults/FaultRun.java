@@ -13,6 +13,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -252,26 +253,36 @@ public final class FaultRun {
         }
     }
 
-    /** After a restart, a slow machine can need longer to load the topic than the client waits for one request. */
-    private Consumer<String> subscribe(String topic, String subscription) throws PulsarClientException {
+    private Consumer<String> subscribe(String topic, String subscription) throws Exception {
+        return repeat(
+                Event.subscription(topic, subscription),
+                RECOVERY,
+                () -> Application.subscribe(client, topic, subscription));
+    }
+
+    /**
+     * Repeats a request for longer than the client does, because a broker may still be starting or loading the topic. When its time is up, the client
+     * throws its last error, which need not be a timeout.
+     */
+    static <T> T repeat(String name, Duration limit, Callable<T> request) throws Exception {
         long start = System.nanoTime();
         while (true) {
             try {
-                return Application.subscribe(client, topic, subscription);
-            } catch (PulsarClientException.TimeoutException slow) {
-                if (System.nanoTime() - start >= RECOVERY.toNanos()) {
-                    throw slow;
+                return request.call();
+            } catch (PulsarClientException failed) {
+                if (!PulsarClientException.isRetriableError(failed) || System.nanoTime() - start >= limit.toNanos()) {
+                    throw failed;
                 }
-                say("%s has not answered yet", Event.subscription(topic, subscription));
+                say("%s is not available yet: %s", name, firstLine(failed));
             }
         }
     }
 
     /** Whether a transaction can acknowledge a new message cumulatively. It is aborted, so that the subscription stays as it is. */
-    private boolean acceptsTransactions(Consumer<String> consumer) throws PulsarClientException {
+    private boolean acceptsTransactions(Consumer<String> consumer) throws Exception {
         MessageId next;
-        try (Producer<String> producer =
-                client.newProducer(Schema.STRING).topic(consumer.getTopic()).create()) {
+        try (Producer<String> producer = repeat(
+                consumer.getTopic(), RECOVERY, client.newProducer(Schema.STRING).topic(consumer.getTopic())::create)) {
             next = producer.send("next");
         }
         try {
