@@ -107,6 +107,28 @@ class MessageLossIT {
         }
     }
 
+    /** The handle also keeps the parts of batches that were acknowledged without a transaction. */
+    @Test
+    void oursReleasesALateAcknowledgementAfterAPartOfABatch() throws Exception {
+        String topic = "persistent://public/default/late-after-batch";
+        try (RunningBroker broker = cluster.run(BrokerCluster.OURS, BrokerCluster::keepMessages)) {
+            try (Consumer<Integer> consumer = broker.client().subscribeToBatches(topic)) {
+                broker.client().produceBatches(topic, 2, 2);
+                broker.client().produce(topic, 2, 1);
+                List<Message<Integer>> messages = TransactionClient.receive(consumer, 3);
+                PersistentSubscription subscription = broker.subscription(topic);
+                consumer.acknowledge(messages.get(0));
+                Pause.until(() ->
+                        subscription.getPendingAckHandle().getPositionInPendingAck(position(messages.get(0))) != null);
+                TxnID aborted = new TxnID(0, 1_000_011);
+                end(subscription, aborted, TxnAction.ABORT).get(15, TimeUnit.SECONDS);
+                acknowledgeOne(subscription, aborted, messages.get(2)).get(15, TimeUnit.SECONDS);
+            }
+            assertThat(deliveredAfterUnload(broker, topic, SubscriptionType.Shared))
+                    .contains(2);
+        }
+    }
+
     @Test
     void oursWarnsOnceOfMixedAcknowledgements() throws Exception {
         try (RunningBroker broker = cluster.run(BrokerCluster.OURS, BrokerCluster::keepMessages);

@@ -207,7 +207,7 @@ class TransactionBufferIT {
                 Commands.serializeMetadataAndPayload(Commands.ChecksumType.Crc32c, metadata, Unpooled.copyInt(value));
         PersistentTopic loaded = broker.loaded(topic);
         broker.tap().leaveUncountedEntry(broker.ledgersOf(topic).get(0));
-        broker.tap().failCreation(loaded.getManagedLedger().getName());
+        broker.tap().failCreations(loaded.getManagedLedger().getName(), 1);
         assertThat(loaded.getTransactionBuffer().appendBufferToTxn(id, 0, message))
                 .failsWithin(Pause.TIMEOUT)
                 .withThrowableOfType(ExecutionException.class);

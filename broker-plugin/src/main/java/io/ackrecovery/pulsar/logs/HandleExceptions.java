@@ -59,6 +59,19 @@ public final class HandleExceptions {
         return new ServiceUnitNotReadyException("Log " + log + " was closed before its replay ended");
     }
 
+    /** For the requests that have waited for a load that failed. The handle does not retry; coordinators repeat a commit or abort. */
+    public static ServiceUnitNotReadyException notReplayed(String log) {
+        return new ServiceUnitNotReadyException("Log " + log + " was not replayed");
+    }
+
+    /** Like {@link #notReplayed}, for a recovery that has stopped before the log was open. */
+    public static ServiceUnitNotReadyException notOpened(String log, Throwable cause) {
+        ServiceUnitNotReadyException exception =
+                new ServiceUnitNotReadyException("Log " + log + " was not opened: " + Causes.text(cause));
+        exception.initCause(cause);
+        return exception;
+    }
+
     /** The load's actor or actor system has ended. The handle retries and finds a new one. */
     public static Exception supervisionEnded(String log) {
         return transientFailure(

@@ -4,7 +4,9 @@ import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.bookkeeper.LogParts;
 import io.ackrecovery.log.bookkeeper.Positions;
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.pulsar.logs.HandleExceptions;
 import io.ackrecovery.store.PendingAckTarget.Appended;
+import io.ackrecovery.store.checkpoint.Checkpoint;
 import io.ackrecovery.store.checkpoint.Checkpoints;
 import io.ackrecovery.store.record.AckedPosition;
 import io.ackrecovery.store.record.TopicPosition;
@@ -32,8 +34,11 @@ import org.apache.pulsar.broker.service.BrokerServiceException.ServiceUnitNotRea
 import org.apache.pulsar.broker.service.Dispatcher;
 import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
 import org.apache.pulsar.broker.transaction.buffer.impl.RecentAborts;
+import org.apache.pulsar.broker.transaction.pendingack.impl.MLPendingAckReplyCallBack;
 import org.apache.pulsar.broker.transaction.pendingack.impl.MLPendingAckStore;
 import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl;
+import org.apache.pulsar.broker.transaction.pendingack.proto.PendingAckMetadataEntry;
+import org.apache.pulsar.broker.transaction.pendingack.proto.PendingAckOp;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.api.proto.CommandAck.AckType;
 import org.apache.pulsar.common.api.proto.TxnAction;
@@ -43,10 +48,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Pulsar's own pending-ack store with nine differences: an actor replays the log, checkpoints shorten it, it is trimmed without waiting for the
+ * Pulsar's own pending-ack store with ten differences: an actor replays the log, checkpoints shorten it, it is trimmed without waiting for the
  * next append, each accepted cumulative acknowledgement can commit, a repeated request cannot end the next transaction, a late one cannot open an
- * aborted one again, a transaction that has ended cannot keep out others, an abort cannot block a close, and a close always completes. Thread-safe
- * where Pulsar's is.
+ * aborted one again, a transaction that has ended cannot keep out others, an abort cannot block a close, a close always completes, and nothing is
+ * written unless the replay has succeeded. Thread-safe where Pulsar's is.
  */
 final class ActorPendingAckStore extends MLPendingAckStore {
     private static final Logger LOG = LoggerFactory.getLogger(ActorPendingAckStore.class);
@@ -61,6 +66,9 @@ final class ActorPendingAckStore extends MLPendingAckStore {
 
     private volatile CheckpointedHandle checkpointed;
     private volatile Checkpoints checkpoints;
+    /** A handle that has failed still runs the requests that have waited, and a closed one still commits, although it knows only a part of the log. */
+    private volatile boolean isReplayed;
+
     private volatile boolean endingCumulative;
     /** The last cumulative acknowledgement whose commit is in the log; null if there is none. */
     private volatile Pair<TxnID, Position> committed;
@@ -136,10 +144,36 @@ final class ActorPendingAckStore extends MLPendingAckStore {
         if (indexLag != null) {
             indexLag.addAndGet(replayed.recordsApplied());
         }
+        isReplayed = true;
+    }
+
+    /**
+     * Until a transaction has acknowledged single messages, the handle reports aborts as done without its store. But the store must remember them, and
+     * they must fail if the log was not replayed. So this acknowledges a message that does not exist, and aborts that. Call it on the handle's thread,
+     * before the handle learns how its load has ended.
+     */
+    static void passAborts(PendingAckHandleImpl handle) {
+        if (StockInternals.hadIndividualAcks(handle)) {
+            return;
+        }
+        PendingAckMetadataEntry record = new PendingAckMetadataEntry()
+                .setTxnidMostBits(Checkpoint.TRANSACTION.mostBits())
+                .setTxnidLeastBits(Checkpoint.TRANSACTION.leastBits())
+                .setAckType(AckType.Individual);
+        record.addPendingAckMetadata()
+                .setLedgerId(PositionFactory.LATEST.getLedgerId())
+                .setEntryId(PositionFactory.LATEST.getEntryId())
+                .setBatchSize(0);
+        MLPendingAckReplyCallBack replayed = new MLPendingAckReplyCallBack(handle);
+        replayed.handleMetadataEntry(record.setPendingAckOp(PendingAckOp.ACK));
+        replayed.handleMetadataEntry(record.setPendingAckOp(PendingAckOp.ABORT));
     }
 
     @Override
     public CompletableFuture<Void> appendIndividualAck(TxnID txn, List<MutablePair<Position, Integer>> positions) {
+        if (!isReplayed) {
+            return refuse();
+        }
         if (aborts.contains(txn)) {
             return releaseLate(txn);
         }
@@ -154,6 +188,9 @@ final class ActorPendingAckStore extends MLPendingAckStore {
 
     @Override
     public CompletableFuture<Void> appendCumulativeAck(TxnID txn, Position position) {
+        if (!isReplayed) {
+            return refuse();
+        }
         if (aborts.contains(txn)) {
             return releaseLate(txn);
         }
@@ -238,6 +275,9 @@ final class ActorPendingAckStore extends MLPendingAckStore {
 
     @Override
     public CompletableFuture<Void> appendCommitMark(TxnID txn, AckType ackType) {
+        if (!isReplayed) {
+            return refuse();
+        }
         Supplier<CompletableFuture<Void>> append = () -> checkLogOnFailure(
                 checkpoints.commit(checkpointed.highestOf(txn), () -> super.appendCommitMark(txn, ackType)));
         if (ackType != AckType.Cumulative) {
@@ -250,6 +290,9 @@ final class ActorPendingAckStore extends MLPendingAckStore {
     /** The abort is remembered before the holder is checked, so an acknowledgement that completes meanwhile is seen here or in {@link #releaseIfAborted}. */
     @Override
     public CompletableFuture<Void> appendAbortMark(TxnID txn, AckType ackType) {
+        if (!isReplayed) {
+            return refuse();
+        }
         Supplier<CompletableFuture<Void>> append =
                 () -> checkLogOnFailure(checkpoints.abort(() -> super.appendAbortMark(txn, ackType)));
         if (ackType != AckType.Cumulative) {
@@ -265,6 +308,10 @@ final class ActorPendingAckStore extends MLPendingAckStore {
     private TxnID cumulativeHolder() {
         Pair<TxnID, Position> held = StockInternals.cumulativeAck(checkpointed.handle());
         return held == null ? null : held.getKey();
+    }
+
+    private CompletableFuture<Void> refuse() {
+        return CompletableFuture.failedFuture(HandleExceptions.notReplayed(load.log()));
     }
 
     /** Coordinators repeat a request that fails in this way. */

@@ -5,7 +5,6 @@ import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.bookkeeper.LogParts;
 import io.ackrecovery.log.bookkeeper.ManagedLedgerLog;
 import io.ackrecovery.log.bookkeeper.Positions;
-import io.ackrecovery.store.checkpoint.Checkpoint;
 import io.ackrecovery.store.checkpoint.CheckpointedSubscription;
 import io.ackrecovery.store.record.AckedPosition;
 import io.ackrecovery.store.record.TopicPosition;
@@ -30,12 +29,8 @@ import org.apache.bookkeeper.mledger.PositionFactory;
 import org.apache.bookkeeper.mledger.impl.AckSetStateUtil;
 import org.apache.commons.lang3.tuple.MutablePair;
 import org.apache.commons.lang3.tuple.Pair;
-import org.apache.pulsar.broker.transaction.pendingack.impl.MLPendingAckReplyCallBack;
 import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl;
-import org.apache.pulsar.broker.transaction.pendingack.proto.PendingAckMetadataEntry;
-import org.apache.pulsar.broker.transaction.pendingack.proto.PendingAckOp;
 import org.apache.pulsar.client.api.transaction.TxnID;
-import org.apache.pulsar.common.api.proto.CommandAck.AckType;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -90,27 +85,6 @@ record CheckpointedHandle(
         MutablePair<Position, Integer> pending =
                 handle.getIndividualAckPositions().get(position);
         return pending == null ? AckedPosition.NO_BATCH_SIZE : pending.getRight();
-    }
-
-    /**
-     * Until a transaction has acknowledged single messages, the handle does not pass aborts to the store, which must remember them. So this acknowledges
-     * one that does not exist, and aborts that. Called on the handle's thread.
-     */
-    void passAborts() {
-        if (handle.getIndividualAckPositions() != null) {
-            return;
-        }
-        PendingAckMetadataEntry record = new PendingAckMetadataEntry()
-                .setTxnidMostBits(Checkpoint.TRANSACTION.mostBits())
-                .setTxnidLeastBits(Checkpoint.TRANSACTION.leastBits())
-                .setAckType(AckType.Individual);
-        record.addPendingAckMetadata()
-                .setLedgerId(PositionFactory.LATEST.getLedgerId())
-                .setEntryId(PositionFactory.LATEST.getEntryId())
-                .setBatchSize(0);
-        MLPendingAckReplyCallBack replayed = new MLPendingAckReplyCallBack(handle);
-        replayed.handleMetadataEntry(record.setPendingAckOp(PendingAckOp.ACK));
-        replayed.handleMetadataEntry(record.setPendingAckOp(PendingAckOp.ABORT));
     }
 
     /** Acknowledges entries as the commit of a transaction does, except those that an open transaction holds. */

@@ -94,23 +94,32 @@ public final class PluginProvider
         if (subscription == null) {
             return stock.newPendingAckStore(null);
         }
-        return Stages.call(() -> {
-            LiveSubscription live = new LiveSubscription(subscription);
-            if (!live.hasLog()) {
-                return stock.newPendingAckStore(subscription);
+        LiveSubscription live = new LiveSubscription(subscription);
+        return Stages.call(() -> store(live)).whenComplete((store, failure) -> {
+            PendingAckHandleImpl handle = failure == null ? null : live.handle();
+            if (handle != null) {
+                // The handle receives the failure in a later task.
+                handle.getInternalPinnedExecutor().execute(() -> ActorPendingAckStore.passAborts(handle));
             }
-            Optional<Exception> reason = live.closedReason();
-            if (reason.isPresent()) {
-                return CompletableFuture.failedFuture(reason.get());
-            }
-            Optional<BrokerSupervision> recovery = BrokerSupervisions.active(live.broker());
-            if (recovery.isEmpty()) {
-                return stock.newPendingAckStore(subscription);
-            }
-            TopicLog log = recovery.get().found().take(subscription).orElseGet(() -> log(live));
-            return new SubscriptionLoadRequest(live, log, recovery.get(), () -> stock.newPendingAckStore(subscription))
-                    .start();
         });
+    }
+
+    private CompletableFuture<PendingAckStore> store(LiveSubscription live) {
+        PersistentSubscription subscription = live.subscription();
+        if (!live.hasLog()) {
+            return stock.newPendingAckStore(subscription);
+        }
+        Optional<Exception> reason = live.closedReason();
+        if (reason.isPresent()) {
+            return CompletableFuture.failedFuture(reason.get());
+        }
+        Optional<BrokerSupervision> recovery = BrokerSupervisions.active(live.broker());
+        if (recovery.isEmpty()) {
+            return stock.newPendingAckStore(subscription);
+        }
+        TopicLog log = recovery.get().found().take(subscription).orElseGet(() -> log(live));
+        return new SubscriptionLoadRequest(live, log, recovery.get(), () -> stock.newPendingAckStore(subscription))
+                .start();
     }
 
     /** Returns the admin API of a broker. */

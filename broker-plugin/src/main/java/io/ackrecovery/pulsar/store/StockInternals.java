@@ -79,6 +79,11 @@ public final class StockInternals {
         return acks == null ? Map.of() : acks;
     }
 
+    /** Whether any transaction has acknowledged single messages since the handle was created. */
+    static boolean hadIndividualAcks(PendingAckHandleImpl handle) {
+        return read(INDIVIDUAL_ACKS, Map.class, handle) != null;
+    }
+
     /** The transaction that has acknowledged cumulatively, and up to where; null if there is none. */
     @SuppressWarnings("unchecked")
     static Pair<TxnID, Position> cumulativeAck(PendingAckHandleImpl handle) {

@@ -161,7 +161,6 @@ final class SubscriptionLoadRequest implements LoadRequest {
         replay.complete(
                 () -> {
                     target.finish();
-                    opened.store.checkpointed().passAborts();
                     opened.store.continueFrom(target);
                     recovery.checkpoints().add(opened.store);
                 },
@@ -174,7 +173,7 @@ final class SubscriptionLoadRequest implements LoadRequest {
             replay.stop(cause);
         } else {
             HandleExceptions.failHandle(subscription.handle(), cause);
-            answer.completeExceptionally(HandleExceptions.ofStop(cause));
+            answer.completeExceptionally(HandleExceptions.notOpened(log(), cause));
         }
     }
 
@@ -336,6 +335,7 @@ final class SubscriptionLoadRequest implements LoadRequest {
         void complete(Runnable before, Runnable onClosed) {
             onExecutor(() -> {
                 before.run();
+                ActorPendingAckStore.passAborts(handle);
                 try {
                     callBack.replayComplete();
                 } catch (RuntimeException closed) {
@@ -347,15 +347,20 @@ final class SubscriptionLoadRequest implements LoadRequest {
         }
 
         void fail(Throwable failure) {
-            onExecutor(() -> callBack.replayFailed(failure));
+            onExecutor(() -> replayFailed(failure));
         }
 
         /** Fails the handle for good. Its clients receive the cause. */
         void stop(Throwable cause) {
             onExecutor(() -> {
                 HandleExceptions.failHandle(handle, cause);
-                callBack.replayFailed(HandleExceptions.ofStop(cause));
+                replayFailed(HandleExceptions.ofStop(cause));
             });
+        }
+
+        private void replayFailed(Throwable failure) {
+            ActorPendingAckStore.passAborts(handle);
+            callBack.replayFailed(failure);
         }
 
         /** Uses the current thread if the broker's executor has been shut down. */

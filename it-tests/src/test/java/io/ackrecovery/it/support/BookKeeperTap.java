@@ -107,13 +107,13 @@ public final class BookKeeperTap {
 
     /** Lets the next add to this last ledger of the log, and the next creation of one, fail as if bookies were unavailable. */
     public void failAddAndCreation(String log, long ledger) {
-        failCreation(log);
+        failCreations(log, 1);
         addsToFail.put(ledger, new AtomicInteger(1));
     }
 
-    /** Lets the next creation of a ledger for this log fail. */
-    public void failCreation(String log) {
-        creationsToFail.put(log, new AtomicInteger(1));
+    /** Lets the next creations of a ledger for this log fail. */
+    public void failCreations(String log, int times) {
+        creationsToFail.put(log, new AtomicInteger(times));
     }
 
     /**

@@ -15,7 +15,7 @@ public final class Interception {
 
     private Interception() {}
 
-    static Object field(Class<?> owner, String name, Object of) throws ReflectiveOperationException {
+    public static Object field(Class<?> owner, String name, Object of) throws ReflectiveOperationException {
         return accessible(owner, name).get(of);
     }
 
