@@ -239,12 +239,8 @@ public final class FaultRun {
         try (Consumer<String> consumer = subscribe(topic, subscription)) {
             List<Violation> violations = new ArrayList<>(
                     checker.check(topic, subscription, delivered(consumer, checker.expected(topic, subscription))));
-            if (subscription.equals(Application.CUMULATIVE) && !acceptsTransactions(consumer)) {
-                violations.add(new Violation(
-                        Rule.ACKNOWLEDGEMENT_REFUSED,
-                        Event.subscription(topic, subscription),
-                        "for " + RECOVERY,
-                        null));
+            if (subscription.equals(Application.CUMULATIVE)) {
+                violations.addAll(checkAcceptsTransactions(consumer));
             }
             return violations;
         } catch (PulsarClientException refused) {
@@ -279,22 +275,30 @@ public final class FaultRun {
     }
 
     /** Whether a transaction can acknowledge a new message cumulatively. It is aborted, so that the subscription stays as it is. */
-    private boolean acceptsTransactions(Consumer<String> consumer) throws Exception {
+    private List<Violation> checkAcceptsTransactions(Consumer<String> consumer) throws Exception {
         MessageId next;
         try (Producer<String> producer = repeat(
                 consumer.getTopic(), RECOVERY, client.newProducer(Schema.STRING).topic(consumer.getTopic())::create)) {
             next = producer.send("next");
         }
         try {
-            PulsarCluster.awaitRecovery().until(() -> {
-                Transaction transaction = Application.begin(client);
-                consumer.acknowledgeCumulativeAsync(next, transaction).get(10, TimeUnit.SECONDS);
-                transaction.abort().get(10, TimeUnit.SECONDS);
-                return true;
-            });
-            return true;
+            PulsarCluster.awaitRecovery().untilAsserted(() -> acknowledgeAndAbort(consumer, next));
+            return List.of();
         } catch (ConditionTimeoutException refused) {
-            return false;
+            return List.of(new Violation(
+                    Rule.ACKNOWLEDGEMENT_REFUSED,
+                    Event.subscription(consumer.getTopic(), consumer.getSubscription()),
+                    "for " + RECOVERY + ": " + refused.getCause(),
+                    null));
+        }
+    }
+
+    /** Uses a new client, because one that has lived through the faults can be left without a connection to the coordinator. */
+    private void acknowledgeAndAbort(Consumer<String> consumer, MessageId message) throws Exception {
+        try (PulsarClient fresh = Application.client(cluster.serviceUrl())) {
+            Transaction transaction = Application.begin(fresh);
+            consumer.acknowledgeCumulativeAsync(message, transaction).get(10, TimeUnit.SECONDS);
+            transaction.abort().get(10, TimeUnit.SECONDS);
         }
     }
 

@@ -8,10 +8,12 @@ import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.SubscriptionRequests;
 import io.ackrecovery.it.support.TransactionClient;
+import io.netty.channel.Channel;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.bookkeeper.mledger.impl.ManagedCursorImpl;
@@ -20,9 +22,15 @@ import org.apache.pulsar.broker.service.BrokerServiceException.ServiceUnitNotRea
 import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.Message;
+import org.apache.pulsar.client.api.PulsarClient;
+import org.apache.pulsar.client.api.PulsarClientException;
 import org.apache.pulsar.client.api.SubscriptionType;
 import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.client.impl.ClientCnx;
+import org.apache.pulsar.client.impl.PulsarClientImpl;
+import org.apache.pulsar.client.impl.TransactionMetaStoreHandler;
 import org.apache.pulsar.common.api.proto.TxnAction;
+import org.apache.pulsar.common.naming.SystemTopicNames;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -32,7 +40,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.function.Executable;
 
 /**
- * Shows defects of Pulsar's subscriptions that fault tests have found. They do not need the plug-in. If one of
+ * Shows defects of Pulsar that fault tests have found. They do not need the plug-in. If one of
  * these tests fails on a new version, Pulsar has fixed the defect, and the fault test should no longer allow for it.
  */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
@@ -148,6 +156,53 @@ class StockDefectsIT {
                 .withThrowableThat()
                 .withCauseInstanceOf(ServiceUnitNotReadyException.class);
         assertThat(commit).isNotDone();
+    }
+
+    @Test
+    void leavesAClientOnAConnectionThatClosedRightAfterTheCoordinatorAnswered() throws Exception {
+        try (PulsarClientImpl client = (PulsarClientImpl) PulsarClient.builder()
+                .serviceUrl(stock.broker().getBrokerServiceUrl())
+                .ioThreads(1)
+                .operationTimeout(3, TimeUnit.SECONDS)
+                .lookupTimeout(1, TimeUnit.MINUTES)
+                .build()) {
+            CompletableFuture<Void> connected = new CompletableFuture<>();
+            String topic = SystemTopicNames.TRANSACTION_COORDINATOR_ASSIGN
+                    .getPartition(0)
+                    .toString();
+            TransactionMetaStoreHandler handler = new TransactionMetaStoreHandler(0, client, topic, connected) {
+                /** The handler's only thread sends the request, runs the task below, and only then handles the answer. */
+                @Override
+                public CompletableFuture<Void> connectionOpened(ClientCnx connection) {
+                    Executor thread = client.getInternalExecutorService();
+                    return CompletableFuture.supplyAsync(
+                                    () -> {
+                                        CompletableFuture<Void> opened = super.connectionOpened(connection);
+                                        if (!connected.isDone()) {
+                                            thread.execute(() -> closeWhenAnswered(connection));
+                                        }
+                                        return opened;
+                                    },
+                                    thread)
+                            .thenCompose(opened -> opened);
+                }
+            };
+            handler.start();
+            assertThat(connected).succeedsWithin(Pause.TIMEOUT);
+
+            assertThat(handler.newTransactionAsync(1, TimeUnit.MINUTES))
+                    .failsWithin(Pause.TIMEOUT)
+                    .withThrowableThat()
+                    .withCauseInstanceOf(PulsarClientException.TimeoutException.class);
+        }
+    }
+
+    private static void closeWhenAnswered(ClientCnx connection) {
+        Pause.until(connection.getPendingRequests()::isEmpty);
+        Channel channel = connection.ctx().channel();
+        channel.close();
+        // Handlers are removed after they have been told of the close.
+        Pause.until(() -> channel.pipeline().first() == null);
     }
 
     /** From now on, reads of the topic wait in {@link #reads}. */
