@@ -1,8 +1,10 @@
 package io.ackrecovery.lines;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ackrecovery.it.support.BrokerCluster;
+import io.ackrecovery.it.support.ForeignOwner;
 import io.ackrecovery.it.support.Interception;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RunningBroker;
@@ -16,6 +18,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.apache.bookkeeper.mledger.ManagedCursor;
+import org.apache.bookkeeper.mledger.ManagedLedgerException;
+import org.apache.bookkeeper.mledger.Position;
+import org.apache.bookkeeper.mledger.PositionFactory;
 import org.apache.bookkeeper.mledger.impl.ManagedCursorImpl;
 import org.apache.bookkeeper.mledger.impl.ManagedLedgerImpl;
 import org.apache.pulsar.broker.service.BrokerServiceException.ServiceUnitNotReadyException;
@@ -138,6 +143,33 @@ class StockDefectsIT {
             // The mark-delete position skips the unacknowledged first entry of the second ledger.
             Pause.until(() -> cursor.getMarkDeletedPosition()
                     .equals(cursor.getManagedLedger().getLastConfirmedEntry()));
+        }
+    }
+
+    @Test
+    void letsAFormerOwnerOverwriteTheCursorOfTheNewOne() throws Exception {
+        String topic = "persistent://public/default/overwritten-cursor";
+        stock.client().subscribe(topic).close();
+        stock.client().produce(topic, 0, 3);
+        ManagedCursor former = stock.subscription(topic).getCursor();
+        long ledger = stock.ledgersOf(topic).get(0);
+        former.setThrottleMarkDelete(0);
+        former.markDelete(PositionFactory.create(ledger, 0));
+
+        try (ForeignOwner owner = new ForeignOwner(stock.broker())) {
+            ManagedCursor current =
+                    owner.take(former.getManagedLedger().getName()).openCursor(TransactionClient.SUBSCRIPTION);
+            Position second = PositionFactory.create(ledger, 1);
+            current.markDelete(second);
+            // The broker still takes itself for the owner, so it adopts the new version of the cursor's metadata.
+            assertThatThrownBy(() -> former.markDelete(second)).isInstanceOf(ManagedLedgerException.class);
+            stock.unload(topic);
+            current.markDelete(PositionFactory.create(ledger, 2));
+
+            // As after a crash of the new owner.
+            try (Consumer<Integer> consumer = stock.client().subscribe(topic)) {
+                assertThat(stock.client().deliveredBeforeNext(consumer)).contains(2);
+            }
         }
     }
 

@@ -36,9 +36,14 @@ public final class ForeignOwner implements AutoCloseable {
 
     /** Opens the log of {@link TransactionClient#SUBSCRIPTION}, which fences the current owner. */
     public ManagedLedger takeLog(String topic) throws InterruptedException, ManagedLedgerException {
+        return take(SubscriptionLogs.name(topic));
+    }
+
+    /** Opens any managed ledger, which fences the current owner. */
+    public ManagedLedger take(String name) throws InterruptedException, ManagedLedgerException {
         ManagedLedgerConfig config = new ManagedLedgerConfig();
         config.setEnsembleSize(1).setWriteQuorumSize(1).setAckQuorumSize(1);
-        return factory.open(SubscriptionLogs.name(topic), config);
+        return factory.open(name, config);
     }
 
     @Override
