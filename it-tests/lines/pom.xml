@@ -189,6 +189,7 @@
           </testIncludes>
           <testExcludes>
             <testExclude>io/ackrecovery/faults/*Test.java</testExclude>
+            <testExclude>io/ackrecovery/faults/*IT.java</testExclude>
           </testExcludes>
         </configuration>
       </plugin>

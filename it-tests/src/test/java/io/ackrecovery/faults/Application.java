@@ -48,6 +48,8 @@ public final class Application {
     private final long seed;
     /** By subscription: the time of the last {@link What#CONNECTED}. */
     private final Map<String, Long> connected = new ConcurrentHashMap<>();
+    /** By subscription. Each is used by one thread. */
+    private final Map<String, SplittableRandom> randoms = new ConcurrentHashMap<>();
 
     private volatile boolean ending;
 
@@ -67,7 +69,7 @@ public final class Application {
 
     /** Takes the service URL, the file for the history, and a seed. */
     public static void main(String[] arguments) throws Exception {
-        long seed = Long.parseLong(arguments[2]) ^ System.nanoTime();
+        long seed = Long.parseLong(arguments[2]);
         try (PulsarClient client = client(arguments[0]);
                 History history = new History(Path.of(arguments[1]))) {
             Application application = new Application(client, history, seed);
@@ -166,7 +168,7 @@ public final class Application {
 
     private void acknowledgeSingle(String topic) throws Exception {
         String where = Event.subscription(topic, SINGLE);
-        SplittableRandom random = new SplittableRandom(seed ^ where.hashCode());
+        SplittableRandom random = randomOf(where);
         recordConnection(where, System.currentTimeMillis());
         try (Consumer<String> consumer = subscribe(client, topic, SINGLE);
                 Producer<String> results = client.newProducer(Schema.STRING)
@@ -209,7 +211,7 @@ public final class Application {
 
     private void acknowledgeCumulative(String topic) throws Exception {
         String where = Event.subscription(topic, CUMULATIVE);
-        SplittableRandom random = new SplittableRandom(seed ^ where.hashCode());
+        SplittableRandom random = randomOf(where);
         recordConnection(where, System.currentTimeMillis());
         try (Consumer<String> consumer = subscribe(client, topic, CUMULATIVE)) {
             while (!ending) {
@@ -236,6 +238,11 @@ public final class Application {
                 }
             }
         }
+    }
+
+    /** Outlasts the consumer. Otherwise the next one would repeat the choices that ended the last one. */
+    private SplittableRandom randomOf(String subscription) {
+        return randoms.computeIfAbsent(subscription, name -> new SplittableRandom(seed ^ name.hashCode()));
     }
 
     private List<Message<String>> receive(Consumer<String> consumer, String where, int most)
