@@ -147,6 +147,26 @@ class StockDefectsIT {
     }
 
     @Test
+    void letsAFormerOwnerDeliverWhatTheNewOneHasAcknowledged() throws Exception {
+        String topic = "persistent://public/default/former-owner";
+        stock.client().subscribe(topic).close();
+        stock.client().produce(topic, 0, 2);
+
+        try (ForeignOwner owner = new ForeignOwner(stock.broker())) {
+            owner.take(stock.loaded(topic).getManagedLedger().getName())
+                    .openCursor(TransactionClient.SUBSCRIPTION)
+                    .markDelete(PositionFactory.create(stock.ledgersOf(topic).get(0), 0));
+
+            // Fencing stops only writes, and a new consumer needs none.
+            try (Consumer<Integer> consumer = stock.client().subscribe(topic)) {
+                assertThat(TransactionClient.receive(consumer, 1))
+                        .map(Message::getValue)
+                        .containsExactly(0);
+            }
+        }
+    }
+
+    @Test
     void letsAFormerOwnerOverwriteTheCursorOfTheNewOne() throws Exception {
         String topic = "persistent://public/default/overwritten-cursor";
         stock.client().subscribe(topic).close();
