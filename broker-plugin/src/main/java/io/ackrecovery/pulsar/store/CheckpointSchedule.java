@@ -130,7 +130,8 @@ final class CheckpointSchedule {
                 next = log;
                 break;
             }
-            if (log.growth().isDue(settings.minEntries(), settings.minEntries() / IDLE_FACTOR, now)
+            if (settings.forSize()
+                    && log.growth().isDue(settings.minEntries(), settings.minEntries() / IDLE_FACTOR, now)
                     && now - nextNanos >= 0
                     && (next == null
                             || log.growth().newEntries() > next.growth().newEntries())) {

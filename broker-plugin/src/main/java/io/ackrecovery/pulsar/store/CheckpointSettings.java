@@ -9,6 +9,7 @@ import java.time.Duration;
 @Section("ack-recovery.checkpoint")
 record CheckpointSettings(
         boolean enabled,
+        boolean forSize,
         @Bounds(min = "100", max = "100000000") int minEntries,
         @Bounds(min = "100ms", max = "1h") Duration interval,
         @Bounds(min = "1ms", max = "1s") Duration maxHold,
@@ -16,6 +17,7 @@ record CheckpointSettings(
         @Bounds(min = "1s", max = "1h") Duration timeout) {
 
     CheckpointSettings {
-        SettingsBinder.check(CheckpointSettings.class, enabled, minEntries, interval, maxHold, maxRate, timeout);
+        SettingsBinder.check(
+                CheckpointSettings.class, enabled, forSize, minEntries, interval, maxHold, maxRate, timeout);
     }
 }
