@@ -62,7 +62,7 @@
     <axe-core.version>4.10.2</axe-core.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
 
-    <!-- Tests with the tag "long" only run in the profile long-tests, which also tries more seeds. CI uses it. -->
+    <!-- Tests with the tag "long" only run in the profile long-tests, which also tries more seeds. .ci/long uses it. -->
     <excluded.tests>long</excluded.tests>
     <long.tests>false</long.tests>
     <!-- What BookKeeper, Netty and RocksDB need of the JVM. -->

@@ -10,8 +10,12 @@ concurrency:
   cancel-in-progress: true
 jobs:
   verify:
+    strategy:
+      fail-fast: false
+      matrix:
+        script: [run, long]
     runs-on: ubuntu-24.04
-    # .ci/run installs what it needs from Debian's packages.
+    # The scripts install what they need from Debian's packages.
     container:
       image: debian:12
       options: --shm-size=1g
@@ -23,9 +27,9 @@ jobs:
           path: ~/.m2/repository
           key: maven-${{ hashFiles('**/pom.xml') }}
           restore-keys: maven-
-      - run: .ci/run
+      - run: .ci/${{ matrix.script }}
       - uses: actions/upload-artifact@v4
         if: failure()
         with:
-          name: test-reports
+          name: test-reports-${{ matrix.script }}
           path: '**/target/*-reports/'
