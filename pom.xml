@@ -53,6 +53,7 @@
     <slf4j.version>2.0.17</slf4j.version>
     <logback.version>1.5.38</logback.version>
     <protobuf.version>3.25.5</protobuf.version>
+    <jspecify.version>1.0.0</jspecify.version>
     <picocli.version>4.7.7</picocli.version>
     <jackson.version>2.18.9</jackson.version>
     <junit.version>5.14.4</junit.version>

@@ -106,6 +106,18 @@ public record StoredMetadata(MetaStore metaStore, BookKeeper client, ManagedLedg
                 LogPosition.EARLIEST);
     }
 
+    /**
+     * The position in the metadata store, to which an owner returns if the ledger of the cursor is lost; {@link
+     * LogPosition#EARLIEST} if the cursor does not exist.
+     */
+    public CompletableFuture<LogPosition> rewindPosition(String log, String cursor) {
+        return orIfAbsent(
+                metadata(log, cursor)
+                        .thenApply(found ->
+                                Positions.fromManagedLedger(found.state().markDelete())),
+                LogPosition.EARLIEST);
+    }
+
     private CompletableFuture<Cursor> metadata(String log, String cursor) {
         return Stages.call(() -> FORMAT.cursor(metaStore, log, cursor));
     }

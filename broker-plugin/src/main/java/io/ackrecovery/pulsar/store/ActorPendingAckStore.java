@@ -4,11 +4,13 @@ import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.bookkeeper.LogParts;
 import io.ackrecovery.log.bookkeeper.Positions;
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.pulsar.checkpoint.CheckpointedLog;
+import io.ackrecovery.pulsar.checkpoint.LogStorage;
+import io.ackrecovery.pulsar.checkpoint.ManagedLogStorage;
+import io.ackrecovery.pulsar.checkpoint.TopicPositions;
 import io.ackrecovery.pulsar.logs.HandleExceptions;
 import io.ackrecovery.store.PendingAckTarget.Appended;
 import io.ackrecovery.store.checkpoint.Checkpoint;
-import io.ackrecovery.store.checkpoint.Checkpoints;
-import io.ackrecovery.store.record.AckedPosition;
 import io.ackrecovery.store.record.TopicPosition;
 import io.ackrecovery.supervisor.policy.Ticker;
 import java.util.List;
@@ -65,7 +67,7 @@ final class ActorPendingAckStore extends MLPendingAckStore {
     private volatile ExecutorService handleExecutor;
 
     private volatile CheckpointedHandle checkpointed;
-    private volatile Checkpoints checkpoints;
+    private volatile CheckpointedLog checkpoints;
     /** A handle that has failed still runs the requests that have waited, and a closed one still commits, although it knows only a part of the log. */
     private volatile boolean isReplayed;
 
@@ -123,8 +125,10 @@ final class ActorPendingAckStore extends MLPendingAckStore {
     @Override
     public void replayAsync(PendingAckHandleImpl handle, ExecutorService executor) {
         handleExecutor = executor;
-        checkpointed = new CheckpointedHandle(handle, subscriptionCursor, parts, this::beforeTrim);
-        checkpoints = new Checkpoints(checkpointed, executor);
+        checkpointed = new CheckpointedHandle(handle, subscriptionCursor);
+        int maxMessageSize = load.subscription().broker().getConfiguration().getMaxMessageSize();
+        LogStorage storage = new ManagedLogStorage(parts, subscriptionCursor, maxMessageSize, this::beforeTrim);
+        checkpoints = load.checkpoints().newLog(storage, subscriptionCursor, checkpointed, executor);
         load.replayInto(handle, executor, this);
     }
 
@@ -133,7 +137,7 @@ final class ActorPendingAckStore extends MLPendingAckStore {
      * position acknowledged so far. If that ignored the replayed records, entries of open transactions would be trimmed.
      */
     void continueFrom(HandleTarget replayed) {
-        checkpoints.replayed();
+        checkpoints.replayed(replayed.takeHighestBatches());
         TopicPosition highest = replayed.highestAcked();
         updateHighestAcked(highest);
         Position position = PositionFactory.create(highest.ledgerId(), highest.entryId());
@@ -178,12 +182,8 @@ final class ActorPendingAckStore extends MLPendingAckStore {
             return releaseLate(txn);
         }
         positions.forEach(position -> updateHighestAcked(position.getLeft()));
-        List<AckedPosition> acked = positions.stream()
-                .map(position -> CheckpointedHandle.acked(position.getLeft(), position.getRight()))
-                .toList();
         return releaseIfAborted(
-                txn,
-                checkLogOnFailure(checkpoints.acknowledge(acked, () -> super.appendIndividualAck(txn, positions))));
+                txn, checkLogOnFailure(checkpoints.append(() -> super.appendIndividualAck(txn, positions))));
     }
 
     @Override
@@ -203,11 +203,8 @@ final class ActorPendingAckStore extends MLPendingAckStore {
         }
         releaseEnded(txn);
         updateHighestAcked(position);
-        AckedPosition acked = CheckpointedHandle.acked(position, AckedPosition.NO_BATCH_SIZE);
         return releaseIfAborted(
-                txn,
-                checkLogOnFailure(
-                        checkpoints.acknowledgeCumulatively(acked, () -> super.appendCumulativeAck(txn, position))));
+                txn, checkLogOnFailure(checkpoints.append(() -> super.appendCumulativeAck(txn, position))));
     }
 
     /**
@@ -279,7 +276,7 @@ final class ActorPendingAckStore extends MLPendingAckStore {
             return refuse();
         }
         Supplier<CompletableFuture<Void>> append = () -> checkLogOnFailure(
-                checkpoints.commit(checkpointed.highestOf(txn), () -> super.appendCommitMark(txn, ackType)));
+                checkpoints.commit(TxnIds.fromPulsar(txn), () -> super.appendCommitMark(txn, ackType)));
         if (ackType != AckType.Cumulative) {
             return append.get();
         }
@@ -293,8 +290,8 @@ final class ActorPendingAckStore extends MLPendingAckStore {
         if (!isReplayed) {
             return refuse();
         }
-        Supplier<CompletableFuture<Void>> append =
-                () -> checkLogOnFailure(checkpoints.abort(() -> super.appendAbortMark(txn, ackType)));
+        Supplier<CompletableFuture<Void>> append = () -> checkLogOnFailure(
+                checkpoints.append(() -> super.appendAbortMark(txn, checkpointed.typeOfAbort(txn, ackType))));
         if (ackType != AckType.Cumulative) {
             return handleLast(aborts.add(txn, () -> txn.equals(cumulativeHolder()) ? repeatRequest() : append.get()));
         }
@@ -403,7 +400,7 @@ final class ActorPendingAckStore extends MLPendingAckStore {
         return appended;
     }
 
-    Checkpoints checkpoints() {
+    CheckpointedLog checkpoints() {
         return checkpoints;
     }
 
@@ -412,7 +409,7 @@ final class ActorPendingAckStore extends MLPendingAckStore {
     }
 
     private void updateHighestAcked(Position position) {
-        updateHighestAcked(CheckpointedHandle.topicPosition(position));
+        updateHighestAcked(TopicPositions.fromPulsar(position));
     }
 
     private void updateHighestAcked(TopicPosition position) {
@@ -420,19 +417,14 @@ final class ActorPendingAckStore extends MLPendingAckStore {
     }
 
     /**
-     * The subscription's persistent mark-delete position. Empty while the log is short and Pulsar could rewind the subscription: a stock broker keeps
-     * such a log, and its replay restores the position.
+     * The subscription's persistent mark-delete position. Empty while Pulsar could rewind the subscription: a stock
+     * broker keeps the last entries of a log, and their replay restores the position.
      */
     Optional<TopicPosition> settled() {
         return Optional.ofNullable(subscriptionCursor.getPersistentMarkDeletedPosition())
-                .map(CheckpointedHandle::topicPosition)
+                .map(TopicPositions::fromPulsar)
                 // The log cannot restore more than it has acknowledged.
-                .filter(position -> rewindGuard.isSafe(ObjectUtils.min(position, highestAcked.get())) || !isShort());
-    }
-
-    private boolean isShort() {
-        return parts.cursor().getNumberOfEntriesInBacklog(false)
-                < load.subscription().broker().getConfiguration().getTransactionPendingAckLogIndexMinLag();
+                .filter(position -> rewindGuard.isSafe(ObjectUtils.min(position, highestAcked.get())));
     }
 
     /**

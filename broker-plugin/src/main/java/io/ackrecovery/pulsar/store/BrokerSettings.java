@@ -3,6 +3,7 @@ package io.ackrecovery.pulsar.store;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ackrecovery.admin.AdminSettings;
+import io.ackrecovery.pulsar.checkpoint.CheckpointSettings;
 import io.ackrecovery.pulsar.cluster.DiscoverySettings;
 import io.ackrecovery.store.RecoverySettings;
 import io.ackrecovery.store.preview.PreviewSettings;

@@ -11,6 +11,7 @@ import io.ackrecovery.admin.SubscriptionNames.Name;
 import io.ackrecovery.admin.http.AdminServlet;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.bookkeeper.BatchReads;
+import io.ackrecovery.pulsar.checkpoint.CheckpointSchedule;
 import io.ackrecovery.pulsar.cluster.BrokerPeers;
 import io.ackrecovery.pulsar.logs.BrokerLogs;
 import io.ackrecovery.pulsar.logs.HandleExceptions;

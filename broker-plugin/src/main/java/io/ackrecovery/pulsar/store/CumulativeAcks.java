@@ -1,8 +1,11 @@
 package io.ackrecovery.pulsar.store;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.bookkeeper.mledger.PositionFactory;
 import org.apache.bookkeeper.mledger.impl.AckSetStateUtil;
@@ -29,6 +32,16 @@ final class CumulativeAcks {
     /** The last committed acknowledgement; null if there is none. */
     private PendingAckMetadataEntry committed;
 
+    /** Transactions whose acknowledgement the cursor has passed, before or after the broker checked it. */
+    private final Set<TxnID> passed = new HashSet<>();
+
+    private final Supplier<Position> markDelete;
+
+    /** @param markDelete the current position of the subscription */
+    CumulativeAcks(Supplier<Position> markDelete) {
+        this.markDelete = markDelete;
+    }
+
     /**
      * Takes cumulative acknowledgements, and the ends of all transactions. The end of one whose acknowledgement was refused is written as if it had
      * acknowledged single messages. Must not keep the record, which the caller reuses.
@@ -40,6 +53,8 @@ final class CumulativeAcks {
             return;
         }
         PendingAckMetadataEntry ended = open.remove(transaction);
+        // As in Pulsar's replay, such a transaction then counts as the holder, and the others as refused.
+        boolean wasHolder = passed.remove(transaction) && record.getAckType() == AckType.Cumulative;
         if (record.getPendingAckOp() == PendingAckOp.COMMIT && record.getAckType() == AckType.Cumulative) {
             if (ended != null) {
                 handle.accept(ended);
@@ -48,8 +63,9 @@ final class CumulativeAcks {
             }
             // Only the transaction whose acknowledgement was accepted can commit, so all others were refused.
             open.clear();
+            passed.clear();
             accepted = null;
-        } else if (transaction.equals(accepted)) {
+        } else if (wasHolder || transaction.equals(accepted)) {
             accepted = null;
         }
     }
@@ -57,6 +73,12 @@ final class CumulativeAcks {
     private void acknowledge(TxnID transaction, PendingAckMetadataEntry record) {
         if (committed != null && !isAfter(record, committed)) {
             return; // Was refused.
+        }
+        if (position(record.getPendingAckMetadataAt(0)).compareTo(markDelete.get()) <= 0) {
+            if (accepted == null) {
+                passed.add(transaction);
+            }
+            return;
         }
         if (accepted == null) {
             accepted = transaction;

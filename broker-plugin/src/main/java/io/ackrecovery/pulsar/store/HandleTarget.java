@@ -1,23 +1,21 @@
 package io.ackrecovery.pulsar.store;
 
+import io.ackrecovery.pulsar.pendingack.CheckpointReplay;
 import io.ackrecovery.store.PendingAckEntry;
 import io.ackrecovery.store.PendingAckTarget;
-import io.ackrecovery.store.checkpoint.Checkpoint;
-import io.ackrecovery.store.checkpoint.Checkpoints;
-import io.ackrecovery.store.record.AckedPosition;
+import io.ackrecovery.store.PendingAckTarget.Appended;
 import io.ackrecovery.store.record.TopicPosition;
 import io.ackrecovery.supervisor.policy.Ticker;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.bookkeeper.mledger.Position;
-import org.apache.bookkeeper.mledger.PositionFactory;
 import org.apache.pulsar.broker.transaction.pendingack.proto.PendingAckMetadata;
 import org.apache.pulsar.broker.transaction.pendingack.proto.PendingAckMetadataEntry;
 import org.apache.pulsar.broker.transaction.pendingack.proto.PendingAckOp;
@@ -29,11 +27,15 @@ import org.apache.pulsar.common.api.proto.CommandAck.AckType;
  */
 final class HandleTarget implements PendingAckTarget {
 
+    /** Enough to have a committed one among those of open and aborted transactions. */
+    private static final int HIGHEST_BATCHES = 1_000;
+
     private final Ticker ticker;
     private volatile Attached attached;
     private volatile boolean untouched = true;
-    private final CumulativeAcks cumulativeAcks = new CumulativeAcks();
-    private List<Position> committed = new ArrayList<>();
+    private final CumulativeAcks cumulativeAcks =
+            new CumulativeAcks(() -> attached.markDelete().get());
+    private final TreeSet<TopicPosition> highestBatches = new TreeSet<>();
     private TimeSlices last;
     private int appliedOfNext;
     private long ackedLedgerId = TopicPosition.EARLIEST.ledgerId();
@@ -42,8 +44,8 @@ final class HandleTarget implements PendingAckTarget {
 
     private record Attached(
             Consumer<PendingAckMetadataEntry> handle,
-            Consumer<List<Position>> committed,
-            Checkpoints checkpoints,
+            CheckpointReplay checkpoint,
+            Supplier<Position> markDelete,
             Executor executor,
             Supplier<Optional<TopicPosition>> settled,
             Supplier<Optional<Appended>> appended) {}
@@ -57,18 +59,19 @@ final class HandleTarget implements PendingAckTarget {
      *
      * @param handle applies one record and must not keep a reference to it
      * @param committed acknowledges whole entries that a checkpoint lists. The handle would take much longer.
-     * @param checkpoints receives the positions of all acknowledgements
+     * @param markDelete the current mark-delete position of the subscription
      * @param settled see {@link PendingAckTarget#settled}
      * @param appended see {@link PendingAckTarget#appended}
      */
     void attach(
             Consumer<PendingAckMetadataEntry> handle,
             Consumer<List<Position>> committed,
-            Checkpoints checkpoints,
+            Supplier<Position> markDelete,
             Executor executor,
             Supplier<Optional<TopicPosition>> settled,
             Supplier<Optional<Appended>> appended) {
-        attached = new Attached(handle, committed, checkpoints, executor, settled, appended);
+        attached =
+                new Attached(handle, new CheckpointReplay(handle, committed), markDelete, executor, settled, appended);
     }
 
     /** Whether no record has been applied yet. */
@@ -99,50 +102,35 @@ final class HandleTarget implements PendingAckTarget {
             for (int i = 0; i < record.getPendingAckMetadatasCount(); i++) {
                 PendingAckMetadata position = record.getPendingAckMetadataAt(i);
                 updateHighestAcked(position);
-                tell(to.checkpoints(), position, cumulative);
+                if (position.getAckSetsCount() > 0) {
+                    addBatch(position);
+                }
             }
+        }
+        recordsApplied++;
+        if (to.checkpoint().apply(record)) {
+            return;
         }
         if (cumulative || record.getPendingAckOp() != PendingAckOp.ACK) {
             cumulativeAcks.replay(record, to.handle());
         }
-        if (!cumulative && (!isOfCheckpoint(record) || !applyCommitted(record, to))) {
+        if (!cumulative) {
             to.handle().accept(record);
         }
-        recordsApplied++;
     }
 
-    private static boolean isOfCheckpoint(PendingAckMetadataEntry record) {
-        return record.getTxnidMostBits() == Checkpoint.TRANSACTION.mostBits()
-                && record.getTxnidLeastBits() == Checkpoint.TRANSACTION.leastBits();
+    private void addBatch(PendingAckMetadata position) {
+        highestBatches.add(new TopicPosition(position.getLedgerId(), position.getEntryId()));
+        if (highestBatches.size() > HIGHEST_BATCHES) {
+            highestBatches.pollFirst();
+        }
     }
 
-    /** Returns false if the handle must apply the record: it acknowledges part of a batch, or ends the transaction. */
-    private boolean applyCommitted(PendingAckMetadataEntry record, Attached to) {
-        if (record.getPendingAckOp() == PendingAckOp.ACK) {
-            PendingAckMetadata position = record.getPendingAckMetadataAt(0);
-            return position.getAckSetsCount() == 0
-                    && committed.add(PositionFactory.create(position.getLedgerId(), position.getEntryId()));
-        }
-        if (!committed.isEmpty()) {
-            to.committed().accept(committed);
-            committed = new ArrayList<>();
-        }
-        return false;
-    }
-
-    private static void tell(Checkpoints checkpoints, PendingAckMetadata position, boolean cumulative) {
-        if (!cumulative && position.getAckSetsCount() == 0) {
-            checkpoints.logged(position.getLedgerId(), position.getEntryId());
-            return;
-        }
-        int batchSize = position.hasBatchSize() ? position.getBatchSize() : AckedPosition.NO_BATCH_SIZE;
-        AckedPosition acked =
-                new AckedPosition(position.getLedgerId(), position.getEntryId(), batchSize, ackSet(position));
-        if (cumulative) {
-            checkpoints.loggedCumulative(acked);
-        } else {
-            checkpoints.logged(acked);
-        }
+    /** Returns the highest entries of which the log acknowledges parts, and forgets them. */
+    List<TopicPosition> takeHighestBatches() {
+        List<TopicPosition> batches = List.copyOf(highestBatches);
+        highestBatches.clear();
+        return batches;
     }
 
     static long[] ackSet(PendingAckMetadata position) {
@@ -153,6 +141,7 @@ final class HandleTarget implements PendingAckTarget {
 
     /** Must be called on the handle's executor after the last record has been applied. */
     void finish() {
+        attached.checkpoint().commit();
         cumulativeAcks.finish(attached.handle());
     }
 

@@ -5,10 +5,13 @@ import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.bookkeeper.LogParts;
 import io.ackrecovery.log.bookkeeper.ManagedLedgerLog;
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.pulsar.checkpoint.CheckpointSchedule;
 import io.ackrecovery.pulsar.logs.BrokerLog;
 import io.ackrecovery.pulsar.logs.BrokerLogs;
 import io.ackrecovery.pulsar.logs.HandleExceptions;
 import io.ackrecovery.pulsar.logs.LoadRequest;
+import io.ackrecovery.pulsar.logs.LoadRequest.LogOpener;
+import io.ackrecovery.pulsar.logs.LoadRequest.OpenLog;
 import io.ackrecovery.store.LogRecovery;
 import io.ackrecovery.store.PendingAckRecovery;
 import io.ackrecovery.supervisor.policy.Causes;
@@ -133,7 +136,7 @@ final class SubscriptionLoadRequest implements LoadRequest {
                     }
                 },
                 store.checkpointed()::acknowledge,
-                store.checkpoints(),
+                store.checkpointed().cursor()::getMarkDeletedPosition,
                 executor,
                 store::settled,
                 store::appended);
@@ -162,7 +165,7 @@ final class SubscriptionLoadRequest implements LoadRequest {
                 () -> {
                     target.finish();
                     opened.store.continueFrom(target);
-                    recovery.checkpoints().add(opened.store);
+                    recovery.checkpoints().add(opened.store.checkpoints());
                 },
                 this::closeAsync);
     }
@@ -191,6 +194,10 @@ final class SubscriptionLoadRequest implements LoadRequest {
         subscription.reloadTopic();
     }
 
+    CheckpointSchedule checkpoints() {
+        return recovery.checkpoints();
+    }
+
     BrokerSettings settings() {
         return recovery.brokerSettings();
     }
@@ -202,9 +209,11 @@ final class SubscriptionLoadRequest implements LoadRequest {
 
     /** Ends the load and closes the log, even if the log's actor has ended or does not answer. Never fails. */
     CompletableFuture<Void> closeAsync() {
-        return opened == null || opened.store == null
+        return replay == null
                 ? unload()
-                : recovery.checkpoints().remove(opened.store, closeTimeout()).thenCompose(removed -> unload());
+                : recovery.checkpoints()
+                        .remove(opened.store.checkpoints(), closeTimeout())
+                        .thenCompose(removed -> unload());
     }
 
     private CompletableFuture<Void> unload() {

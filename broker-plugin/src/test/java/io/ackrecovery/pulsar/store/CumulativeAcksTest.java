@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.bookkeeper.mledger.Position;
+import org.apache.bookkeeper.mledger.PositionFactory;
 import org.apache.pulsar.broker.transaction.pendingack.proto.PendingAckMetadataEntry;
 import org.apache.pulsar.broker.transaction.pendingack.proto.PendingAckOp;
 import org.apache.pulsar.common.api.proto.CommandAck.AckType;
@@ -11,7 +13,8 @@ import org.junit.jupiter.api.Test;
 
 class CumulativeAcksTest {
 
-    private final CumulativeAcks acks = new CumulativeAcks();
+    private Position markDelete = PositionFactory.EARLIEST;
+    private final CumulativeAcks acks = new CumulativeAcks(() -> markDelete);
     private final List<String> handled = new ArrayList<>();
 
     @Test
@@ -120,6 +123,30 @@ class CumulativeAcksTest {
         List<Long> accepted = new ArrayList<>();
         acks.finish(record -> accepted.add(record.getPendingAckMetadataAt(0).getAckSetAt(0)));
         assertThat(accepted).containsExactly(0b1000L);
+    }
+
+    @Test
+    void anAcknowledgementThatTheCursorHasPassedDoesNotKeepOutOthers() {
+        markDelete = PositionFactory.create(1, 4);
+        replay(PendingAckOp.ACK, 1, 2);
+        replay(PendingAckOp.ACK, 2, 14);
+        replay(record(PendingAckOp.ABORT, 1, 0).setAckType(AckType.Individual));
+
+        acks.finish(this::handle);
+
+        assertThat(handled).containsExactly("ACK 2 14");
+    }
+
+    @Test
+    void theAbortOfAHolderThatTheCursorHasPassedShowsThatOthersWereRefused() {
+        markDelete = PositionFactory.create(1, 4);
+        replay(PendingAckOp.ACK, 1, 2);
+        replay(PendingAckOp.ACK, 2, 14);
+        replay(PendingAckOp.ABORT, 1, 0);
+
+        acks.finish(this::handle);
+
+        assertThat(handled).isEmpty();
     }
 
     private void replay(PendingAckOp op, long transaction, long entry) {

@@ -6,7 +6,6 @@ import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.store.PendingAckEntry;
 import io.ackrecovery.store.PendingAckTarget;
 import io.ackrecovery.store.checkpoint.Checkpoint;
-import io.ackrecovery.store.checkpoint.Checkpoints;
 import io.ackrecovery.store.record.AckType;
 import io.ackrecovery.store.record.AckedPosition;
 import io.ackrecovery.store.record.PendingAckRecord;
@@ -21,6 +20,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.bookkeeper.mledger.PositionFactory;
@@ -33,7 +33,7 @@ class HandleTargetTest {
     private static final PendingAckTarget.Appended APPENDED =
             new PendingAckTarget.Appended(new LogPosition(8, 1), SETTLED);
 
-    private static final Checkpoints CHECKPOINTS = new Checkpoints(null, Runnable::run);
+    private static final Supplier<Position> MARK_DELETE = () -> PositionFactory.EARLIEST;
 
     private final Queue<Runnable> executor = new ArrayDeque<>();
     private final List<Long> handled = new ArrayList<>();
@@ -51,7 +51,7 @@ class HandleTargetTest {
                     nanos += nanosPerRecord;
                 },
                 committed::addAll,
-                CHECKPOINTS,
+                MARK_DELETE,
                 executor::add,
                 () -> Optional.of(SETTLED),
                 () -> Optional.of(APPENDED));
@@ -147,7 +147,7 @@ class HandleTargetTest {
         busy.attach(
                 record -> answers.add(busy.withdraw()),
                 committed::addAll,
-                CHECKPOINTS,
+                MARK_DELETE,
                 Runnable::run,
                 Optional::empty,
                 Optional::empty);
@@ -166,7 +166,7 @@ class HandleTargetTest {
                     throw thrown;
                 },
                 committed::addAll,
-                CHECKPOINTS,
+                MARK_DELETE,
                 Runnable::run,
                 Optional::empty,
                 Optional::empty);
@@ -184,7 +184,7 @@ class HandleTargetTest {
         late.attach(
                 record -> {},
                 committed::addAll,
-                CHECKPOINTS,
+                MARK_DELETE,
                 step -> {
                     throw new RejectedExecutionException();
                 },

@@ -1,25 +1,24 @@
 package io.ackrecovery.lines;
 
+import static io.ackrecovery.it.support.CursorLedgers.awaitPersisted;
+import static io.ackrecovery.it.support.CursorLedgers.deliveredAfterRewind;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ackrecovery.it.support.BrokerCluster;
+import io.ackrecovery.it.support.CursorLedgers;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.SharedCluster;
 import io.ackrecovery.it.support.SubscriptionLogs;
 import io.ackrecovery.it.support.TransactionClient;
-import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.bookkeeper.mledger.Position;
-import org.apache.bookkeeper.mledger.impl.ManagedCursorImpl;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.Message;
 import org.apache.pulsar.client.api.MessageId;
 import org.apache.pulsar.client.api.transaction.Transaction;
-import org.apache.pulsar.metadata.api.MetadataStore;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -47,11 +46,14 @@ class BrokerTrimmingIT {
         }
     }
 
-    @Test
-    void aShortLogRestoresASubscriptionWhoseCursorLedgerCannotBeOpened(BrokerCluster cluster) throws Exception {
-        String topic = "persistent://public/default/rewound";
+    @ParameterizedTest(name = "{0} messages")
+    @ValueSource(ints = {FEW_MESSAGES, MESSAGES + 5})
+    void aLogRestoresASubscriptionWhoseCursorLedgerCannotBeOpened(int messages, BrokerCluster cluster)
+            throws Exception {
+        String topic = "persistent://public/default/rewound-" + messages;
         try (RunningBroker ours = run(cluster, "100ms")) {
-            commit(ours, topic, FEW_MESSAGES);
+            ours.broker().getAdminClient().topics().createSubscription(topic, "keeps-messages", MessageId.earliest);
+            commit(ours, topic, messages);
             awaitHousekeeping(ours, topic);
 
             assertThat(deliveredAfterRewind(ours, topic)).isEmpty();
@@ -138,35 +140,6 @@ class BrokerTrimmingIT {
         }
     }
 
-    /** Loads the topic with the metadata that a crash would leave. They name a cursor ledger that the unload has deleted. */
-    private static List<Integer> deliveredAfterRewind(RunningBroker broker, String topic) throws Exception {
-        MetadataStore metadata = broker.broker().getLocalMetadataStore();
-        ManagedCursorImpl cursor =
-                (ManagedCursorImpl) broker.subscription(topic).getCursor();
-        awaitPersisted(cursor);
-        String path = "/managed-ledgers/" + cursor.getManagedLedger().getName() + "/" + cursor.getName();
-        byte[] open = metadata.get(path).get(15, TimeUnit.SECONDS).orElseThrow().getValue();
-        long ledger = cursor.getCursorLedger();
-        assertThat(ledger).as("cursor ledger").isNotNegative();
-        broker.unload(topic);
-        // The unload does not wait for the deletion.
-        Pause.until(() -> broker.broker()
-                .getBookKeeperClient()
-                .getLedgerMetadata(ledger)
-                .handle((found, missing) -> found == null)
-                .get(15, TimeUnit.SECONDS));
-        metadata.put(path, open, Optional.empty()).get(15, TimeUnit.SECONDS);
-        try (Consumer<Integer> consumer = broker.client().subscribe(topic)) {
-            return broker.client().deliveredBeforeNext(consumer);
-        }
-    }
-
-    /** A cursor moves before it has created its ledger. An unload in between fails, or stores the old position. */
-    private static void awaitPersisted(ManagedCursor moved) {
-        Pause.until(() -> moved.getMarkDeletedPosition().equals(moved.getPersistentMarkDeletedPosition())
-                && !((ManagedCursorImpl) moved).getState().equals("SwitchingLedger"));
-    }
-
     @Test
     void anIdleLogIsTrimmedAfterARestart(BrokerCluster cluster) throws Exception {
         String topic = "persistent://public/default/trimmed-later";
@@ -211,7 +184,11 @@ class BrokerTrimmingIT {
                 ours.client().produce(topic, MESSAGES);
                 acknowledgeAll(ours, consumer);
                 ManagedCursor cursor = ours.cursorOfLog(topic);
-                Awaitility.await().atMost(Pause.TIMEOUT).until(() -> cursor.getNumberOfEntriesInBacklog(true) == 1);
+                Awaitility.await().atMost(Pause.TIMEOUT).until(() -> {
+                    CursorLedgers.rollOver(ours, topic);
+                    return cursor.getNumberOfEntriesInBacklog(true) == 1;
+                });
+                awaitPersisted(ours.subscription(topic).getCursor());
                 awaitPersisted(cursor);
             }
             ours.unload(topic);
@@ -269,7 +246,7 @@ class BrokerTrimmingIT {
         return cluster.run(BrokerCluster.OURS, conf -> {
             conf.getProperties().setProperty("ackRecoverySupervisorHousekeepingInterval", housekeepingInterval);
             conf.setManagedLedgerDefaultMarkDeleteRateLimit(0);
-            // A log with fewer entries is short.
+            // Pulsar does not trim a log with fewer entries.
             conf.setTransactionPendingAckLogIndexMinLag(MESSAGES);
         });
     }
@@ -300,8 +277,9 @@ class BrokerTrimmingIT {
     }
 
     private static void awaitTrimmed(RunningBroker broker, String topic) {
-        Awaitility.await()
-                .atMost(Pause.TIMEOUT)
-                .untilAsserted(() -> assertThat(broker.ledgersOfLog(topic)).hasSizeLessThanOrEqualTo(2));
+        Awaitility.await().atMost(Pause.TIMEOUT).untilAsserted(() -> {
+            CursorLedgers.rollOver(broker, topic);
+            assertThat(broker.ledgersOfLog(topic)).hasSizeLessThanOrEqualTo(2);
+        });
     }
 }

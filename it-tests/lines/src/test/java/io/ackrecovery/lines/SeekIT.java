@@ -131,7 +131,7 @@ class SeekIT {
         assertThat(deliveredAfterUnload(topic)).containsExactly(0, 1, 2);
     }
 
-    /** Pulsar stores the mark-delete position only once per second, and a checkpoint needs it. */
+    /** Pulsar stores the mark-delete position only once per second. */
     @Test
     void aCumulativeAcknowledgementAfterTheSeekIsNotStoredYet() throws Exception {
         String topic = "persistent://public/default/cumulative";

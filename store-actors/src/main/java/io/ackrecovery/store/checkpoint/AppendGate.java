@@ -13,7 +13,7 @@ import java.util.function.Supplier;
  *
  * <p>Call {@link #append}, {@link #hold} and {@link #release} on the thread of the owner.
  */
-final class AppendGate {
+public final class AppendGate {
 
     private final Executor owner;
     private final Queue<Runnable> held = new ArrayDeque<>();
@@ -22,7 +22,7 @@ final class AppendGate {
     private Runnable whenQuiet;
 
     /** @param owner the single thread that appends */
-    AppendGate(Executor owner) {
+    public AppendGate(Executor owner) {
         this.owner = owner;
     }
 
@@ -32,7 +32,7 @@ final class AppendGate {
      * @param written runs if the append has succeeded, after the callbacks that the owner has added so far
      * @return completes like the append. Callbacks that the owner adds immediately count as processing the result.
      */
-    CompletableFuture<Void> append(Supplier<CompletionStage<Void>> append, Runnable written) {
+    public CompletableFuture<Void> append(Supplier<CompletionStage<Void>> append, Runnable written) {
         CompletableFuture<Void> answer = new CompletableFuture<>();
         synchronized (this) {
             if (holding) {
@@ -78,7 +78,7 @@ final class AppendGate {
      * @param then runs on the owner's thread when all earlier appends have been processed, and must call {@link #release}; not called after
      *     an earlier release
      */
-    void hold(Runnable then) {
+    public void hold(Runnable then) {
         synchronized (this) {
             holding = true;
             if (unfinished > 0) {
@@ -98,7 +98,7 @@ final class AppendGate {
     }
 
     /** Starts the appends that were held, in their order. */
-    void release() {
+    public void release() {
         Runnable[] waiting;
         synchronized (this) {
             holding = false;

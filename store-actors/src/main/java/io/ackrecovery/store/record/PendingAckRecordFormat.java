@@ -40,6 +40,11 @@ public final class PendingAckRecordFormat {
         return RecordEncoder.batch(records);
     }
 
+    /** The bytes that a record adds to the result of {@link #encodeBatch}. */
+    public static int sizeInBatch(PendingAckRecord record) {
+        return RecordEncoder.sizeInBatch(record);
+    }
+
     private static final class Collector implements RecordSink {
 
         private final List<PendingAckRecord> records = new ArrayList<>(1);

@@ -24,7 +24,7 @@ final class RecordEncoder {
     static byte[] batch(List<PendingAckRecord> records) {
         int size = RecordFields.BATCH_HEADER_BYTES;
         for (PendingAckRecord record : records) {
-            size += sizeOfNested(RecordFields.BATCH_RECORD, sizeOf(record));
+            size += sizeInBatch(record);
         }
         byte[] bytes = new byte[size];
         bytes[0] = (byte) (RecordFields.BATCH_MAGIC >>> 8);
@@ -37,6 +37,10 @@ final class RecordEncoder {
             }
         });
         return bytes;
+    }
+
+    static int sizeInBatch(PendingAckRecord record) {
+        return sizeOfNested(RecordFields.BATCH_RECORD, sizeOf(record));
     }
 
     private void record(PendingAckRecord record) throws IOException {

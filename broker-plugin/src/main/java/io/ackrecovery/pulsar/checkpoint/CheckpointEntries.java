@@ -1,0 +1,121 @@
+package io.ackrecovery.pulsar.checkpoint;
+
+import io.ackrecovery.store.checkpoint.Checkpoint;
+import io.ackrecovery.store.record.AckType;
+import io.ackrecovery.store.record.AckedPosition;
+import io.ackrecovery.store.record.PendingAckRecord;
+import io.ackrecovery.store.record.PendingAckRecord.Commit;
+import io.ackrecovery.store.record.PendingAckRecord.IndividualAck;
+import io.ackrecovery.store.record.PendingAckRecordFormat;
+import io.ackrecovery.store.record.TxnId;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Packs the records of a checkpoint into entries of a bounded size. Not thread-safe. */
+final class CheckpointEntries {
+    /** Only records that must stay together exceed this. */
+    static final int ENTRY_BYTES = 64 * 1024;
+
+    private final int entryBytes;
+    private final List<byte[]> entries = new ArrayList<>();
+    private final List<PendingAckRecord> current = new ArrayList<>();
+    private long currentBytes;
+    private long encodedBytes;
+    private long positions;
+
+    /** Each commit has another id: Pulsar 5.0 forgets a committed transaction later, and on another thread. */
+    private TxnId transaction = next(Checkpoint.TRANSACTION);
+
+    private boolean needsCommit;
+
+    /** @param maxEntryBytes what the log accepts */
+    CheckpointEntries(int maxEntryBytes) {
+        entryBytes = Math.min(ENTRY_BYTES, maxEntryBytes / 2);
+    }
+
+    /** Whether a checkpoint has made up this transaction. */
+    static boolean isOwn(TxnId transaction) {
+        return transaction.mostBits() == Checkpoint.TRANSACTION.mostBits();
+    }
+
+    private static TxnId next(TxnId transaction) {
+        return new TxnId(transaction.mostBits(), transaction.leastBits() + 1);
+    }
+
+    /** Adds a committed acknowledgement that may share its commit with the others in its entry. */
+    void addCommitted(List<AckedPosition> acked) {
+        makeRoom(bytes(new IndividualAck(transaction, acked)));
+        put(new IndividualAck(transaction, acked));
+        needsCommit = true;
+    }
+
+    /** Adds acknowledgements that must take effect in one commit, and without others. They may span entries. */
+    void addTransaction(List<List<AckedPosition>> acks) {
+        commit();
+        acks.forEach(acked -> add(List.of(new IndividualAck(transaction, acked))));
+        needsCommit = true;
+        commit();
+    }
+
+    /** Adds records unchanged and to one entry, so that a crash cannot separate them. */
+    void add(List<PendingAckRecord> records) {
+        commit();
+        makeRoom(records.stream().mapToLong(CheckpointEntries::bytes).sum());
+        records.forEach(this::put);
+    }
+
+    /** The last record has no effect. It marks the end, and keeps the log from being empty, which Pulsar cannot replay. */
+    List<byte[]> finish() {
+        add(List.of(new Commit(Checkpoint.TRANSACTION, AckType.INDIVIDUAL)));
+        return encoded();
+    }
+
+    /** The entries so far, without an end mark. */
+    List<byte[]> encoded() {
+        endEntry();
+        return entries;
+    }
+
+    long bytes() {
+        return encodedBytes + currentBytes;
+    }
+
+    long positions() {
+        return positions;
+    }
+
+    private static int bytes(PendingAckRecord record) {
+        return PendingAckRecordFormat.sizeInBatch(record);
+    }
+
+    private void put(PendingAckRecord record) {
+        current.add(record);
+        currentBytes += bytes(record);
+        positions += AckSets.positionsOf(record).size();
+    }
+
+    private void commit() {
+        if (needsCommit) {
+            put(new Commit(transaction, AckType.INDIVIDUAL));
+            transaction = next(transaction);
+            needsCommit = false;
+        }
+    }
+
+    private void makeRoom(long bytes) {
+        if (currentBytes + bytes > entryBytes) {
+            endEntry();
+        }
+    }
+
+    private void endEntry() {
+        commit();
+        if (!current.isEmpty()) {
+            byte[] entry = PendingAckRecordFormat.encodeBatch(current);
+            entries.add(entry);
+            encodedBytes += entry.length;
+            current.clear();
+            currentBytes = 0;
+        }
+    }
+}

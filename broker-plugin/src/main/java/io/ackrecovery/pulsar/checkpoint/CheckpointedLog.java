@@ -1,0 +1,144 @@
+package io.ackrecovery.pulsar.checkpoint;
+
+import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.store.checkpoint.AppendGate;
+import io.ackrecovery.store.record.AckedPosition;
+import io.ackrecovery.store.record.TopicPosition;
+import io.ackrecovery.store.record.TxnId;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.apache.bookkeeper.mledger.ManagedCursor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The log of a loaded subscription. All appends of its store go through this class, so that a checkpoint can hold them
+ * and a seek is noticed. Call {@link #append} and {@link #commit} on the owner's thread; the rest is thread-safe.
+ */
+public final class CheckpointedLog {
+    private static final Logger LOG = LoggerFactory.getLogger(CheckpointedLog.class);
+
+    private final LogStorage storage;
+    private final SubscriptionCursor subscription;
+    private final HeldAcks held;
+    private final Executor owner;
+    private final CheckpointSetup setup;
+    private final AppendGate gate;
+    private final AppendPause pause;
+    private final SeekWatch seeks;
+    private final OvertakenAcks overtaken;
+
+    CheckpointedLog(LogStorage storage, ManagedCursor cursor, HeldAcks held, Executor owner, CheckpointSetup setup) {
+        this.storage = storage;
+        this.held = held;
+        this.owner = owner;
+        this.setup = setup;
+        subscription = new SubscriptionCursor(cursor);
+        gate = new AppendGate(owner);
+        pause = new AppendPause(owner, gate, setup);
+        seeks = new SeekWatch(subscription, storage::last);
+        overtaken = new OvertakenAcks(held, subscription);
+    }
+
+    /**
+     * Call this when the handle has received all replayed records.
+     *
+     * @param batches the highest entries of which the log acknowledges parts
+     */
+    public void replayed(Collection<TopicPosition> batches) {
+        seeks.watch(subscription.highestAcknowledged());
+        batches.forEach(seeks::watch);
+    }
+
+    /** Appends an acknowledgement or an abort. */
+    public CompletableFuture<Void> append(Supplier<CompletionStage<Void>> append) {
+        return gate.append(append, () -> {});
+    }
+
+    public CompletableFuture<Void> commit(TxnId transaction, Supplier<CompletionStage<Void>> append) {
+        Optional<AckedPosition> highest = held.highestOf(transaction);
+        return gate.append(
+                () -> {
+                    if (held.hasCumulativeAck()) {
+                        seeks.watchWholeEntriesOnly();
+                    } else {
+                        seeks.check();
+                    }
+                    return append.get();
+                },
+                () -> {
+                    overtaken.committed(transaction);
+                    highest.ifPresent(this::onCommitted);
+                });
+    }
+
+    /** If the append was faster than the owner, the cursor receives the commit later in the owner's current task. */
+    private void onCommitted(AckedPosition highest) {
+        if (seeks.isApplied(highest)) {
+            seeks.committed(highest);
+        } else {
+            owner.execute(() -> seeks.committed(highest));
+        }
+    }
+
+    LogStorage storage() {
+        return storage;
+    }
+
+    SubscriptionCursor subscription() {
+        return subscription;
+    }
+
+    SeekWatch seeks() {
+        return seeks;
+    }
+
+    CheckpointAttempt newAttempt() {
+        return new CheckpointAttempt(storage, subscription, seeks, pause, setup);
+    }
+
+    /**
+     * Writes {@link OvertakenAcks} again. Never fails.
+     *
+     * @param all see {@link OvertakenAcks#check}
+     * @return false if appends could not be held in time, so that a retry can help
+     */
+    CompletableFuture<Boolean> repeatOvertaken(boolean all) {
+        if (held.isEmpty()) {
+            return CompletableFuture.completedFuture(true);
+        }
+        // A close has the handle's lock already, and must not wait for the shared thread unless there is work.
+        Executor checking = all ? Runnable::run : owner;
+        return Stages.call(() -> CompletableFuture.supplyAsync(() -> overtaken.check(all), checking))
+                .thenCompose(found -> found ? writeOvertaken() : CompletableFuture.completedFuture(true))
+                .exceptionally(failure -> {
+                    LOG.debug(
+                            "Cannot repeat the acknowledgements of open transactions: log={}", storage.name(), failure);
+                    return true;
+                });
+    }
+
+    private CompletableFuture<Boolean> writeOvertaken() {
+        CompletableFuture<Void> stored = new CompletableFuture<>();
+        return pause.run(
+                        () -> CompletableFuture.completedFuture(null),
+                        () -> Stages.forward(pause.append(this::appendOvertaken), stored))
+                .thenCompose(
+                        written -> written ? stored.thenApply(none -> true) : CompletableFuture.completedFuture(false));
+    }
+
+    private CompletableFuture<Void> appendOvertaken() {
+        CheckpointEntries entries = new CheckpointEntries(storage.maxEntryBytes());
+        overtaken
+                .take()
+                .takeWhile(record -> entries.bytes() < setup.settings().maxBytes())
+                .forEach(record -> entries.add(List.of(record)));
+        return CompletableFuture.allOf(
+                entries.encoded().stream().map(storage::append).toArray(CompletableFuture<?>[]::new));
+    }
+}

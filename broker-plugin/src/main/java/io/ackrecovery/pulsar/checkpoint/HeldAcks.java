@@ -1,0 +1,26 @@
+package io.ackrecovery.pulsar.checkpoint;
+
+import io.ackrecovery.store.record.AckedPosition;
+import io.ackrecovery.store.record.TxnId;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** What the open transactions hold in a pending-ack handle. Thread-safe. */
+public interface HeldAcks {
+    /** Whether no transaction has individual acknowledgements. Takes no lock. */
+    boolean isEmpty();
+
+    /** A snapshot of the transactions with individual acknowledgements. */
+    Set<TxnId> transactions();
+
+    boolean contains(TxnId transaction);
+
+    /** A snapshot, with all parts of a batch in one ack set. */
+    List<AckedPosition> of(TxnId transaction);
+
+    boolean hasCumulativeAck();
+
+    /** The highest position that a commit would acknowledge in the cursor; empty if there is none. */
+    Optional<AckedPosition> highestOf(TxnId transaction);
+}

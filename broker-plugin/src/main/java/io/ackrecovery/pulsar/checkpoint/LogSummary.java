@@ -1,0 +1,201 @@
+package io.ackrecovery.pulsar.checkpoint;
+
+import io.ackrecovery.log.LogEntry;
+import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.pulsar.checkpoint.LoggedTransaction.Numbered;
+import io.ackrecovery.store.record.AckType;
+import io.ackrecovery.store.record.AckedPosition;
+import io.ackrecovery.store.record.MalformedRecord;
+import io.ackrecovery.store.record.PendingAckRecord;
+import io.ackrecovery.store.record.PendingAckRecord.Abort;
+import io.ackrecovery.store.record.PendingAckRecord.Commit;
+import io.ackrecovery.store.record.PendingAckRecord.CumulativeAck;
+import io.ackrecovery.store.record.PendingAckRecord.IndividualAck;
+import io.ackrecovery.store.record.PendingAckRecordFormat;
+import io.ackrecovery.store.record.TopicPosition;
+import io.ackrecovery.store.record.TxnId;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Turns the entries of a log into those of its checkpoint. A replay of the checkpoint has the effect of a replay of the
+ * log, with any state of the cursor. So has a replay of the log and then of a part of the checkpoint, as after a crash.
+ *
+ * <p>Acknowledgements keep their type, positions, ack sets and batch sizes, because a replay accepts or refuses each as
+ * a whole. The log gets shorter in three ways: aborted transactions are left out, committed ones share commits, and
+ * records share entries. Transactions that {@linkplain ConflictGroups conflict} are repeated unchanged. Not thread-safe.
+ */
+final class LogSummary {
+    /** A bookie stores at least the ledger id and the entry id with each entry. */
+    private static final int ENTRY_HEADER_BYTES = 2 * Long.BYTES;
+
+    /** Removes what a seek has undone. */
+    interface SeekFilter {
+        SeekFilter NONE = (committedAt, ack) -> Optional.of(ack);
+
+        Optional<PendingAckRecord> remaining(LogPosition committedAt, PendingAckRecord ack);
+    }
+
+    private final TopicPosition durable;
+    private final TopicPosition topicEnd;
+    private final SeekFilter seek;
+    private final CheckpointEntries checkpoint;
+    private final ConflictGroups groups = new ConflictGroups();
+    private final Set<TxnId> openCumulative = new LinkedHashSet<>();
+    private long records;
+    private long grownBytes;
+    private boolean hasUndone;
+    private boolean endsCumulative;
+
+    /**
+     * @param durable the cursor cannot come back before this position, so transactions up to it are left out
+     * @param topicEnd an acknowledgement after this position may be invalid, and would then fail its whole commit
+     */
+    LogSummary(TopicPosition durable, TopicPosition topicEnd, SeekFilter seek, int maxEntryBytes) {
+        this.durable = durable;
+        this.topicEnd = topicEnd;
+        this.seek = seek;
+        this.checkpoint = new CheckpointEntries(maxEntryBytes);
+    }
+
+    /** Takes the next entry of the log. */
+    void add(LogEntry entry) throws MalformedRecord {
+        grownBytes += ENTRY_HEADER_BYTES + entry.payload().length;
+        for (PendingAckRecord record : PendingAckRecordFormat.decode(entry.payload())) {
+            add(entry.position(), new Numbered(records++, record));
+            if (CheckpointEntries.isOwn(record.txnId())) {
+                grownBytes = 0;
+            }
+        }
+    }
+
+    private void add(LogPosition at, Numbered next) {
+        TxnId id = next.record().txnId();
+        if (next.record() instanceof Commit commit) {
+            end(id, transaction -> transaction.commit(next, commit.ackType(), ack -> remaining(at, ack)));
+            if (commit.ackType() == AckType.CUMULATIVE) {
+                // Only the holder can commit, so the acknowledgements of all others were refused.
+                List.copyOf(openCumulative).forEach(refused -> end(refused, transaction -> {}));
+            }
+        } else if (next.record() instanceof Abort abort) {
+            end(id, transaction -> transaction.abort(next, abort.ackType()));
+        } else {
+            groups.enter(next.record()).acknowledge(next);
+            if (next.record() instanceof CumulativeAck) {
+                openCumulative.add(id);
+            }
+        }
+    }
+
+    private Optional<PendingAckRecord> remaining(LogPosition committedAt, PendingAckRecord ack) {
+        Optional<PendingAckRecord> left = seek.remaining(committedAt, ack);
+        hasUndone |= !left.equals(Optional.of(ack));
+        return left;
+    }
+
+    private void end(TxnId id, Consumer<LoggedTransaction> outcome) {
+        groups.find(id).ifPresent(transaction -> {
+            outcome.accept(transaction);
+            if (openCumulative.remove(id)) {
+                transaction.dropCumulative();
+            }
+            if (!transaction.isOpen()) {
+                groups.leave(id).ifPresent(this::writeEnded);
+            }
+        });
+    }
+
+    private void writeEnded(List<LoggedTransaction> group) {
+        if (group.stream().allMatch(ended -> ended.highestCommitted().compareTo(durable) <= 0)) {
+            return;
+        }
+        List<PendingAckRecord> all = inLogOrder(group);
+        if (!isIndependent(group, all)) {
+            repeat(all);
+            return;
+        }
+        List<List<AckedPosition>> acks = all.stream()
+                .filter(IndividualAck.class::isInstance)
+                .map(AckSets::positionsOf)
+                .toList();
+        if (acks.stream().flatMap(List::stream).allMatch(this::canShareCommit)) {
+            acks.forEach(checkpoint::addCommitted);
+        } else {
+            checkpoint.addTransaction(acks);
+        }
+    }
+
+    /** Without batch-index acknowledgement, the cursor takes a batch only if one commit has all of its parts. */
+    private boolean canShareCommit(AckedPosition position) {
+        return position.isWholeEntry() && position.position().compareTo(topicEnd) <= 0;
+    }
+
+    private void writeOpen(List<LoggedTransaction> group) {
+        List<PendingAckRecord> all = inLogOrder(group);
+        if (!isIndependent(group, all)) {
+            repeat(all);
+        } else if (!CheckpointEntries.isOwn(group.get(0).id())) {
+            // Otherwise it is left from an interrupted checkpoint, and the log also has the original.
+            all.forEach(record -> checkpoint.add(List.of(record)));
+        }
+    }
+
+    private void repeat(List<PendingAckRecord> group) {
+        endsCumulative |= group.stream().anyMatch(LogSummary::isCumulativeEnd);
+        checkpoint.add(group);
+    }
+
+    private static boolean isIndependent(List<LoggedTransaction> group, List<PendingAckRecord> records) {
+        return group.size() == 1
+                && records.stream().noneMatch(record -> record instanceof CumulativeAck || isCumulativeEnd(record));
+    }
+
+    private static boolean isCumulativeEnd(PendingAckRecord record) {
+        return record instanceof Commit commit && commit.ackType() == AckType.CUMULATIVE
+                || record instanceof Abort abort && abort.ackType() == AckType.CUMULATIVE;
+    }
+
+    private static List<PendingAckRecord> inLogOrder(List<LoggedTransaction> group) {
+        return group.stream()
+                .flatMap(LoggedTransaction::records)
+                .sorted(Comparator.comparingLong(Numbered::number))
+                .map(Numbered::record)
+                .toList();
+    }
+
+    /**
+     * Returns the entries of the checkpoint. Call this once, after the last entry. Empty if a cumulative
+     * acknowledgement is open and an earlier one would be repeated: after a crash before the trim, Pulsar's replay
+     * would apply the repeated end to the open one.
+     */
+    Optional<List<byte[]>> finish() {
+        groups.openGroups().forEach(this::writeOpen);
+        return endsCumulative && !openCumulative.isEmpty() ? Optional.empty() : Optional.of(checkpoint.finish());
+    }
+
+    /**
+     * Whether the log has grown by the size of the checkpoint since its last one. This keeps the bytes of all
+     * checkpoints proportional to those of the transactions. A single entry is always cheap enough.
+     */
+    boolean pays() {
+        return checkpoint.bytes() <= Math.max(grownBytes, CheckpointEntries.ENTRY_BYTES);
+    }
+
+    /** Whether the log has an acknowledgement that the seek has undone. */
+    boolean hasUndone() {
+        return hasUndone;
+    }
+
+    /** The approximate heap that this takes. */
+    long bytes() {
+        return checkpoint.bytes() + groups.bytes();
+    }
+
+    long positions() {
+        return checkpoint.positions();
+    }
+}

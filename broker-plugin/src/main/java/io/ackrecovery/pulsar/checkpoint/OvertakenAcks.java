@@ -1,0 +1,93 @@
+package io.ackrecovery.pulsar.checkpoint;
+
+import io.ackrecovery.store.record.AckedPosition;
+import io.ackrecovery.store.record.PendingAckRecord;
+import io.ackrecovery.store.record.PendingAckRecord.IndividualAck;
+import io.ackrecovery.store.record.TxnId;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/**
+ * Finds the acknowledgements of open transactions that a replay would lose. It drops a whole record if the cursor has
+ * one of its messages, as after a skip, an expiry or an ordinary acknowledgement. It cannot do better, because a refused
+ * record looks the same. Only the live handle knows the difference, so the other messages are written again, each in a
+ * record of its own. Thread-safe.
+ */
+final class OvertakenAcks {
+    /** Each record has a whole ack set, so the messages of a larger batch stay in one record. */
+    private static final int MAX_SPLIT_BATCH = 1_024;
+
+    private final HeldAcks held;
+    private final SubscriptionCursor subscription;
+    /** Pulsar 5.0 holds a committed transaction until the cursor is stored. A record after the commit would reopen it. */
+    private final Set<TxnId> committed = ConcurrentHashMap.newKeySet();
+
+    private final Map<TxnId, Set<AckedPosition>> written = new ConcurrentHashMap<>();
+    private volatile Set<TxnId> openAtLastCheck = Set.of();
+
+    OvertakenAcks(HeldAcks held, SubscriptionCursor subscription) {
+        this.held = held;
+        this.subscription = subscription;
+    }
+
+    /** The commit is in the log. */
+    void committed(TxnId transaction) {
+        committed.add(transaction);
+        committed.removeIf(earlier -> !held.contains(earlier));
+    }
+
+    /**
+     * Whether there is something to write.
+     *
+     * @param all false to ignore the transactions that have begun since the last call, most of which end in a moment
+     */
+    boolean check(boolean all) {
+        Set<TxnId> before = openAtLastCheck;
+        openAtLastCheck = held.transactions();
+        written.keySet().retainAll(openAtLastCheck);
+        return openAtLastCheck.stream()
+                .filter(transaction -> all || before.contains(transaction))
+                .anyMatch(transaction -> !unwritten(transaction).isEmpty());
+    }
+
+    /** Returns the records to append, each only once. Call this while the handle has processed all appends. */
+    Stream<PendingAckRecord> take() {
+        return held.transactions().stream().flatMap(transaction -> {
+            List<AckedPosition> positions = unwritten(transaction);
+            written.computeIfAbsent(transaction, first -> ConcurrentHashMap.newKeySet())
+                    .addAll(positions);
+            return positions.stream()
+                    .flatMap(OvertakenAcks::split)
+                    .map(position -> new IndividualAck(transaction, List.of(position)));
+        });
+    }
+
+    private List<AckedPosition> unwritten(TxnId transaction) {
+        List<AckedPosition> positions = committed.contains(transaction) ? List.of() : held.of(transaction);
+        if (positions.stream().noneMatch(this::isOvertaken)) {
+            return List.of();
+        }
+        Set<AckedPosition> known = written.getOrDefault(transaction, Set.of());
+        return positions.stream()
+                .filter(position -> !known.contains(position))
+                .filter(position -> subscription.progress(position.position()) != SubscriptionCursor.WHOLE_ENTRY)
+                .toList();
+    }
+
+    /** A replay compares ack sets only if the record has a batch size. */
+    private boolean isOvertaken(AckedPosition position) {
+        return subscription
+                .acknowledged(position.position())
+                .filter(known -> known.isWholeEntry() || position.batchSize() > 0 && AckSets.overlap(position, known))
+                .isPresent();
+    }
+
+    private static Stream<AckedPosition> split(AckedPosition position) {
+        return position.batchSize() > 1 && position.batchSize() <= MAX_SPLIT_BATCH
+                ? AckSets.singleMessages(position)
+                : Stream.of(position);
+    }
+}

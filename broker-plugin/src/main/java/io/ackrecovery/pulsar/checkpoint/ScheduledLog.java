@@ -1,0 +1,185 @@
+package io.ackrecovery.pulsar.checkpoint;
+
+import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.pulsar.checkpoint.CheckpointResult.Declined;
+import io.ackrecovery.pulsar.checkpoint.CheckpointResult.Failed;
+import io.ackrecovery.pulsar.checkpoint.CheckpointResult.Postponed;
+import io.ackrecovery.pulsar.checkpoint.CheckpointResult.Shortened;
+import io.ackrecovery.pulsar.checkpoint.SeekWatch.Seek;
+import io.ackrecovery.supervisor.policy.Backoff;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import org.apache.commons.lang3.ObjectUtils;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Decides when one log gets its next attempt, and runs one at a time. Thread-safe. */
+final class ScheduledLog {
+    private static final Logger LOG = LoggerFactory.getLogger(ScheduledLog.class);
+    /** Unsuccessful attempts in a row, after which a close goes on and a long log waits for more growth. */
+    private static final int ATTEMPTS = 3;
+
+    enum Need {
+        NONE,
+        SIZE,
+        SEEK
+    }
+
+    private final CheckpointedLog log;
+    private final CheckpointSetup setup;
+    private final CheckpointSettings settings;
+    private final Consumer<CheckpointResult> observer;
+    private final LogGrowth growth;
+    private CompletableFuture<?> running = CompletableFuture.completedFuture(null);
+    private CompletableFuture<?> repeating = CompletableFuture.completedFuture(null);
+    private int failures;
+    private long notBefore;
+    private long lastSeek;
+    private boolean hasWarned;
+    private boolean hasUnreportedRepair;
+    private boolean isClosing;
+
+    ScheduledLog(CheckpointedLog log, CheckpointSetup setup, Consumer<CheckpointResult> observer) {
+        this.log = log;
+        this.setup = setup;
+        this.observer = observer;
+        settings = setup.settings();
+        growth = new LogGrowth(settings.minEntries());
+    }
+
+    long entries() {
+        return log.storage().entries();
+    }
+
+    /** Call this periodically. */
+    Need check() {
+        Optional<Seek> seek = seek();
+        boolean needsCursorWrite = settings.afterSeek() && log.seeks().needsCursorWrite();
+        if (needsCursorWrite) {
+            log.subscription().persist();
+        }
+        return need(seek, entries(), needsCursorWrite);
+    }
+
+    private Optional<Seek> seek() {
+        return settings.afterSeek() ? log.seeks().check() : Optional.empty();
+    }
+
+    private synchronized Need need(Optional<Seek> seek, long entries, boolean needsCursorWrite) {
+        if (isClosing || !running.isDone()) {
+            return Need.NONE;
+        }
+        if (seek.isPresent() && seek.get().number() != lastSeek) {
+            lastSeek = seek.get().number();
+            failures = 0;
+        }
+        if (hasUnreportedRepair && seek.isEmpty() && !needsCursorWrite) {
+            hasUnreportedRepair = false;
+            LOG.info(
+                    "Deleted the acknowledgements from before a seek: log={}",
+                    log.storage().name());
+        }
+        if (repeating.isDone()) {
+            repeating = log.repeatOvertaken(false);
+        }
+        boolean isLong = growth.isDue(entries) && settings.forSize();
+        if (failures > 0 && setup.ticker().nanos() - notBefore < 0) {
+            return Need.NONE;
+        }
+        return seek.isPresent() ? Need.SEEK : isLong ? Need.SIZE : Need.NONE;
+    }
+
+    /** Starts the attempt that {@link #check} has asked for. */
+    synchronized void start() {
+        if (!isClosing) {
+            running = repeating.thenComposeAsync(repeated -> attempt(settings.timeout()), setup.worker());
+        }
+    }
+
+    /**
+     * Writes what the next load needs: the repair of a seek, and overtaken acknowledgements. Usually there is nothing.
+     * Never fails.
+     */
+    CompletableFuture<Void> close(Duration limit) {
+        long deadline = setup.ticker().nanos() + limit.toNanos();
+        boolean needsRepair = seek().isPresent();
+        CompletableFuture<Void> earlier = stop(needsRepair);
+        return Stages.withTimeout(
+                        limit, earlier.thenCompose(ended -> finish(deadline, ATTEMPTS)), TimeoutException::new)
+                .exceptionally(late -> null);
+    }
+
+    /** An attempt may be interrupted at any point, so only a repair has to wait for it. */
+    private synchronized CompletableFuture<Void> stop(boolean needsRepair) {
+        isClosing = true;
+        return needsRepair ? CompletableFuture.allOf(running, repeating) : CompletableFuture.completedFuture(null);
+    }
+
+    private CompletableFuture<Void> finish(long deadline, int attemptsLeft) {
+        Duration left = Duration.ofNanos(deadline - setup.ticker().nanos());
+        if (attemptsLeft == 0 || left.isNegative()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        CompletableFuture<Boolean> repaired = seek().isEmpty()
+                ? CompletableFuture.completedFuture(true)
+                : attempt(left).thenApply(result -> !(result instanceof Postponed));
+        return repaired.thenCompose(
+                        isRepaired -> log.repeatOvertaken(true).thenApply(repeated -> repeated && isRepaired))
+                .thenCompose(isDone -> finish(deadline, isDone ? 0 : attemptsLeft - 1));
+    }
+
+    private CompletableFuture<CheckpointResult> attempt(Duration timeout) {
+        CheckpointAttempt attempt = log.newAttempt();
+        return attempt.start(timeout).thenApply(result -> {
+            LOG.debug(
+                    "Checkpoint ended: log={} seek={} result={}", log.storage().name(), attempt.seek(), result);
+            if (!(result instanceof Postponed || result instanceof Failed)) {
+                attempt.seek().ifPresent(log.seeks()::forget);
+            }
+            onEnded(attempt.seek().isPresent(), result);
+            observer.accept(result);
+            return result;
+        });
+    }
+
+    private synchronized void onEnded(boolean wasSeek, CheckpointResult result) {
+        if (result instanceof Postponed) {
+            Duration max = ObjectUtils.max(settings.interval(), settings.timeout());
+            retryAfter(new Backoff(settings.interval(), max).delay(failures + 1, 0));
+        } else if (result instanceof Failed failed) {
+            retryAfter(settings.timeout());
+            if (wasSeek || !isClosing) {
+                warnOnce("Checkpoint failed, the log keeps its entries", failed.reason());
+            }
+        } else if (result instanceof Declined declined) {
+            growth.declined();
+            if (wasSeek) {
+                warnOnce("Cannot delete the acknowledgements from before a seek", declined.reason());
+            }
+        } else {
+            failures = 0;
+            hasWarned = false;
+            if (result instanceof Shortened shortened) {
+                growth.shortened(shortened.entriesAfter());
+                hasUnreportedRepair |= wasSeek;
+            }
+        }
+    }
+
+    private void retryAfter(Duration delay) {
+        notBefore = setup.ticker().nanos() + delay.toNanos();
+        if (++failures >= ATTEMPTS) {
+            growth.declined();
+        }
+    }
+
+    private void warnOnce(String what, String cause) {
+        if (!hasWarned) {
+            hasWarned = true;
+            LOG.warn("{}: log={} cause={}", what, log.storage().name(), cause);
+        }
+    }
+}

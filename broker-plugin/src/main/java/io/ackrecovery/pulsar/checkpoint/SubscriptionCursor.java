@@ -1,0 +1,133 @@
+package io.ackrecovery.pulsar.checkpoint;
+
+import com.google.common.collect.Range;
+import io.ackrecovery.store.record.AckedPosition;
+import io.ackrecovery.store.record.PendingAckRecord;
+import io.ackrecovery.store.record.PendingAckRecord.CumulativeAck;
+import io.ackrecovery.store.record.PendingAckRecord.IndividualAck;
+import io.ackrecovery.store.record.TopicPosition;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+import org.apache.bookkeeper.mledger.AsyncCallbacks.MarkDeleteCallback;
+import org.apache.bookkeeper.mledger.ManagedCursor;
+import org.apache.bookkeeper.mledger.ManagedLedgerException;
+import org.apache.bookkeeper.mledger.Position;
+import org.apache.commons.lang3.ObjectUtils;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The cursor of a subscription, in the terms of its pending-ack log. Thread-safe. */
+record SubscriptionCursor(ManagedCursor cursor) {
+    /** See {@link #progress}. */
+    static final int NOTHING = -1;
+
+    static final int WHOLE_ENTRY = Integer.MAX_VALUE;
+
+    private static final Logger LOG = LoggerFactory.getLogger(SubscriptionCursor.class);
+
+    TopicPosition markDelete() {
+        return TopicPositions.fromPulsar(cursor.getMarkDeletedPosition());
+    }
+
+    /** The mark-delete position in the cursor ledger. After a seek, Pulsar 4.2 has none, or the one from before. */
+    TopicPosition persisted() {
+        Position persisted = cursor.getPersistentMarkDeletedPosition();
+        return persisted == null || persisted.compareTo(cursor.getMarkDeletedPosition()) > 0
+                ? TopicPosition.EARLIEST
+                : TopicPositions.fromPulsar(persisted);
+    }
+
+    TopicPosition topicEnd() {
+        return TopicPositions.fromPulsar(cursor.getManagedLedger().getLastConfirmedEntry());
+    }
+
+    /** The highest entry that is acknowledged completely. */
+    TopicPosition highestAcknowledged() {
+        Range<Position> last = cursor.getLastIndividualDeletedRange();
+        return last == null ? markDelete() : TopicPositions.fromPulsar(last.upperEndpoint());
+    }
+
+    /** What is acknowledged of an entry. Reads the ack set first: the cursor drops it after the last message. */
+    Optional<AckedPosition> acknowledged(TopicPosition entry) {
+        Position position = TopicPositions.toPulsar(entry);
+        long[] ackSet = cursor.getBatchPositionAckSet(position);
+        return Optional.ofNullable(cursor.isMessageDeleted(position) ? new long[0] : ackSet)
+                .map(left -> new AckedPosition(entry.ledgerId(), entry.entryId(), AckedPosition.NO_BATCH_SIZE, left));
+    }
+
+    /**
+     * The index of the first unacknowledged message of an entry, {@link #NOTHING} or {@link #WHOLE_ENTRY}. Only a seek
+     * lowers it. The rest of the ack set does not show a seek, because a cumulative acknowledgement overwrites it.
+     */
+    int progress(TopicPosition entry) {
+        return acknowledged(entry).map(SubscriptionCursor::progressOf).orElse(NOTHING);
+    }
+
+    static int progressOf(AckedPosition acked) {
+        return acked.canonical().isWholeEntry()
+                ? WHOLE_ENTRY
+                : AckSets.of(acked).nextSetBit(0);
+    }
+
+    /** The part of a committed acknowledgement that the cursor still has. */
+    Optional<PendingAckRecord> remaining(PendingAckRecord record) {
+        if (record instanceof CumulativeAck ack) {
+            if (progress(ack.position().position()) == WHOLE_ENTRY
+                    ? ack.position().position().compareTo(markDelete()) <= 0
+                    : isNext(ack.position())) {
+                return Optional.of(ack);
+            }
+            TopicPosition reached = ObjectUtils.min(markDelete(), ack.position().position());
+            return reached.entryId() < 0
+                    ? Optional.empty()
+                    : Optional.of(
+                            new CumulativeAck(ack.txnId(), new AckedPosition(reached.ledgerId(), reached.entryId())));
+        }
+        List<AckedPosition> left = AckSets.positionsOf(record).stream()
+                .flatMap(position -> remaining(position).stream())
+                .toList();
+        return left.isEmpty() ? Optional.empty() : Optional.of(new IndividualAck(record.txnId(), left));
+    }
+
+    /** Whether this is a part of the first unacknowledged entry, and the cursor has it. */
+    private boolean isNext(AckedPosition part) {
+        Position previous = cursor.getManagedLedger().getPreviousPosition(TopicPositions.toPulsar(part.position()));
+        return progress(part.position()) >= progressOf(part)
+                && previous.compareTo(cursor.getMarkDeletedPosition()) <= 0;
+    }
+
+    private Optional<AckedPosition> remaining(AckedPosition committed) {
+        return acknowledged(committed.position()).flatMap(known -> {
+            BitSet left = AckSets.of(committed);
+            left.or(AckSets.of(known));
+            if (left.equals(AckSets.of(committed))) {
+                return Optional.of(committed);
+            }
+            return AckSets.overlap(committed, known) ? Optional.of(AckSets.with(committed, left)) : Optional.empty();
+        });
+    }
+
+    /** The number of writes to the cursor ledger. */
+    long writes() {
+        return cursor.getStats().getPersistLedgerSucceed();
+    }
+
+    /** Asks for a write. It is rate-limited, and Pulsar reports a skipped one as successful: see {@link #writes}. */
+    void persist() {
+        cursor.asyncMarkDelete(
+                cursor.getMarkDeletedPosition(),
+                cursor.getProperties(),
+                new MarkDeleteCallback() {
+                    @Override
+                    public void markDeleteComplete(@Nullable Object context) {}
+
+                    @Override
+                    public void markDeleteFailed(ManagedLedgerException failure, @Nullable Object context) {
+                        LOG.debug("Cannot store subscription {}", cursor.getName(), failure);
+                    }
+                },
+                null);
+    }
+}
