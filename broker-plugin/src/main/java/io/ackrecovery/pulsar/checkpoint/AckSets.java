@@ -24,6 +24,20 @@ final class AckSets {
         return either.isEmpty() || either.cardinality() < size;
     }
 
+    /** Whether the first acknowledges every message that the second does. */
+    static boolean covers(AckedPosition all, AckedPosition part) {
+        BitSet missing = of(all);
+        missing.andNot(of(part));
+        return missing.isEmpty();
+    }
+
+    static boolean isSingleMessage(List<AckedPosition> positions) {
+        return positions.size() == 1
+                && (positions.get(0).isWholeEntry()
+                        || of(positions.get(0)).cardinality()
+                                == positions.get(0).batchSize() - 1);
+    }
+
     static BitSet of(AckedPosition position) {
         return BitSet.valueOf(position.ackSet());
     }

@@ -34,7 +34,8 @@ import org.apache.commons.lang3.ObjectUtils;
  *   <li>Trims the old entries when the checkpoint is stored.
  * </ol>
  *
- * The steps run on several threads, one after the other. After a timeout, no further step starts.
+ * The steps run on several threads, one after the other. After a timeout, only the trim can still start: otherwise the
+ * next attempt would repeat both the old entries and their checkpoint.
  */
 final class CheckpointAttempt {
     private static final int READ_ENTRIES = 1_000;
@@ -46,6 +47,7 @@ final class CheckpointAttempt {
 
     private final LogStorage log;
     private final SubscriptionCursor subscription;
+    private final HeldAcks held;
     private final SeekWatch seeks;
     private final AppendPause pause;
     private final CheckpointSetup setup;
@@ -59,11 +61,13 @@ final class CheckpointAttempt {
     CheckpointAttempt(
             LogStorage log,
             SubscriptionCursor subscription,
+            HeldAcks held,
             SeekWatch seeks,
             AppendPause pause,
             CheckpointSetup setup) {
         this.log = log;
         this.subscription = subscription;
+        this.held = held;
         this.seeks = seeks;
         this.pause = pause;
         this.setup = setup;
@@ -193,6 +197,9 @@ final class CheckpointAttempt {
         if (result.isDone()) {
             return;
         }
+        if (seek.isPresent()) {
+            summary.dropRefused(held);
+        }
         if (seek.isPresent() && !summary.hasUndone()) {
             // The trim of an earlier attempt may not be durable.
             failOnError(log.trim(ObjectUtils.min(start, last)).thenRun(() -> result.complete(new Unchanged())));
@@ -200,7 +207,7 @@ final class CheckpointAttempt {
         }
         Optional<List<byte[]>> entries = summary.finish();
         if (entries.isEmpty()) {
-            result.complete(new Postponed("a cumulative acknowledgement is open"));
+            result.complete(new Postponed("conflicting transactions cannot be repeated safely"));
         } else if (entries.get().stream().anyMatch(entry -> entry.length > log.maxEntryBytes())) {
             result.complete(new Declined("records that must stay together exceed " + log.maxEntryBytes() + " bytes"));
         } else if (seek.isEmpty() && !summary.pays()) {
@@ -224,10 +231,10 @@ final class CheckpointAttempt {
     }
 
     private void replace(LogPosition upTo, List<byte[]> entries, Shortened shortened) {
-        CompletableFuture<Void> stored = pause.append(() -> CompletableFuture.allOf(entries.stream()
-                .map(entry -> log.append(entry).thenAccept(seeks::repeatedUpTo))
-                .toArray(CompletableFuture<?>[]::new)));
-        failOnError(stored.thenComposeAsync(none -> result.isDone() ? done() : log.trim(upTo), setup.worker())
+        failOnError(pause.append(() -> CompletableFuture.allOf(entries.stream()
+                                .map(entry -> log.append(entry).thenAccept(seeks::repeatedUpTo))
+                                .toArray(CompletableFuture<?>[]::new))
+                        .thenComposeAsync(stored -> log.trim(upTo), setup.worker()))
                 .thenRun(() -> result.complete(shortened)));
     }
 

@@ -49,10 +49,14 @@ final class CheckpointEntries {
         needsCommit = true;
     }
 
-    /** Adds acknowledgements that must take effect in one commit, and without others. They may span entries. */
+    /** Adds acknowledgements that must take effect in one commit, and without others. Very many span entries. */
     void addTransaction(List<List<AckedPosition>> acks) {
         commit();
-        acks.forEach(acked -> add(List.of(new IndividualAck(transaction, acked))));
+        List<IndividualAck> records = acks.stream()
+                .map(acked -> new IndividualAck(transaction, acked))
+                .toList();
+        makeRoom(records.stream().mapToLong(CheckpointEntries::bytes).sum());
+        records.forEach(record -> add(List.of(record)));
         needsCommit = true;
         commit();
     }
@@ -64,8 +68,12 @@ final class CheckpointEntries {
         records.forEach(this::put);
     }
 
-    /** The last record has no effect. It marks the end, and keeps the log from being empty, which Pulsar cannot replay. */
+    /**
+     * Ends with an entry that has no effect. Pulsar trims only up to entries with acknowledgements, so the log cannot
+     * become empty, which Pulsar cannot replay.
+     */
     List<byte[]> finish() {
+        endEntry();
         add(List.of(new Commit(Checkpoint.TRANSACTION, AckType.INDIVIDUAL)));
         return encoded();
     }

@@ -32,6 +32,7 @@ public final class CheckpointedLog {
     private final AppendPause pause;
     private final SeekWatch seeks;
     private final OvertakenAcks overtaken;
+    private volatile CompletableFuture<Void> overtakenStored = CompletableFuture.completedFuture(null);
 
     CheckpointedLog(LogStorage storage, ManagedCursor cursor, HeldAcks held, Executor owner, CheckpointSetup setup) {
         this.storage = storage;
@@ -64,7 +65,7 @@ public final class CheckpointedLog {
         Optional<AckedPosition> highest = held.highestOf(transaction);
         return gate.append(
                 () -> {
-                    if (held.hasCumulativeAck()) {
+                    if (held.cumulativeHolder().isPresent()) {
                         seeks.watchWholeEntriesOnly();
                     } else {
                         seeks.check();
@@ -99,7 +100,7 @@ public final class CheckpointedLog {
     }
 
     CheckpointAttempt newAttempt() {
-        return new CheckpointAttempt(storage, subscription, seeks, pause, setup);
+        return new CheckpointAttempt(storage, subscription, held, seeks, pause, setup);
     }
 
     /**
@@ -116,6 +117,7 @@ public final class CheckpointedLog {
         Executor checking = all ? Runnable::run : owner;
         return Stages.call(() -> CompletableFuture.supplyAsync(() -> overtaken.check(all), checking))
                 .thenCompose(found -> found ? writeOvertaken() : CompletableFuture.completedFuture(true))
+                .thenCompose(written -> overtakenStored.thenApply(stored -> written))
                 .exceptionally(failure -> {
                     LOG.debug(
                             "Cannot repeat the acknowledgements of open transactions: log={}", storage.name(), failure);
@@ -124,12 +126,12 @@ public final class CheckpointedLog {
     }
 
     private CompletableFuture<Boolean> writeOvertaken() {
-        CompletableFuture<Void> stored = new CompletableFuture<>();
         return pause.run(
-                        () -> CompletableFuture.completedFuture(null),
-                        () -> Stages.forward(pause.append(this::appendOvertaken), stored))
-                .thenCompose(
-                        written -> written ? stored.thenApply(none -> true) : CompletableFuture.completedFuture(false));
+                () -> CompletableFuture.completedFuture(null),
+                () -> overtakenStored = pause.append(this::appendOvertaken).exceptionally(failure -> {
+                    overtaken.failed();
+                    return null;
+                }));
     }
 
     private CompletableFuture<Void> appendOvertaken() {

@@ -54,9 +54,10 @@ final class ConflictGroups {
         Member member = open.computeIfAbsent(ack.txnId(), id -> new Member(new LoggedTransaction(id)));
         if (cumulative != null) {
             merge(member, cumulative);
-        } else if (ack instanceof IndividualAck individual) {
+        }
+        if (ack instanceof IndividualAck individual) {
             individual.positions().forEach(position -> index(member, position));
-        } else {
+        } else if (cumulative == null) {
             cumulative = member;
             open.values().forEach(other -> merge(member, other));
         }
@@ -70,7 +71,8 @@ final class ConflictGroups {
     private void index(Member member, AckedPosition position) {
         Map<Member, AckedPosition> others = acked.computeIfAbsent(position.position(), entry -> new HashMap<>(2));
         others.forEach((other, held) -> {
-            if (other.group != member.group && AckSets.overlap(held, position)) {
+            if (other != member && AckSets.overlap(held, position)) {
+                member.transaction.conflictsWith(other.transaction);
                 merge(member, other);
             }
         });

@@ -19,7 +19,8 @@ public interface HeldAcks {
     /** A snapshot, with all parts of a batch in one ack set. */
     List<AckedPosition> of(TxnId transaction);
 
-    boolean hasCumulativeAck();
+    /** The transaction whose cumulative acknowledgement was accepted. */
+    Optional<TxnId> cumulativeHolder();
 
     /** The highest position that a commit would acknowledge in the cursor; empty if there is none. */
     Optional<AckedPosition> highestOf(TxnId transaction);

@@ -15,6 +15,7 @@ import io.ackrecovery.store.record.PendingAckRecordFormat;
 import io.ackrecovery.store.record.TopicPosition;
 import io.ackrecovery.store.record.TxnId;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -46,10 +47,14 @@ final class LogSummary {
     private final CheckpointEntries checkpoint;
     private final ConflictGroups groups = new ConflictGroups();
     private final Set<TxnId> openCumulative = new LinkedHashSet<>();
+    /** The entries of which a repeated group acknowledges parts. */
+    private final Set<TopicPosition> contestedBatches = new HashSet<>();
+
     private long records;
     private long grownBytes;
     private boolean hasUndone;
     private boolean endsCumulative;
+    private boolean dependsOnAbortedList;
 
     /**
      * @param durable the cursor cannot come back before this position, so transactions up to it are left out
@@ -103,19 +108,43 @@ final class LogSummary {
             if (openCumulative.remove(id)) {
                 transaction.dropCumulative();
             }
-            if (!transaction.isOpen()) {
-                groups.leave(id).ifPresent(this::writeEnded);
-            }
+            leaveIfEnded(transaction);
         });
     }
 
+    /**
+     * Drops the acknowledgements of open transactions that the handle has refused. After a seek, the reason may be gone,
+     * and a replay would accept them. Call this while the handle has processed exactly the entries that were added.
+     */
+    void dropRefused(HeldAcks held) {
+        List<LoggedTransaction> open = groups.openGroups().stream()
+                .flatMap(List::stream)
+                .filter(LoggedTransaction::isOpen)
+                .toList();
+        for (LoggedTransaction transaction : open) {
+            if (!held.cumulativeHolder().equals(Optional.of(transaction.id()))
+                    && openCumulative.remove(transaction.id())) {
+                transaction.dropCumulative();
+                hasUndone = true;
+            }
+            hasUndone |= transaction.dropUnlessHeld(held.of(transaction.id()));
+            leaveIfEnded(transaction);
+        }
+    }
+
+    private void leaveIfEnded(LoggedTransaction transaction) {
+        if (!transaction.isOpen()) {
+            groups.leave(transaction.id()).ifPresent(this::writeEnded);
+        }
+    }
+
     private void writeEnded(List<LoggedTransaction> group) {
-        if (group.stream().allMatch(ended -> ended.highestCommitted().compareTo(durable) <= 0)) {
+        if (group.stream().allMatch(ended -> ended.highestAffected().compareTo(durable) <= 0)) {
             return;
         }
         List<PendingAckRecord> all = inLogOrder(group);
         if (!isIndependent(group, all)) {
-            repeat(all);
+            repeat(group, all);
             return;
         }
         List<List<AckedPosition>> acks = all.stream()
@@ -137,21 +166,29 @@ final class LogSummary {
     private void writeOpen(List<LoggedTransaction> group) {
         List<PendingAckRecord> all = inLogOrder(group);
         if (!isIndependent(group, all)) {
-            repeat(all);
+            repeat(group, all);
         } else if (!CheckpointEntries.isOwn(group.get(0).id())) {
             // Otherwise it is left from an interrupted checkpoint, and the log also has the original.
             all.forEach(record -> checkpoint.add(List.of(record)));
         }
     }
 
-    private void repeat(List<PendingAckRecord> group) {
-        endsCumulative |= group.stream().anyMatch(LogSummary::isCumulativeEnd);
-        checkpoint.add(group);
+    private void repeat(List<LoggedTransaction> group, List<PendingAckRecord> all) {
+        dependsOnAbortedList |= group.stream().anyMatch(LoggedTransaction::dependsOnAbortedList);
+        endsCumulative |= all.stream().anyMatch(LogSummary::isCumulativeEnd);
+        all.stream()
+                .filter(IndividualAck.class::isInstance)
+                .flatMap(ack -> AckSets.positionsOf(ack).stream())
+                .filter(position -> !position.isWholeEntry())
+                .forEach(part -> contestedBatches.add(part.position()));
+        checkpoint.add(all);
     }
 
     private static boolean isIndependent(List<LoggedTransaction> group, List<PendingAckRecord> records) {
         return group.size() == 1
-                && records.stream().noneMatch(record -> record instanceof CumulativeAck || isCumulativeEnd(record));
+                && records.stream()
+                        .noneMatch(record ->
+                                record instanceof CumulativeAck || record instanceof Abort || isCumulativeEnd(record));
     }
 
     private static boolean isCumulativeEnd(PendingAckRecord record) {
@@ -168,13 +205,21 @@ final class LogSummary {
     }
 
     /**
-     * Returns the entries of the checkpoint. Call this once, after the last entry. Empty if a cumulative
-     * acknowledgement is open and an earlier one would be repeated: after a crash before the trim, Pulsar's replay
-     * would apply the repeated end to the open one.
+     * Returns the entries of the checkpoint. Call this once, after the last entry. Empty if a crash before the trim
+     * could do harm: Pulsar's replay applies any cumulative end to the open acknowledgement, throws if it gets a part of
+     * an entry that is held whole, and {@linkplain LoggedTransaction#dependsOnAbortedList can undo a refusal}.
      */
     Optional<List<byte[]>> finish() {
-        groups.openGroups().forEach(this::writeOpen);
-        return endsCumulative && !openCumulative.isEmpty() ? Optional.empty() : Optional.of(checkpoint.finish());
+        List<List<LoggedTransaction>> open = groups.openGroups();
+        open.forEach(this::writeOpen);
+        boolean holdsContestedBatch = open.stream()
+                .flatMap(List::stream)
+                .flatMap(LoggedTransaction::pendingPositions)
+                .anyMatch(held -> held.isWholeEntry() && contestedBatches.contains(held.position()));
+        // After a seek, the old entries lose messages in any case.
+        return dependsOnAbortedList && !hasUndone || holdsContestedBatch || endsCumulative && !openCumulative.isEmpty()
+                ? Optional.empty()
+                : Optional.of(checkpoint.finish());
     }
 
     /**

@@ -4,13 +4,18 @@ import io.ackrecovery.store.record.AckType;
 import io.ackrecovery.store.record.AckedPosition;
 import io.ackrecovery.store.record.PendingAckRecord;
 import io.ackrecovery.store.record.PendingAckRecord.CumulativeAck;
+import io.ackrecovery.store.record.PendingAckRecord.IndividualAck;
 import io.ackrecovery.store.record.TopicPosition;
 import io.ackrecovery.store.record.TxnId;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.commons.lang3.ObjectUtils;
 
@@ -24,7 +29,13 @@ final class LoggedTransaction {
     /** The acknowledgements that wait for an end. A commit or abort ends those of its own type only, as in the handle. */
     private final List<Numbered> pending = new ArrayList<>(1);
 
-    private TopicPosition highestCommitted = TopicPosition.EARLIEST;
+    private TopicPosition highestAffected = TopicPosition.EARLIEST;
+
+    /** Those for which the broker may have refused an acknowledgement of this one. */
+    private final Set<LoggedTransaction> holders = new HashSet<>();
+
+    private boolean isAborted;
+    private boolean hasAbortedList;
 
     LoggedTransaction(TxnId id) {
         this.id = id;
@@ -38,13 +49,32 @@ final class LoggedTransaction {
         return !pending.isEmpty();
     }
 
-    TopicPosition highestCommitted() {
-        return highestCommitted;
+    /** The highest position on which the ended records have an effect. */
+    TopicPosition highestAffected() {
+        return highestAffected;
     }
 
     /** In no particular order. */
     Stream<Numbered> records() {
         return Stream.concat(records.stream(), pending.stream());
+    }
+
+    Stream<AckedPosition> pendingPositions() {
+        return pending.stream().flatMap(ack -> AckSets.positionsOf(ack.record()).stream());
+    }
+
+    void conflictsWith(LoggedTransaction earlier) {
+        if (earlier.isOpen()) {
+            holders.add(earlier);
+        }
+    }
+
+    /**
+     * Whether a second replay could accept what the first has refused. It drops an aborted list if a later transaction
+     * has taken one of its messages, and the others are then free.
+     */
+    boolean dependsOnAbortedList() {
+        return (isOpen() || !isAborted) && holders.stream().anyMatch(holder -> holder.hasAbortedList);
     }
 
     void acknowledge(Numbered ack) {
@@ -56,22 +86,46 @@ final class LoggedTransaction {
         for (Numbered ack : take(type)) {
             remaining.apply(ack.record()).ifPresent(left -> {
                 records.add(new Numbered(ack.number(), left));
-                for (AckedPosition position : AckSets.positionsOf(left)) {
-                    highestCommitted = ObjectUtils.max(highestCommitted, position.position());
-                }
+                AckSets.positionsOf(left).forEach(this::affects);
             });
         }
         records.add(commit);
+        isAborted = false;
     }
 
+    /** Without a batch size, the handle cannot release a part of a batch, and goes on refusing others because of it. */
     void abort(Numbered abort, AckType type) {
-        records.addAll(take(type));
+        for (Numbered ack : take(type)) {
+            records.add(ack);
+            if (ack.record() instanceof IndividualAck individual) {
+                hasAbortedList |= !AckSets.isSingleMessage(individual.positions());
+                individual.positions().stream()
+                        .filter(part -> !part.isWholeEntry() && part.batchSize() == AckedPosition.NO_BATCH_SIZE)
+                        .forEach(this::affects);
+            }
+        }
         records.add(abort);
+        isAborted = true;
+    }
+
+    private void affects(AckedPosition position) {
+        highestAffected = ObjectUtils.max(highestAffected, position.position());
     }
 
     /** For cumulative acknowledgements that the broker is known to have refused. */
     void dropCumulative() {
         take(AckType.CUMULATIVE);
+    }
+
+    /** Returns whether there was an individual acknowledgement with a message that is not among these. */
+    boolean dropUnlessHeld(List<AckedPosition> positions) {
+        Map<TopicPosition, AckedPosition> held =
+                positions.stream().collect(Collectors.toMap(AckedPosition::position, Function.identity()));
+        Predicate<AckedPosition> isHeld = position -> Optional.ofNullable(held.get(position.position()))
+                .filter(all -> AckSets.covers(all, position))
+                .isPresent();
+        return pending.removeIf(next -> next.record() instanceof IndividualAck ack
+                && !ack.positions().stream().allMatch(isHeld));
     }
 
     private List<Numbered> take(AckType type) {

@@ -65,6 +65,11 @@ final class OvertakenAcks {
         });
     }
 
+    /** The records that were taken may not be in the log. */
+    void failed() {
+        written.clear();
+    }
+
     private List<AckedPosition> unwritten(TxnId transaction) {
         List<AckedPosition> positions = committed.contains(transaction) ? List.of() : held.of(transaction);
         if (positions.stream().noneMatch(this::isOvertaken)) {

@@ -109,7 +109,10 @@ final class ScheduledLog {
         CompletableFuture<Void> earlier = stop(needsRepair);
         return Stages.withTimeout(
                         limit, earlier.thenCompose(ended -> finish(deadline, ATTEMPTS)), TimeoutException::new)
-                .exceptionally(late -> null);
+                .handle((none, late) -> {
+                    seek().ifPresent(unrepaired -> warnOfSeek("the subscription is closing"));
+                    return null;
+                });
     }
 
     /** An attempt may be interrupted at any point, so only a repair has to wait for it. */
@@ -151,13 +154,14 @@ final class ScheduledLog {
             retryAfter(new Backoff(settings.interval(), max).delay(failures + 1, 0));
         } else if (result instanceof Failed failed) {
             retryAfter(settings.timeout());
-            if (wasSeek || !isClosing) {
-                warnOnce("Checkpoint failed, the log keeps its entries", failed.reason());
+            if ((wasSeek || !isClosing) && !hasWarned) {
+                hasWarned = true;
+                LOG.warn("Checkpoint failed: log={} cause={}", log.storage().name(), failed.reason());
             }
         } else if (result instanceof Declined declined) {
             growth.declined();
             if (wasSeek) {
-                warnOnce("Cannot delete the acknowledgements from before a seek", declined.reason());
+                warnOfSeek(declined.reason());
             }
         } else {
             failures = 0;
@@ -169,17 +173,17 @@ final class ScheduledLog {
         }
     }
 
+    private void warnOfSeek(String cause) {
+        LOG.warn(
+                "Cannot delete the acknowledgements from before a seek: log={} cause={}",
+                log.storage().name(),
+                cause);
+    }
+
     private void retryAfter(Duration delay) {
         notBefore = setup.ticker().nanos() + delay.toNanos();
         if (++failures >= ATTEMPTS) {
             growth.declined();
-        }
-    }
-
-    private void warnOnce(String what, String cause) {
-        if (!hasWarned) {
-            hasWarned = true;
-            LOG.warn("{}: log={} cause={}", what, log.storage().name(), cause);
         }
     }
 }

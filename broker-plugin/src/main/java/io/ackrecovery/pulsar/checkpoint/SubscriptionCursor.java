@@ -9,14 +9,16 @@ import io.ackrecovery.store.record.TopicPosition;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.apache.bookkeeper.mledger.AsyncCallbacks.MarkDeleteCallback;
 import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.bookkeeper.mledger.ManagedLedgerException;
 import org.apache.bookkeeper.mledger.Position;
+import org.apache.bookkeeper.mledger.PositionFactory;
 import org.apache.commons.lang3.ObjectUtils;
+import org.apache.commons.lang3.reflect.MethodUtils;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The cursor of a subscription, in the terms of its pending-ack log. Thread-safe. */
 record SubscriptionCursor(ManagedCursor cursor) {
@@ -24,8 +26,6 @@ record SubscriptionCursor(ManagedCursor cursor) {
     static final int NOTHING = -1;
 
     static final int WHOLE_ENTRY = Integer.MAX_VALUE;
-
-    private static final Logger LOG = LoggerFactory.getLogger(SubscriptionCursor.class);
 
     TopicPosition markDelete() {
         return TopicPositions.fromPulsar(cursor.getMarkDeletedPosition());
@@ -100,11 +100,11 @@ record SubscriptionCursor(ManagedCursor cursor) {
 
     private Optional<AckedPosition> remaining(AckedPosition committed) {
         return acknowledged(committed.position()).flatMap(known -> {
-            BitSet left = AckSets.of(committed);
-            left.or(AckSets.of(known));
-            if (left.equals(AckSets.of(committed))) {
+            if (AckSets.covers(known, committed)) {
                 return Optional.of(committed);
             }
+            BitSet left = AckSets.of(committed);
+            left.or(AckSets.of(known));
             return AckSets.overlap(committed, known) ? Optional.of(AckSets.with(committed, left)) : Optional.empty();
         });
     }
@@ -114,20 +114,51 @@ record SubscriptionCursor(ManagedCursor cursor) {
         return cursor.getStats().getPersistLedgerSucceed();
     }
 
-    /** Asks for a write. It is rate-limited, and Pulsar reports a skipped one as successful: see {@link #writes}. */
+    /**
+     * Asks for a write. It is rate-limited, and Pulsar reports a skipped one as successful: see {@link #writes}.
+     *
+     * <p>A seek between reading the position and writing it would be undone. None can begin meanwhile, because seeks
+     * begin on the topic's thread.
+     */
     void persist() {
-        cursor.asyncMarkDelete(
-                cursor.getMarkDeletedPosition(),
-                cursor.getProperties(),
-                new MarkDeleteCallback() {
-                    @Override
-                    public void markDeleteComplete(@Nullable Object context) {}
-
-                    @Override
-                    public void markDeleteFailed(ManagedLedgerException failure, @Nullable Object context) {
-                        LOG.debug("Cannot store subscription {}", cursor.getName(), failure);
+        topicThread()
+                .ifPresent(thread -> thread.execute(() -> {
+                    if (!isSeeking()) {
+                        markDelete(cursor.getMarkDeletedPosition());
                     }
-                },
-                null);
+                }));
+    }
+
+    /** The method is public, but its return type differs between Pulsar's lines. Other storage may not have it. */
+    private Optional<Executor> topicThread() {
+        try {
+            return Optional.of((Executor) MethodUtils.invokeMethod(cursor.getManagedLedger(), "getExecutor"));
+        } catch (ReflectiveOperationException unknownStorage) {
+            return Optional.empty();
+        }
+    }
+
+    /** The cursor refuses to move back at once, but first checks whether a seek is running or it is closed. */
+    private boolean isSeeking() {
+        return !markDelete(PositionFactory.create(Long.MIN_VALUE, 0))
+                .handle((none, refusal) -> refusal != null && refusal.getCause() instanceof IllegalArgumentException)
+                .getNow(false);
+    }
+
+    private CompletableFuture<Void> markDelete(Position position) {
+        CompletableFuture<Void> result = new CompletableFuture<>();
+        MarkDeleteCallback callback = new MarkDeleteCallback() {
+            @Override
+            public void markDeleteComplete(@Nullable Object context) {
+                result.complete(null);
+            }
+
+            @Override
+            public void markDeleteFailed(ManagedLedgerException failure, @Nullable Object context) {
+                result.completeExceptionally(failure);
+            }
+        };
+        cursor.asyncMarkDelete(position, cursor.getProperties(), callback, null);
+        return result;
     }
 }

@@ -290,8 +290,8 @@ final class ActorPendingAckStore extends MLPendingAckStore {
         if (!isReplayed) {
             return refuse();
         }
-        Supplier<CompletableFuture<Void>> append = () -> checkLogOnFailure(
-                checkpoints.append(() -> super.appendAbortMark(txn, checkpointed.typeOfAbort(txn, ackType))));
+        Supplier<CompletableFuture<Void>> append =
+                () -> checkLogOnFailure(checkpoints.append(() -> super.appendAbortMark(txn, ackType)));
         if (ackType != AckType.Cumulative) {
             return handleLast(aborts.add(txn, () -> txn.equals(cumulativeHolder()) ? repeatRequest() : append.get()));
         }

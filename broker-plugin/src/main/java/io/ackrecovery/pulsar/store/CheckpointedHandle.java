@@ -21,7 +21,6 @@ import org.apache.commons.lang3.tuple.MutablePair;
 import org.apache.commons.lang3.tuple.Pair;
 import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl;
 import org.apache.pulsar.client.api.transaction.TxnID;
-import org.apache.pulsar.common.api.proto.CommandAck.AckType;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,15 +64,6 @@ record CheckpointedHandle(PendingAckHandleImpl handle, ManagedCursor cursor) imp
                     .map(position -> acked(position, batchSize(position)))
                     .toList();
         }
-    }
-
-    /**
-     * While any transaction holds a cumulative acknowledgement, the handle calls all aborts cumulative. A replay could
-     * then release the acknowledgement of the holder.
-     */
-    AckType typeOfAbort(TxnID transaction, AckType requested) {
-        Pair<TxnID, Position> cumulative = StockInternals.cumulativeAck(handle);
-        return cumulative == null || cumulative.getKey().equals(transaction) ? requested : AckType.Individual;
     }
 
     @Override
@@ -146,7 +136,7 @@ record CheckpointedHandle(PendingAckHandleImpl handle, ManagedCursor cursor) imp
     }
 
     @Override
-    public boolean hasCumulativeAck() {
-        return StockInternals.cumulativeAck(handle) != null;
+    public Optional<TxnId> cumulativeHolder() {
+        return Optional.ofNullable(StockInternals.cumulativeAck(handle)).map(held -> TxnIds.fromPulsar(held.getKey()));
     }
 }

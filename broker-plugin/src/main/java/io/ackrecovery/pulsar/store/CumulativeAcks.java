@@ -35,6 +35,11 @@ final class CumulativeAcks {
     /** Transactions whose acknowledgement the cursor has passed, before or after the broker checked it. */
     private final Set<TxnID> passed = new HashSet<>();
 
+    /** Whether the holder may be a transaction whose acknowledgement was trimmed: no holder has ended yet. */
+    private boolean isAtStart = true;
+    /** Whether such a transaction may have aborted, so that the next acknowledgement was accepted. */
+    private boolean isInDoubt;
+
     private final Supplier<Position> markDelete;
 
     /** @param markDelete the current position of the subscription */
@@ -65,8 +70,13 @@ final class CumulativeAcks {
             open.clear();
             passed.clear();
             accepted = null;
+            isAtStart = false;
         } else if (wasHolder || transaction.equals(accepted)) {
             accepted = null;
+            isAtStart = false;
+        } else if (isAtStart && ended == null && record.getAckType() == AckType.Cumulative) {
+            isAtStart = false;
+            isInDoubt = true;
         }
     }
 
@@ -78,9 +88,8 @@ final class CumulativeAcks {
             if (accepted == null) {
                 passed.add(transaction);
             }
-            return;
-        }
-        if (accepted == null) {
+        } else if (accepted == null || isInDoubt && !transaction.equals(accepted)) {
+            isInDoubt = false;
             accepted = transaction;
             open.remove(transaction); // Was refused.
         }

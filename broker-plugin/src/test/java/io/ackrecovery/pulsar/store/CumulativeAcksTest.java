@@ -149,6 +149,17 @@ class CumulativeAcksTest {
         assertThat(handled).isEmpty();
     }
 
+    @Test
+    void theAbortOfATrimmedHolderLetsTheNextTransactionIn() {
+        replay(PendingAckOp.ACK, 2, 20);
+        replay(PendingAckOp.ABORT, 1, 0);
+        replay(PendingAckOp.ACK, 3, 15);
+
+        acks.finish(this::handle);
+
+        assertThat(handled).containsExactly("ACK 3 15");
+    }
+
     private void replay(PendingAckOp op, long transaction, long entry) {
         replay(record(op, transaction, entry));
     }

@@ -34,7 +34,10 @@ import java.util.stream.Stream;
  * A crash at any point leaves a log whose replay has the same result. The records are ordinary ones, so that every broker can read them.
  * Each has one position: a broker ignores a record if its subscription already knows one of the positions, and how many it knows after a
  * crash is unpredictable.
+ *
+ * <p>These are the steps of the deprecated {@link Checkpoints}. The static members also apply to those of the plug-in.
  */
+@SuppressWarnings("deprecation")
 public final class Checkpoint {
 
     /** Acknowledges and commits the positions of committed transactions. No coordinator has this number. */

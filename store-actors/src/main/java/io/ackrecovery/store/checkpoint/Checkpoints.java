@@ -20,7 +20,11 @@ import java.util.stream.Stream;
 /**
  * Makes the checkpoints of one subscription's log. All appends to the log go through this class, so that it knows which positions must be
  * kept and when a checkpoint has to be abandoned. Appends are made on the owner's thread.
+ *
+ * @deprecated without a replacement in the libraries. These checkpoints take the committed positions from the cursor,
+ *     and so can lose or redeliver messages. The broker plug-in makes its own from the log.
  */
+@Deprecated
 public final class Checkpoints {
 
     private final CheckpointedSubscription subscription;

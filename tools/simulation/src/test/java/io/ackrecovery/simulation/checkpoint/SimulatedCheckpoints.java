@@ -34,6 +34,7 @@ import java.util.concurrent.CompletionStage;
  * One subscription whose broker makes checkpoints and crashes. After each crash, the log is replayed as a stock broker does, and compared with
  * a replay of all records that were ever written, without those of checkpoints: that is what a stock broker would have had.
  */
+@SuppressWarnings("deprecation")
 public final class SimulatedCheckpoints implements CheckpointedSubscription {
 
     private final SplittableRandom random;

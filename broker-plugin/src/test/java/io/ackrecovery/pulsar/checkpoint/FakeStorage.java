@@ -1,0 +1,89 @@
+package io.ackrecovery.pulsar.checkpoint;
+
+import io.ackrecovery.log.LogBatch;
+import io.ackrecovery.log.LogEntry;
+import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.PendingAckLog;
+import io.ackrecovery.store.record.MalformedRecord;
+import io.ackrecovery.store.record.PendingAckRecord;
+import io.ackrecovery.store.record.TopicPosition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.LongStream;
+
+/** A log of one ledger in memory. The test decides when and how reads and appends complete. */
+final class FakeStorage implements LogStorage {
+    final List<byte[]> written = new ArrayList<>();
+    CompletableFuture<Void> reads = CompletableFuture.completedFuture(null);
+    CompletableFuture<Void> appends = CompletableFuture.completedFuture(null);
+    private int trimmed;
+
+    /** What a replay would read. */
+    List<PendingAckRecord> records() throws MalformedRecord {
+        return TestRecords.decode(written.subList(trimmed, written.size()));
+    }
+
+    @Override
+    public String name() {
+        return "orders";
+    }
+
+    @Override
+    public long entries() {
+        return written.size() - trimmed;
+    }
+
+    @Override
+    public LogPosition markDelete() {
+        return new LogPosition(1, trimmed - 1);
+    }
+
+    @Override
+    public LogPosition last() {
+        return new LogPosition(1, written.size() - 1);
+    }
+
+    @Override
+    public int maxEntryBytes() {
+        return 1 << 20;
+    }
+
+    @Override
+    public PendingAckLog reader() {
+        LogPosition end = last();
+        return FakeCursor.proxy(PendingAckLog.class, (self, method, arguments) -> switch (method.getName()) {
+            case "end" -> end;
+            case "read" -> reads.thenApply(answered -> read((LogPosition) arguments[0], end));
+            default -> null;
+        });
+    }
+
+    private LogBatch read(LogPosition from, LogPosition end) {
+        return new LogBatch(
+                LongStream.rangeClosed(Math.max(trimmed, from.entryId()), end.entryId())
+                        .mapToObj(entry -> new LogEntry(new LogPosition(1, entry), written.get((int) entry)))
+                        .toList(),
+                new LogPosition(2, 0));
+    }
+
+    @Override
+    public CompletableFuture<LogPosition> append(byte[] entry) {
+        return appends.thenApply(stored -> {
+            written.add(entry);
+            return last();
+        });
+    }
+
+    @Override
+    public CompletionStage<Void> trim(LogPosition upTo) {
+        trimmed = (int) upTo.entryId() + 1;
+        return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public CompletableFuture<TopicPosition> rewindPosition() {
+        return CompletableFuture.completedFuture(TopicPosition.EARLIEST);
+    }
+}
