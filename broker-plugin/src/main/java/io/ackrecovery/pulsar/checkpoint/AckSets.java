@@ -6,8 +6,6 @@ import io.ackrecovery.store.record.PendingAckRecord.CumulativeAck;
 import io.ackrecovery.store.record.PendingAckRecord.IndividualAck;
 import java.util.BitSet;
 import java.util.List;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** Operations on acknowledgements of the same entry. In an ack set, a bit is clear if its message is acknowledged. */
 final class AckSets {
@@ -31,6 +29,11 @@ final class AckSets {
         return missing.isEmpty();
     }
 
+    /** The abort of such a part releases the other parts of its batch instead of its own. */
+    static boolean lacksBatchSize(AckedPosition position) {
+        return !position.isWholeEntry() && position.batchSize() == AckedPosition.NO_BATCH_SIZE;
+    }
+
     static boolean isSingleMessage(List<AckedPosition> positions) {
         return positions.size() == 1
                 && (positions.get(0).isWholeEntry()
@@ -45,19 +48,6 @@ final class AckSets {
     /** The same entry with another ack set. */
     static AckedPosition with(AckedPosition position, BitSet ackSet) {
         return new AckedPosition(position.ledgerId(), position.entryId(), position.batchSize(), ackSet.toLongArray());
-    }
-
-    /** One acknowledgement for each acknowledged message. The batch size must be known. */
-    static Stream<AckedPosition> singleMessages(AckedPosition position) {
-        BitSet ackSet = of(position);
-        return IntStream.range(0, position.batchSize())
-                .filter(message -> !ackSet.get(message))
-                .mapToObj(message -> {
-                    BitSet others = new BitSet();
-                    others.set(0, position.batchSize());
-                    others.clear(message);
-                    return with(position, others);
-                });
     }
 
     /** Empty for a commit or abort. */

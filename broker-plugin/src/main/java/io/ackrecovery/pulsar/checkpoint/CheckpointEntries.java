@@ -14,7 +14,7 @@ import java.util.List;
 /** Packs the records of a checkpoint into entries of a bounded size. Not thread-safe. */
 final class CheckpointEntries {
     /** Only records that must stay together exceed this. */
-    static final int ENTRY_BYTES = 64 * 1024;
+    static final int ENTRY_BYTES = 128 * 1024;
 
     private final int entryBytes;
     private final List<byte[]> entries = new ArrayList<>();

@@ -71,7 +71,10 @@ final class ConflictGroups {
     private void index(Member member, AckedPosition position) {
         Map<Member, AckedPosition> others = acked.computeIfAbsent(position.position(), entry -> new HashMap<>(2));
         others.forEach((other, held) -> {
-            if (other != member && AckSets.overlap(held, position)) {
+            if (other != member
+                    && (AckSets.overlap(held, position)
+                            || AckSets.lacksBatchSize(held)
+                            || AckSets.lacksBatchSize(position))) {
                 member.transaction.conflictsWith(other.transaction);
                 merge(member, other);
             }
@@ -79,7 +82,11 @@ final class ConflictGroups {
         if (!others.containsKey(member)) {
             member.entries.add(position.position());
         }
-        others.merge(member, position, AckedPosition::and);
+        others.merge(
+                member,
+                position,
+                (held, more) ->
+                        AckSets.lacksBatchSize(held) ? held : AckSets.lacksBatchSize(more) ? more : held.and(more));
     }
 
     private static void merge(Member one, Member other) {

@@ -99,9 +99,7 @@ final class LoggedTransaction {
             records.add(ack);
             if (ack.record() instanceof IndividualAck individual) {
                 hasAbortedList |= !AckSets.isSingleMessage(individual.positions());
-                individual.positions().stream()
-                        .filter(part -> !part.isWholeEntry() && part.batchSize() == AckedPosition.NO_BATCH_SIZE)
-                        .forEach(this::affects);
+                individual.positions().stream().filter(AckSets::lacksBatchSize).forEach(this::affects);
             }
         }
         records.add(abort);

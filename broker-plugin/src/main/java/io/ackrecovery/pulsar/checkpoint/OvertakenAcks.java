@@ -13,13 +13,11 @@ import java.util.stream.Stream;
 /**
  * Finds the acknowledgements of open transactions that a replay would lose. It drops a whole record if the cursor has
  * one of its messages, as after a skip, an expiry or an ordinary acknowledgement. It cannot do better, because a refused
- * record looks the same. Only the live handle knows the difference, so the other messages are written again, each in a
- * record of its own. Thread-safe.
+ * record looks the same. Only the live handle knows the difference, so the other entries are written again, one per
+ * record. Parts of batches are not: Pulsar's replay throws if one meets a refused acknowledgement of the whole batch.
+ * Thread-safe.
  */
 final class OvertakenAcks {
-    /** Each record has a whole ack set, so the messages of a larger batch stay in one record. */
-    private static final int MAX_SPLIT_BATCH = 1_024;
-
     private final HeldAcks held;
     private final SubscriptionCursor subscription;
     /** Pulsar 5.0 holds a committed transaction until the cursor is stored. A record after the commit would reopen it. */
@@ -59,9 +57,7 @@ final class OvertakenAcks {
             List<AckedPosition> positions = unwritten(transaction);
             written.computeIfAbsent(transaction, first -> ConcurrentHashMap.newKeySet())
                     .addAll(positions);
-            return positions.stream()
-                    .flatMap(OvertakenAcks::split)
-                    .map(position -> new IndividualAck(transaction, List.of(position)));
+            return positions.stream().map(position -> new IndividualAck(transaction, List.of(position)));
         });
     }
 
@@ -77,7 +73,7 @@ final class OvertakenAcks {
         }
         Set<AckedPosition> known = written.getOrDefault(transaction, Set.of());
         return positions.stream()
-                .filter(position -> !known.contains(position))
+                .filter(position -> position.isWholeEntry() && !known.contains(position))
                 .filter(position -> subscription.progress(position.position()) != SubscriptionCursor.WHOLE_ENTRY)
                 .toList();
     }
@@ -88,11 +84,5 @@ final class OvertakenAcks {
                 .acknowledged(position.position())
                 .filter(known -> known.isWholeEntry() || position.batchSize() > 0 && AckSets.overlap(position, known))
                 .isPresent();
-    }
-
-    private static Stream<AckedPosition> split(AckedPosition position) {
-        return position.batchSize() > 1 && position.batchSize() <= MAX_SPLIT_BATCH
-                ? AckSets.singleMessages(position)
-                : Stream.of(position);
     }
 }

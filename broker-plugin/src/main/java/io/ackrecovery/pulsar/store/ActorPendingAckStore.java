@@ -146,7 +146,9 @@ final class ActorPendingAckStore extends MLPendingAckStore {
         }
         AtomicLong indexLag = StockInternals.indexLag(this);
         if (indexLag != null) {
-            indexLag.addAndGet(replayed.recordsApplied());
+            // Pulsar's replay would have indexed the others. Counting them would trim new entries earlier than it does.
+            long minLag = load.subscription().broker().getConfiguration().getTransactionPendingAckLogIndexMinLag();
+            indexLag.addAndGet(replayed.recordsApplied() % Math.max(1, minLag));
         }
         isReplayed = true;
     }

@@ -16,11 +16,15 @@ import org.apache.bookkeeper.mledger.AsyncCallbacks.DeleteCallback;
 import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.bookkeeper.mledger.ManagedLedgerException;
 import org.apache.bookkeeper.mledger.Position;
+import org.apache.bookkeeper.mledger.PositionFactory;
 import org.apache.bookkeeper.mledger.impl.AckSetStateUtil;
 import org.apache.commons.lang3.tuple.MutablePair;
 import org.apache.commons.lang3.tuple.Pair;
 import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl;
+import org.apache.pulsar.broker.transaction.pendingack.proto.PendingAckMetadata;
+import org.apache.pulsar.broker.transaction.pendingack.proto.PendingAckMetadataEntry;
 import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.common.api.proto.CommandAck.AckType;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,7 +65,7 @@ record CheckpointedHandle(PendingAckHandleImpl handle, ManagedCursor cursor) imp
                     .getOrDefault(TxnIds.toPulsar(transaction), Map.of())
                     .values()
                     .stream()
-                    .map(position -> acked(position, batchSize(position)))
+                    .map(this::held)
                     .toList();
         }
     }
@@ -86,6 +90,29 @@ record CheckpointedHandle(PendingAckHandleImpl handle, ManagedCursor cursor) imp
     /** Where a cumulative acknowledgement moves the mark-delete position. */
     private Position markDeleteOf(Position last) {
         return AckSetStateUtil.hasAckSet(last) ? cursor.getManagedLedger().getPreviousPosition(last) : last;
+    }
+
+    /** Parts that add up to a batch keep an ack set: the handle treats them differently from the whole entry. */
+    private AckedPosition held(Position position) {
+        AckedPosition held = acked(position, batchSize(position));
+        return held.isWholeEntry() && AckSetStateUtil.hasAckSet(position)
+                ? new AckedPosition(held.ledgerId(), held.entryId(), held.batchSize(), new long[1])
+                : held;
+    }
+
+    /** Whether the record has a part of an entry that is held whole. The handle would throw instead of refusing it. */
+    boolean cannotReplay(PendingAckMetadataEntry record) {
+        for (int i = 0; record.getAckType() == AckType.Individual && i < record.getPendingAckMetadatasCount(); i++) {
+            PendingAckMetadata part = record.getPendingAckMetadataAt(i);
+            if (part.getAckSetsCount() > 0) {
+                Position held =
+                        handle.getPositionInPendingAck(PositionFactory.create(part.getLedgerId(), part.getEntryId()));
+                if (held != null && !AckSetStateUtil.hasAckSet(held)) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     private int batchSize(Position position) {

@@ -130,6 +130,9 @@ final class SubscriptionLoadRequest implements LoadRequest {
         MLPendingAckReplyCallBack callBack = new MLPendingAckReplyCallBack(handle);
         target.attach(
                 record -> {
+                    if (store.checkpointed().cannotReplay(record)) {
+                        return;
+                    }
                     callBack.handleMetadataEntry(record);
                     if (record.getAckType() == AckType.Cumulative && record.getPendingAckOp() == PendingAckOp.ACK) {
                         restoreAckSet(handle, record);

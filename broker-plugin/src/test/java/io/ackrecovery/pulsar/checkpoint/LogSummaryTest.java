@@ -15,13 +15,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ackrecovery.log.LogEntry;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.pulsar.checkpoint.LogSummary.SeekFilter;
-import io.ackrecovery.store.record.AckedPosition;
 import io.ackrecovery.store.record.MalformedRecord;
 import io.ackrecovery.store.record.PendingAckRecord;
-import io.ackrecovery.store.record.PendingAckRecord.IndividualAck;
 import io.ackrecovery.store.record.PendingAckRecordFormat;
 import io.ackrecovery.store.record.TopicPosition;
 import io.ackrecovery.store.record.TxnId;
+import java.util.BitSet;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -42,7 +41,7 @@ class LogSummaryTest {
 
     @Test
     void partsOfBatchesKeepTheirCommitAndTheirBatchSize() throws Exception {
-        add(part(A, 1, 0, 0b1100), part(B, 1, 4, 0b1011), commit(A), commit(B));
+        add(part(A, 1, 0, 0b1100), commit(A), part(B, 1, 4, 0b1011), commit(B));
 
         assertThat(checkpoint())
                 .containsExactly(
@@ -76,6 +75,13 @@ class LogSummaryTest {
         add(ack(A, 1, 2), ack(B, 1), abort(A), commit(B), ack(C, 2), commit(C));
 
         assertThat(summary.finish()).isEmpty();
+    }
+
+    @Test
+    void partsWithoutABatchSizeKeepTheirOrder() throws Exception {
+        add(part(A, 1, 0, 0b110), part(B, 1, 0, 0b101), abort(B), abort(A));
+
+        assertThat(checkpoint()).containsExactly(part(A, 1, 0, 0b110), part(B, 1, 0, 0b101), abort(B), abort(A), END);
     }
 
     @Test
@@ -123,15 +129,17 @@ class LogSummaryTest {
 
     @Test
     void aLargeTransactionSpansSmallEntriesWithOneCommit() throws Exception {
-        for (AckedPosition message : AckSets.singleMessages(new AckedPosition(1, 1, 2_000, new long[0]))
-                .toList()) {
-            add(new IndividualAck(A, List.of(message)));
+        for (int message = 0; message < 2_000; message++) {
+            BitSet others = new BitSet();
+            others.set(0, 2_000);
+            others.clear(message);
+            add(part(A, 1, 2_000, others.toLongArray()));
         }
         add(commit(A));
 
         List<byte[]> entries = summary.finish().orElseThrow();
 
-        assertThat(entries).hasSizeGreaterThan(10).allMatch(entry -> entry.length < CheckpointEntries.ENTRY_BYTES + 20);
+        assertThat(entries).hasSizeGreaterThan(4).allMatch(entry -> entry.length < CheckpointEntries.ENTRY_BYTES + 20);
         assertThat(decode(entries)).hasSize(2_002).endsWith(commit(own(1)), END);
     }
 
