@@ -45,7 +45,7 @@ final class CheckpointBenchmark {
 
     static void run(Options options) throws Exception {
         Findings findings = new Findings(options);
-        String selected = options.text("--case", "load,cost");
+        String selected = options.text("--case", "load,cost,bytes");
         if (selected.contains("load")) {
             int transactions = options.number("--transactions", 200_000);
             findings.add("%,d committed transactions".formatted(transactions), load(transactions));
@@ -53,6 +53,9 @@ final class CheckpointBenchmark {
         }
         if (selected.contains("cost")) {
             findings.add("transactions per second", cost(options));
+        }
+        if (selected.contains("bytes")) {
+            CheckpointBytes.run(options, findings);
         }
         findings.write();
     }
@@ -117,7 +120,7 @@ final class CheckpointBenchmark {
         return ColdStartBenchmark.topic(name, 0);
     }
 
-    private static PersistentSubscription create(RunningBroker broker, String name, int messages) throws Exception {
+    static PersistentSubscription create(RunningBroker broker, String name, int messages) throws Exception {
         PersistentTopic topic = (PersistentTopic)
                 broker.broker().getBrokerService().getOrCreateTopic(topic(name)).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         PersistentSubscription subscription = (PersistentSubscription)
@@ -133,7 +136,7 @@ final class CheckpointBenchmark {
         return subscription;
     }
 
-    private static final Map<String, List<Position>> positions = new LinkedHashMap<>();
+    static final Map<String, List<Position>> positions = new LinkedHashMap<>();
 
     private static void write(RunningBroker broker, String name, int transactions) throws Exception {
         create(broker, name, transactions + OPEN + 1);

@@ -49,11 +49,13 @@ import org.junit.jupiter.api.io.TempDir;
  * transaction has acknowledged and no open one holds. One log is as if the broker had been killed after it wrote the checkpoint, before it deleted the old entries.
  */
 @Tag("long")
-@Timeout(value = 6, unit = TimeUnit.MINUTES)
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
 class CheckpointIT {
 
     private static final int MESSAGES = 400;
     private static final int OPEN = 20;
+    private static final String PARTITIONED = "persistent://public/default/partitioned";
+    private static final int PARTITIONS = 24;
 
     /** The cursors store far fewer acknowledgements than there are, as in a large subscription with the defaults. */
     private static final List<String> SMALL_CURSORS = List.of(
@@ -156,20 +158,53 @@ class CheckpointIT {
         for (Topic topic : unloaded) {
             admin.topics().unload(topic.name);
         }
+        seekPartitions(client, admin);
         consumers.get(sought).seek(MessageId.earliest);
         IntStream.range(0, MESSAGES).forEach(sought.deliverable::add);
         sought.deliverable.removeAll(sought.held.values());
         Awaitility.await()
                 .atMost(Pause.TIMEOUT)
                 .until(() -> broker.out().stream()
-                        .anyMatch(line -> line.contains("Deleted the acknowledgements from before a seek")));
+                                .filter(line -> line.contains("Deleted the acknowledgements from before a seek"))
+                                .count()
+                        >= PARTITIONS + 1);
+    }
+
+    /** Also moves some subscriptions whose repair has to wait, because they have an open cumulative acknowledgement. */
+    private static void seekPartitions(TransactionClient client, PulsarAdmin admin) throws Exception {
+        for (int i = 0; i < 3; i++) {
+            String topic = "persistent://public/default/waiting-" + i;
+            try (Consumer<Integer> consumer = client.subscribe(topic, SubscriptionType.Failover)) {
+                client.produce(topic, 4);
+                List<Message<Integer>> messages = TransactionClient.receive(consumer, 4);
+                Transaction committed = client.begin();
+                consumer.acknowledgeCumulativeAsync(messages.get(2).getMessageId(), committed)
+                        .get(15, TimeUnit.SECONDS);
+                TransactionClient.commit(committed);
+                consumer.acknowledgeCumulativeAsync(messages.get(3).getMessageId(), client.begin())
+                        .get(15, TimeUnit.SECONDS);
+                admin.topics()
+                        .resetCursor(
+                                topic,
+                                TransactionClient.SUBSCRIPTION,
+                                messages.get(1).getMessageId());
+            }
+        }
+        admin.topics().createPartitionedTopic(PARTITIONED, PARTITIONS);
+        try (Consumer<Integer> consumer = client.subscribe(PARTITIONED)) {
+            client.produce(PARTITIONED, 10 * PARTITIONS);
+            Transaction transaction = client.begin();
+            TransactionClient.ack(consumer, transaction, 10 * PARTITIONS);
+            TransactionClient.commit(transaction);
+        }
+        admin.topics().resetCursor(PARTITIONED, TransactionClient.SUBSCRIPTION, 0);
     }
 
     /** Sends messages and acknowledges them. */
     private Consumer<Integer> fill(TransactionClient client, Topic topic) throws Exception {
         Consumer<Integer> consumer = topic.subscribe(client);
         if (topic == cumulative) {
-            client.produceBatches(topic.name, MESSAGES, MESSAGES);
+            client.produceBatches(topic.name, MESSAGES, MESSAGES / 2);
             acknowledgeCumulatively(client, TransactionClient.receive(consumer, MESSAGES), consumer);
             return consumer;
         }
@@ -229,7 +264,7 @@ class CheckpointIT {
         client.end(refused.getTxnID(), true);
     }
 
-    /** Inside a batch, so that the mark-delete position does not advance. */
+    /** Message by message through the first batch, so that the mark-delete position advances only at its end. */
     private void acknowledgeCumulatively(
             TransactionClient client, List<Message<Integer>> messages, Consumer<Integer> consumer) throws Exception {
         int committed = MESSAGES / 2;
@@ -281,6 +316,12 @@ class CheckpointIT {
                 commit(client, consumer, next, topic);
             }
             admin.topics().unload(topic.name);
+        }
+        try (Consumer<Integer> consumer = client.subscribe(PARTITIONED)) {
+            Set<Integer> all = IntStream.range(0, 10 * PARTITIONS).boxed().collect(Collectors.toSet());
+            assertThat(TransactionClient.delivered(consumer, all))
+                    .extracting(Message::getValue)
+                    .containsExactlyInAnyOrderElementsOf(all);
         }
     }
 

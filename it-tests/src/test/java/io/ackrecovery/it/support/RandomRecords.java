@@ -21,6 +21,9 @@ public final class RandomRecords {
     private TxnId holder;
 
     private TxnId ending;
+    private final long[] ids = {0, 1, 2, 3, 4, 5};
+    private int idStep;
+    private boolean hasCumulativeAcks = true;
 
     /** @param positions the topic's entries; every second one counts as a batch of eight messages */
     public RandomRecords(long seed, List<Position> positions) {
@@ -44,9 +47,21 @@ public final class RandomRecords {
         return log;
     }
 
+    /** A log without an open cumulative acknowledgement, in which no id is used again after its end. */
+    public List<byte[]> withFreshIds(boolean hasCumulativeAcks) {
+        this.hasCumulativeAcks = hasCumulativeAcks;
+        idStep = ids.length;
+        List<byte[]> log = log();
+        if (holder != null) {
+            log.add(PendingAckRecordFormat.encode(new PendingAckRecord.Abort(holder, AckType.CUMULATIVE)));
+        }
+        return log;
+    }
+
     private PendingAckRecord record() {
-        TxnId txn = new TxnId(0, random.nextInt(6));
-        return switch (random.nextInt(8)) {
+        TxnId txn = new TxnId(0, ids[random.nextInt(ids.length)]);
+        int kind = random.nextInt(8);
+        return switch (kind == 2 && !hasCumulativeAcks ? 0 : kind) {
             case 0 -> new PendingAckRecord.Commit(endOf(txn), typeOf());
             case 1 -> new PendingAckRecord.Abort(endOf(txn), typeOf());
             case 2 -> {
@@ -66,7 +81,9 @@ public final class RandomRecords {
     private TxnId endOf(TxnId other) {
         ending = holder;
         holder = null;
-        return ending == null ? other : ending;
+        TxnId ended = ending == null ? other : ending;
+        ids[(int) ended.leastBits() % ids.length] += idStep;
+        return ended;
     }
 
     private AckType typeOf() {

@@ -1,9 +1,11 @@
 package io.ackrecovery.it.support;
 
+import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.bookkeeper.mledger.PositionFactory;
+import org.apache.bookkeeper.mledger.impl.AckSetStateUtil;
 import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
 import org.apache.pulsar.broker.transaction.pendingack.PendingAckStore;
 import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl;
@@ -40,6 +42,15 @@ public final class SubscriptionRequests {
                 field,
                 handle,
                 store.thenApply(loaded -> Interception.wrap(PendingAckStore.class, loaded, around)));
+    }
+
+    /** Some messages of a batch, as a position with an ack set. */
+    public static Position part(Position entry, int batchSize, int first, int count) {
+        BitSet left = new BitSet();
+        left.set(0, batchSize);
+        left.clear(first, first + count);
+        return AckSetStateUtil.createPositionWithAckSet(
+                entry.getLedgerId(), entry.getEntryId(), left.isEmpty() ? null : left.toLongArray());
     }
 
     /** The entry of the message. */

@@ -1,0 +1,251 @@
+package io.ackrecovery.lines;
+
+import static io.ackrecovery.it.support.DirectSubscription.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ackrecovery.it.support.BrokerCluster;
+import io.ackrecovery.it.support.CursorLedgers;
+import io.ackrecovery.it.support.DirectSubscription;
+import io.ackrecovery.it.support.Pause;
+import io.ackrecovery.it.support.RunningBroker;
+import io.ackrecovery.it.support.SharedCluster;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.apache.bookkeeper.mledger.ManagedCursor;
+import org.apache.bookkeeper.mledger.ManagedLedger;
+import org.apache.bookkeeper.mledger.Position;
+import org.apache.commons.lang3.tuple.MutablePair;
+import org.apache.pulsar.broker.ServiceConfiguration;
+import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.transaction.common.exception.TransactionConflictException;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** After a checkpoint or a replay, a subscription delivers exactly what its application has not acknowledged. */
+@ExtendWith(SharedCluster.class)
+@Timeout(value = 2, unit = TimeUnit.MINUTES)
+class AcknowledgementsIT {
+    private static final int MIN_IDLE_ENTRIES = 5;
+
+    @AutoClose
+    private static RunningBroker broker;
+
+    @BeforeAll
+    static void start(BrokerCluster cluster) throws Exception {
+        broker = cluster.run(BrokerCluster.OURS, conf -> {
+            BrokerCluster.keepMessages(conf);
+            conf.setManagedLedgerMaxEntriesPerLedger(new ServiceConfiguration().getManagedLedgerMaxEntriesPerLedger());
+            conf.setManagedLedgerCursorPositionFlushSeconds(1);
+            conf.getProperties().setProperty("ackRecoveryCheckpointMinEntries", "" + 20 * MIN_IDLE_ENTRIES);
+            conf.getProperties().setProperty("ackRecoveryCheckpointInterval", "200ms");
+            conf.getProperties().setProperty("ackRecoveryCheckpointMaxHold", "1s");
+            conf.getProperties().setProperty("ackRecoveryCheckpointMaxRate", "1000000");
+        });
+    }
+
+    @Test
+    void ordinaryAcknowledgementsAfterAnAbortDoNotSurviveASeek() throws Exception {
+        DirectSubscription orders = new DirectSubscription(broker, "aborted-then-ordinary", 620, 1);
+        orders.commit(orders.acknowledgeEach(1, 600));
+        orders.abort(orders.acknowledgeEach(600, 620));
+        orders.acknowledgeWithoutTransaction(600, 620);
+        checkpoint(orders);
+
+        await(orders.subscription().resetCursor(orders.entry(600)));
+        orders.reload();
+
+        assertThat(orders.delivered()).isEqualTo(numbers(600, 620));
+    }
+
+    @Test
+    void aLogWithHugeAckSetsStaysUsable() throws Exception {
+        DirectSubscription orders = new DirectSubscription(broker, "huge-batch", 8_000, 8_000);
+        ManagedCursor log = openLog(orders);
+        Position start = log.getMarkDeletedPosition();
+        orders.commit(orders.acknowledgeEach(2, 8_000));
+        Pause.until(() -> !log.getMarkDeletedPosition().equals(start));
+
+        orders.commit(orders.acknowledgeEach(1, 2));
+        orders.reload();
+
+        assertThat(orders.delivered()).containsExactly(0);
+    }
+
+    @Test
+    void partsOfBatchesStayCommittedIfTheCursorKeepsNone() throws Exception {
+        ServiceConfiguration conf = broker.broker().getConfiguration();
+        conf.setAcknowledgmentAtBatchIndexLevelEnabled(false);
+        try {
+            DirectSubscription orders = new DirectSubscription(broker, "no-batch-indexes", 700, 10);
+            for (int first = 0; first < 700; first += 7) {
+                orders.commit(orders.acknowledgeEach(first, first + 7));
+            }
+            checkpoint(orders);
+
+            orders.reload();
+
+            assertThat(orders.delivered()).isEmpty();
+        } finally {
+            conf.setAcknowledgmentAtBatchIndexLevelEnabled(true);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCheckpointRestoresASubscriptionWhoseCursorLedgerIsLost(boolean cumulative) throws Exception {
+        DirectSubscription orders = new DirectSubscription(broker, "lost-cursor-" + cumulative, 400, 1);
+        for (int first = 0; first < 400; first += 2) {
+            TxnID transaction = orders.begin();
+            await(
+                    cumulative
+                            ? orders.requestUpTo(transaction, first + 1)
+                            : orders.request(transaction, first, first + 2));
+            orders.commit(transaction);
+        }
+        CursorLedgers.awaitPersisted(orders.subscription().getCursor());
+        checkpoint(orders);
+
+        assertThat(CursorLedgers.deliveredAfterRewind(broker, orders.topic())).isEmpty();
+    }
+
+    @Test
+    void aCumulativeAcknowledgementOfSkippedMessagesKeepsOutNoOther() throws Exception {
+        DirectSubscription orders = new DirectSubscription(broker, "skipped-cumulative", 20, 1);
+        await(orders.subscription().skipMessages(5));
+        TxnID refused = orders.begin();
+        assertThatThrownBy(() -> await(orders.requestUpTo(refused, 2)))
+                .hasCauseInstanceOf(TransactionConflictException.class);
+        TxnID accepted = orders.begin();
+        await(orders.requestUpTo(accepted, 14));
+
+        orders.reload();
+        orders.commit(accepted);
+
+        assertThat(orders.delivered()).isEqualTo(numbers(15, 20));
+    }
+
+    @Test
+    void ackSetsNeedNoBatchSize() throws Exception {
+        DirectSubscription orders = new DirectSubscription(broker, "no-batch-size", 10, 10);
+        TxnID committed = orders.begin();
+        TxnID open = orders.begin();
+        await(orders.subscription()
+                .transactionIndividualAcknowledge(committed, List.of(MutablePair.of(orders.part(0, 5), 0))));
+        orders.commit(committed);
+        await(orders.subscription()
+                .transactionIndividualAcknowledge(open, List.of(MutablePair.of(orders.part(5, 10), 0))));
+        checkpoint(orders);
+
+        orders.reload();
+        orders.commit(open);
+
+        assertThat(orders.delivered()).isEmpty();
+    }
+
+    @Test
+    void aFewNewTransactionsDoNotRewriteALongHistory() throws Exception {
+        DirectSubscription orders = new DirectSubscription(broker, "long-history", 13_000, 500);
+        DirectSubscription other = new DirectSubscription(broker, "short-history", 1, 1);
+        ManagedLedger log = openLog(orders).getManagedLedger();
+        orders.commit(orders.acknowledgeEach(1, 10_000));
+        for (int first = 10_000; first < 13_000; first += 500) {
+            // The longer log would have had its turn first.
+            checkpoint(other);
+            orders.commit(orders.acknowledgeEach(first, first + 500));
+        }
+        checkpoint(other);
+
+        long recordBytes = 110;
+        assertThat(log.getTotalSize()).isBetween(13_000 * recordBytes, 3 * 13_000 * recordBytes);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aListStaysHeldIfTheCursorGetsAPartOfIt(boolean skips) throws Exception {
+        DirectSubscription orders = new DirectSubscription(broker, "overtaken-" + skips, 10, 1);
+        TxnID transaction = orders.begin();
+        await(orders.request(transaction, 0, 10));
+        if (skips) {
+            await(orders.subscription().skipMessages(1));
+        } else {
+            orders.acknowledgeWithoutTransaction(4, 10);
+        }
+
+        orders.reload();
+        orders.commit(transaction);
+
+        assertThat(orders.delivered()).isEmpty();
+    }
+
+    @Test
+    void aListThatWasRefusedHoldsNothing() throws Exception {
+        DirectSubscription orders = new DirectSubscription(broker, "refused-list", 10, 1);
+        await(orders.subscription().skipMessages(1));
+        TxnID transaction = orders.begin();
+        assertThatThrownBy(() -> await(orders.request(transaction, 0, 10)))
+                .hasCauseInstanceOf(TransactionConflictException.class);
+        checkpoint(orders);
+
+        orders.reload();
+        orders.commit(transaction);
+
+        assertThat(orders.delivered()).isEqualTo(numbers(1, 10));
+    }
+
+    @Test
+    void aListThatWasRefusedBeforeASeekHoldsNothing() throws Exception {
+        DirectSubscription orders = new DirectSubscription(broker, "refused-before-seek", 4, 1);
+        orders.commit(orders.acknowledgeEach(1, 2));
+        assertThatThrownBy(() -> await(orders.request(orders.begin(), 1, 4)))
+                .hasCauseInstanceOf(TransactionConflictException.class);
+
+        await(orders.subscription().resetCursor(orders.entry(0)));
+        orders.reload();
+
+        assertThat(orders.delivered()).isEqualTo(numbers(0, 4));
+    }
+
+    @Test
+    void aLogWithPartsOfABatchAndARefusedWholeBatchLoads() throws Exception {
+        DirectSubscription orders = new DirectSubscription(broker, "part-and-whole", 10, 5);
+        TxnID transaction = orders.begin();
+        await(orders.request(transaction, 4, 6));
+        assertThatThrownBy(() -> await(orders.subscription()
+                        .transactionIndividualAcknowledge(transaction, List.of(MutablePair.of(orders.part(5, 10), 5)))))
+                .hasCauseInstanceOf(TransactionConflictException.class);
+        await(orders.request(transaction, 6, 7));
+        await(orders.subscription().skipMessages(1));
+
+        orders.reload();
+        orders.abort(transaction);
+
+        assertThat(orders.delivered()).isEqualTo(numbers(5, 10));
+    }
+
+    private static ManagedCursor openLog(DirectSubscription subscription) throws Exception {
+        subscription.commit(subscription.begin());
+        return broker.cursorOfLog(subscription.topic());
+    }
+
+    /** Adds empty transactions, and waits until a checkpoint has replaced everything before them. */
+    private static void checkpoint(DirectSubscription subscription) throws Exception {
+        ManagedCursor log = openLog(subscription);
+        Position last = log.getManagedLedger().getLastConfirmedEntry();
+        for (int i = 0; i < MIN_IDLE_ENTRIES; i++) {
+            subscription.commit(subscription.begin());
+        }
+        Pause.until(() -> log.getMarkDeletedPosition().compareTo(last) >= 0);
+        CursorLedgers.awaitPersisted(log);
+    }
+
+    private static List<Integer> numbers(int from, int to) {
+        return IntStream.range(from, to).boxed().toList();
+    }
+}
