@@ -31,6 +31,11 @@ public interface LoadRequest {
     /** The recovery that replays the log into the owner. It must not start to read before the owner has requested the replay. */
     LogRecovery recovery(ApprovedGaps approved);
 
+    /** Whether the broker's {@code autoSkipNonRecoverableData} applies now. It can change at run time. */
+    default boolean isAutoSkipEnabled() {
+        return false;
+    }
+
     /** Whether the owner has received no record yet, so that it can start over. */
     boolean isUntouched();
 

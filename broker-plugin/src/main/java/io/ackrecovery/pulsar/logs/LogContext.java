@@ -50,6 +50,7 @@ public final class LogContext {
     private final ActorContext<Command> context;
     private final TimerScheduler<Command> timers;
     private ApprovedGaps approved = ApprovedGaps.NONE;
+    private boolean skipAllowed;
     private int reloads;
     private long lastReload;
     private long lastLoad;
@@ -93,13 +94,15 @@ public final class LogContext {
     }
 
     void recover(LoadRequest load) {
+        skipAllowed = load.isAutoSkipEnabled() || shared.skipLostData() && LogKind.of(log) == LogKind.PENDING_ACKS;
         shared.supervisor()
                 .tell(new RecoverySupervisor.Recover<>(
-                        log,
-                        load.recovery(approved),
-                        shared.skipLostData() && LogKind.of(log) == LogKind.PENDING_ACKS,
-                        isCoordinator(),
-                        shared.outcomes()));
+                        log, load.recovery(approved), skipAllowed, isCoordinator(), shared.outcomes()));
+    }
+
+    /** Whether the last recovery was allowed to skip lost data. */
+    boolean wasSkipAllowed() {
+        return skipAllowed;
     }
 
     void closeRecovery() {

@@ -1,6 +1,8 @@
 package io.ackrecovery.pulsar.logs;
 
 import io.ackrecovery.log.ApprovedGaps;
+import io.ackrecovery.log.EntryLost;
+import io.ackrecovery.log.LedgerLost;
 import io.ackrecovery.log.LogException;
 import io.ackrecovery.pulsar.logs.LoadRequest.OpenLog;
 import io.ackrecovery.supervisor.RecoverySupervisor.Accepted;
@@ -55,7 +57,25 @@ final class Stopped extends BrokerLog.WithRecovery {
             tell.answer().complete(load.doubtful());
             return this;
         }
-        return message instanceof Check && load.closedReason().isPresent() ? unload() : super.onMessage(message);
+        return message instanceof Check ? onCheck() : super.onMessage(message);
+    }
+
+    private Behavior<Command> onCheck() {
+        if (load.closedReason().isPresent()) {
+            return unload();
+        }
+        if (!retried && wouldSkipNow()) {
+            reload();
+        }
+        return this;
+    }
+
+    /** False for a recovery that has stopped although it could skip: it would stop again after each reload. */
+    private boolean wouldSkipNow() {
+        Throwable failure = Causes.unwrap(cause);
+        return (failure instanceof LedgerLost || failure instanceof EntryLost)
+                && !setup.wasSkipAllowed()
+                && load.isAutoSkipEnabled();
     }
 
     private void reload() {

@@ -103,6 +103,11 @@ final class SubscriptionLoadRequest implements LoadRequest {
     }
 
     @Override
+    public boolean isAutoSkipEnabled() {
+        return subscription.broker().getConfiguration().isAutoSkipNonRecoverableData();
+    }
+
+    @Override
     public CompletionStage<Optional<LogOpener>> prepare() {
         return log.logs(recovery.settings(), recovery.batches())
                 .thenApply(found -> found.map(
