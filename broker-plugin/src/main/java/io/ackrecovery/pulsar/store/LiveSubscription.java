@@ -2,6 +2,7 @@ package io.ackrecovery.pulsar.store;
 
 import io.ackrecovery.admin.SubscriptionNames;
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.pulsar.pendingack.CreationOrder;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -135,7 +136,8 @@ record LiveSubscription(PersistentSubscription subscription) {
         PersistentTopic topic = topic();
         Topic currentTopic = brokerService().getTopicReference(topic.getName()).orElse(topic);
         PersistentSubscription current = topic.getSubscription(subscription.getName());
-        return currentTopic != topic || current != null && current != subscription;
+        return currentTopic != topic
+                || current != null && current != subscription && CreationOrder.isNewer(current, subscription);
     }
 
     /**

@@ -2,6 +2,7 @@ package io.ackrecovery.pulsar.store;
 
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.logs.HandleExceptions;
+import io.ackrecovery.pulsar.pendingack.CreationOrder;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -40,6 +41,7 @@ public final class PluginProvider
             if (!live.hasLog()) {
                 return stock.checkInitializedBefore(subscription);
             }
+            CreationOrder.add(subscription);
             TopicLog log = log(live);
             Optional<Exception> reason = live.closedReason();
             if (reason.isPresent()) {

@@ -17,7 +17,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.pulsar.broker.transaction.buffer.TransactionBufferProvider;
 import org.apache.pulsar.broker.transaction.buffer.impl.TopicTransactionBufferProvider;
-import org.apache.pulsar.broker.transaction.pendingack.TransactionPendingAckStoreProvider;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.junit.jupiter.api.AfterAll;
@@ -66,7 +65,7 @@ class AutoSkipIT {
         delete(writeLog(control).get(index));
         List<Integer> released = IntStream.range(firstLost, afterLost).boxed().toList();
 
-        assertThat(deliveredByStock(control)).isEqualTo(released);
+        assertThat(broker.withStockStores(() -> delivered(control))).isEqualTo(released);
         assertThat(delivered(topic)).isEqualTo(released);
         assertPartial(SubscriptionLogs.name(topic), lost);
     }
@@ -176,16 +175,6 @@ class AutoSkipIT {
     private static List<Integer> delivered(String topic) throws Exception {
         try (Consumer<Integer> consumer = broker.client().subscribe(topic)) {
             return broker.client().deliveredBeforeNext(consumer);
-        }
-    }
-
-    private static List<Integer> deliveredByStock(String topic) throws Exception {
-        TransactionPendingAckStoreProvider ours = broker.broker().getTransactionPendingAckStoreProvider();
-        BrokerCluster.use(broker.broker(), TransactionPendingAckStoreProvider.newProvider(BrokerCluster.STOCK));
-        try {
-            return delivered(topic);
-        } finally {
-            BrokerCluster.use(broker.broker(), ours);
         }
     }
 

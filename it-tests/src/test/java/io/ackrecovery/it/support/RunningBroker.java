@@ -3,6 +3,7 @@ package io.ackrecovery.it.support;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.pulsar.broker.PulsarServerException;
@@ -10,6 +11,7 @@ import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.namespace.NamespaceService;
 import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
+import org.apache.pulsar.broker.transaction.pendingack.TransactionPendingAckStoreProvider;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.PulsarClientException;
 import org.apache.pulsar.common.naming.NamespaceBundle;
@@ -67,6 +69,17 @@ public final class RunningBroker implements AutoCloseable {
     /** The ledgers of a topic, which must be loaded. */
     public List<Long> ledgersOf(String topic) {
         return List.copyOf(loaded(topic).getManagedLedger().getLedgersInfo().keySet());
+    }
+
+    /** Subscriptions that are loaded during these steps use Pulsar's own pending-ack store. */
+    public <T> T withStockStores(Callable<T> steps) throws Exception {
+        TransactionPendingAckStoreProvider configured = broker.getTransactionPendingAckStoreProvider();
+        BrokerCluster.use(broker, TransactionPendingAckStoreProvider.newProvider(BrokerCluster.STOCK));
+        try {
+            return steps.call();
+        } finally {
+            BrokerCluster.use(broker, configured);
+        }
     }
 
     public void unload(String topic) throws Exception {
