@@ -18,6 +18,7 @@ import io.ackrecovery.pulsar.logs.LoadRequest;
 import io.ackrecovery.pulsar.logs.LogContext;
 import io.ackrecovery.pulsar.logs.ReloadingRecoveries;
 import io.ackrecovery.pulsar.logs.TransactionDoubts;
+import io.ackrecovery.pulsar.pendingack.LogClaims;
 import io.ackrecovery.store.PendingAckFailurePolicy;
 import io.ackrecovery.store.RecoveryService;
 import io.ackrecovery.store.RecoverySettings;
@@ -73,6 +74,7 @@ public final class BrokerSupervision {
     private final CheckpointSchedule checkpoints;
     private final Optional<BrokerPeers> peers;
     private final AdminServlet api;
+    private final LogClaims claims;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final FoundLogs<PersistentSubscription> found = new FoundLogs<>();
     private final Map<LoadRequest, String> unanswered = new ConcurrentHashMap<>();
@@ -85,7 +87,8 @@ public final class BrokerSupervision {
             ActorRef<BrokerLogs.Command> logs,
             CheckpointSchedule checkpoints,
             Optional<BrokerPeers> peers,
-            AdminServlet api) {
+            AdminServlet api,
+            LogClaims claims) {
         this.settings = settings;
         this.clock = clock;
         this.batches = batches;
@@ -94,6 +97,7 @@ public final class BrokerSupervision {
         this.checkpoints = checkpoints;
         this.peers = peers;
         this.api = api;
+        this.claims = claims;
         system.getWhenTerminated().thenRun(() -> {
             failUnanswered();
             api.destroy();
@@ -131,7 +135,9 @@ public final class BrokerSupervision {
         system.getWhenTerminated().thenRun(telemetry::close).thenRun(prometheus::close);
         logs.set(system.systemActorOf(logsBehavior(system, settings), "logs", Props.empty()));
         BatchReads batches = new BatchReads(recovery.log(), () -> batchClient(broker));
-        AdminServlet api = api(settings, broker, feed, history, losses, batches, system, logs.get(), peers);
+        LogClaims claims = new LogClaims(
+                broker, user -> new LiveSubscription(user).closedReason().isEmpty());
+        AdminServlet api = api(settings, broker, claims, feed, history, losses, batches, system, logs.get(), peers);
         LOG.info(
                 "Ack Recovery is active: maxPermits={} skipLostData={}",
                 recovery.supervisor().maxPermits(),
@@ -144,7 +150,7 @@ public final class BrokerSupervision {
                 history,
                 List.of(broker.getOpenTelemetry().getMeter(), prometheus.meter()));
         BrokerSupervision supervision =
-                new BrokerSupervision(settings, clock, batches, system, logs.get(), checkpoints, peers, api);
+                new BrokerSupervision(settings, clock, batches, system, logs.get(), checkpoints, peers, api, claims);
         supervision.watch(settings.checkpoints().interval(), checkpoints::check);
         return supervision;
     }
@@ -195,6 +201,7 @@ public final class BrokerSupervision {
     private static AdminServlet api(
             BrokerSettings settings,
             PulsarService broker,
+            LogClaims claims,
             RecoveryFeed feed,
             RecoveryHistory history,
             LossBook losses,
@@ -209,7 +216,7 @@ public final class BrokerSupervision {
                 new ReloadingRecoveries(supervised, logs, answerTimeout),
                 feed,
                 history,
-                log -> name(broker.getBrokerService(), log),
+                log -> name(broker.getBrokerService(), claims, log),
                 new TransactionDoubts(
                         new GapPreviews(
                                 losses,
@@ -232,10 +239,13 @@ public final class BrokerSupervision {
         };
     }
 
-    private static Optional<Name> name(BrokerService broker, String log) {
+    private static Optional<Name> name(BrokerService broker, LogClaims claims, String log) {
         Kind kind = kind(log);
         return switch (kind) {
-            case SUBSCRIPTION -> LiveSubscription.find(broker, log);
+            case SUBSCRIPTION ->
+                claims.user(log)
+                        .map(user -> new Name(user.topic(), user.subscription()))
+                        .or(() -> LiveSubscription.find(broker, log));
             case TRANSACTION_COORDINATOR -> {
                 String number = log.substring(log.lastIndexOf('_') + 1);
                 String topic = SystemTopicNames.TRANSACTION_COORDINATOR_ASSIGN
@@ -281,6 +291,10 @@ public final class BrokerSupervision {
     /** The logs of subscriptions that have not opened them yet. */
     FoundLogs<PersistentSubscription> found() {
         return found;
+    }
+
+    LogClaims claims() {
+        return claims;
     }
 
     /** Fails the load of a log if the actor system has ended, or ends before the load is answered. */

@@ -3,11 +3,13 @@ package io.ackrecovery.pulsar.store;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.logs.HandleExceptions;
 import io.ackrecovery.pulsar.pendingack.CreationOrder;
+import io.ackrecovery.pulsar.pendingack.LogClaims.Claim;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import javax.servlet.Servlet;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.ServiceConfiguration;
@@ -56,7 +58,7 @@ public final class PluginProvider
                             Stages.call(log::find),
                             () -> HandleExceptions.transientFailure(
                                     "Could not check whether log " + log.name() + " exists: timed out", null))
-                    .thenCompose(found -> withoutIdle(found, recovery.get(), !live.hasStoredAll()))
+                    .thenCompose(found -> withoutIdle(found, live, recovery.get(), !live.hasStoredAll()))
                     .thenApply(found -> recovery.get().found().keep(subscription, found))
                     .exceptionallyCompose(failure -> failUnlessLoading(live, Causes.unwrap(failure)));
         });
@@ -85,8 +87,11 @@ public final class PluginProvider
      * idle log, and saves its opening, which creates a ledger.
      */
     private static CompletableFuture<Optional<TopicLog>> withoutIdle(
-            Optional<TopicLog> found, BrokerSupervision recovery, boolean isNeeded) {
-        return found.map(log -> log.isIdle(recovery.settings(), recovery.batches(), isNeeded)
+            Optional<TopicLog> found, LiveSubscription live, BrokerSupervision recovery, boolean isNeeded) {
+        return found.map(log -> findClaim(live, log, recovery)
+                        .thenCompose(claim -> claim.isExclusive()
+                                ? log.isIdle(recovery.settings(), recovery.batches(), isNeeded)
+                                : CompletableFuture.completedFuture(false))
                         .thenApply(idle -> idle ? Optional.<TopicLog>empty() : found))
                 .orElseGet(() -> CompletableFuture.completedFuture(found));
     }
@@ -120,8 +125,22 @@ public final class PluginProvider
             return stock.newPendingAckStore(subscription);
         }
         TopicLog log = recovery.get().found().take(subscription).orElseGet(() -> log(live));
-        return new SubscriptionLoadRequest(live, log, recovery.get(), () -> stock.newPendingAckStore(subscription))
-                .start();
+        Supplier<CompletableFuture<PendingAckStore>> stockStore = () -> stock.newPendingAckStore(subscription);
+        SubscriptionLoadRequest load = new SubscriptionLoadRequest(live, log, recovery.get(), stockStore);
+        return findClaim(live, log, recovery.get())
+                .thenCompose(claim -> recovery.get().claims().newStore(subscription, claim, load::start, stockStore));
+    }
+
+    /** If the subscription was closed meanwhile, fails in a way that its handle does not retry. */
+    private static CompletableFuture<Claim> findClaim(LiveSubscription live, TopicLog log, BrokerSupervision recovery) {
+        CompletableFuture<Claim> found = Stages.withTimeout(
+                recovery.settings().store().openTimeout(),
+                Stages.call(() -> recovery.claims().find(live.subscription())),
+                () -> HandleExceptions.transientFailure(
+                        "Could not check which subscription uses log " + log.name() + ": timed out", null));
+        return found.handle((claim, failure) -> live.closedReason())
+                .thenCompose(closed ->
+                        closed.map(CompletableFuture::<Claim>failedFuture).orElse(found));
     }
 
     /** Returns the admin API of a broker. */

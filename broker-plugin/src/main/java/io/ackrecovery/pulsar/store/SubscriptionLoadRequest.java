@@ -9,6 +9,7 @@ import io.ackrecovery.pulsar.logs.BrokerLog;
 import io.ackrecovery.pulsar.logs.BrokerLogs;
 import io.ackrecovery.pulsar.logs.HandleExceptions;
 import io.ackrecovery.pulsar.logs.LoadRequest;
+import io.ackrecovery.pulsar.pendingack.LogClaims;
 import io.ackrecovery.store.LogRecovery;
 import io.ackrecovery.store.PendingAckRecovery;
 import io.ackrecovery.supervisor.policy.Causes;
@@ -110,8 +111,18 @@ final class SubscriptionLoadRequest implements LoadRequest {
     @Override
     public CompletionStage<Optional<LogOpener>> prepare() {
         return log.logs(recovery.settings(), recovery.batches())
-                .thenApply(found -> found.map(
-                        logs -> abandoned -> logs.openParts(log(), abandoned).thenApply(OpenPendingAckLog::new)));
+                .thenApply(found -> found.map(logs -> abandoned -> logs.openParts(log(), abandoned)
+                        .thenCompose(this::claim)
+                        .thenApply(OpenPendingAckLog::new)));
+    }
+
+    /** Never fails: the managed ledger keeps the claim and stores it with its next change. */
+    private CompletableFuture<LogParts> claim(LogParts parts) {
+        return Stages.withTimeout(
+                        recovery.settings().store().readTimeout(),
+                        Stages.call(() -> LogClaims.persist(subscription.subscription(), parts.managedLedger())),
+                        TimeoutException::new)
+                .handle((stored, failure) -> parts);
     }
 
     @Override

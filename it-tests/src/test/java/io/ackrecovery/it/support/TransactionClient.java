@@ -61,6 +61,10 @@ public final class TransactionClient implements AutoCloseable {
         return consumer(topic).subscriptionType(type).subscribe();
     }
 
+    public Consumer<Integer> subscribe(String topic, String subscription) throws PulsarClientException {
+        return consumer(topic).subscriptionName(subscription).subscribe();
+    }
+
     /** Subscribes with acknowledgements of single messages of a batch. */
     public Consumer<Integer> subscribeToBatches(String topic) throws PulsarClientException {
         return subscribeToBatches(topic, SubscriptionType.Shared);

@@ -1,0 +1,164 @@
+package io.ackrecovery.pulsar.pendingack;
+
+import com.google.common.collect.MapMaker;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.apache.bookkeeper.mledger.AsyncCallbacks.UpdatePropertiesCallback;
+import org.apache.bookkeeper.mledger.ManagedLedger;
+import org.apache.bookkeeper.mledger.ManagedLedgerException;
+import org.apache.bookkeeper.mledger.ManagedLedgerFactory;
+import org.apache.pulsar.broker.PulsarService;
+import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
+import org.apache.pulsar.broker.transaction.pendingack.PendingAckStore;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gives a log to one of the subscriptions that have its name. Records do not name their subscription, so a second one
+ * would apply and trim those of the first. The claim is a property of the log, where other brokers see it. Thread-safe;
+ * callers bound the waits.
+ */
+public final class LogClaims {
+    private static final Logger LOG = LoggerFactory.getLogger(LogClaims.class);
+
+    /** The topic of the subscription that has claimed the log. */
+    private static final String PROPERTY = "ackRecoveryTopic";
+
+    private final PulsarService broker;
+    private final Predicate<PersistentSubscription> isInUse;
+
+    /** The last subscription that got each log in this broker. Also covers logs whose claim is not stored. */
+    private final Map<String, PersistentSubscription> users =
+            new MapMaker().weakValues().makeMap();
+
+    public LogClaims(PulsarService broker, Predicate<PersistentSubscription> isInUse) {
+        this.broker = broker;
+        this.isInUse = isInUse;
+    }
+
+    /** What the metadata store says about a log, from the view of one subscription. */
+    public sealed interface Claim {
+        /** Whether the log has no records of other subscriptions. */
+        default boolean isExclusive() {
+            return this instanceof Exclusive;
+        }
+    }
+
+    private record Exclusive() implements Claim {}
+
+    private record Foreign(SubscriptionName owner) implements Claim {}
+
+    /** The log has no claim, so it may have records of these subscriptions. */
+    private record Shared(List<SubscriptionName> others) implements Claim {}
+
+    /** Read-only. The claim of a subscription that no longer exists does not count. */
+    public CompletableFuture<Claim> find(PersistentSubscription subscription) {
+        SubscriptionName name = SubscriptionName.of(subscription);
+        return existing(name.withSameLog())
+                .thenCompose(others ->
+                        others.isEmpty() ? CompletableFuture.completedFuture(new Exclusive()) : read(name, others));
+    }
+
+    private CompletableFuture<List<SubscriptionName>> existing(List<SubscriptionName> names) {
+        List<CompletableFuture<Optional<SubscriptionName>>> lookups = names.stream()
+                .map(name -> broker.getLocalMetadataStore()
+                        .exists(name.cursorPath())
+                        .thenApply(exists -> Optional.of(name).filter(any -> exists)))
+                .toList();
+        return CompletableFuture.allOf(lookups.toArray(CompletableFuture<?>[]::new))
+                .thenApply(all -> lookups.stream()
+                        .flatMap(lookup -> lookup.getNow(Optional.empty()).stream())
+                        .toList());
+    }
+
+    private CompletableFuture<Claim> read(SubscriptionName name, List<SubscriptionName> others) {
+        ManagedLedgerFactory logs = broker.getDefaultManagedLedgerFactory();
+        return logs.asyncExists(name.log())
+                .thenCompose(exists -> exists
+                        ? logs.getManagedLedgerPropertiesAsync(name.log())
+                                .thenApply(properties -> claim(properties, others))
+                        : CompletableFuture.completedFuture(new Exclusive()));
+    }
+
+    private static Claim claim(Map<String, String> properties, List<SubscriptionName> others) {
+        if (!properties.containsKey(PROPERTY)) {
+            return new Shared(others);
+        }
+        return others.stream()
+                .filter(other -> other.topic().equals(properties.get(PROPERTY)))
+                .findFirst()
+                .<Claim>map(Foreign::new)
+                .orElseGet(Exclusive::new);
+    }
+
+    /**
+     * Creates the store that the claim allows. Never takes a log from a subscription that uses it in this broker.
+     *
+     * @param supervised must {@link #persist} the claim
+     * @param stock for a shared log, from which the plug-in must not delete anything
+     */
+    public CompletableFuture<PendingAckStore> newStore(
+            PersistentSubscription subscription,
+            Claim claim,
+            Supplier<CompletableFuture<PendingAckStore>> supervised,
+            Supplier<CompletableFuture<PendingAckStore>> stock) {
+        SubscriptionName name = SubscriptionName.of(subscription);
+        SubscriptionName owner = claim instanceof Foreign foreign ? foreign.owner() : take(name, subscription);
+        if (!owner.equals(name)) {
+            String reason =
+                    "%s cannot acknowledge in transactions, because %s uses log %s; use another subscription name"
+                            .formatted(name, owner, name.log());
+            LOG.error("Log belongs to another subscription: {}", reason);
+            return CompletableFuture.completedFuture(new RefusingStore(reason));
+        }
+        if (claim instanceof Shared shared) {
+            LOG.warn(
+                    "Log may be shared, using Pulsar's own store: log={} for {}, also named by {}",
+                    name.log(),
+                    name,
+                    shared.others());
+            return stock.get();
+        }
+        return supervised.get();
+    }
+
+    /** Returns the subscription that has the log afterwards. */
+    private SubscriptionName take(SubscriptionName name, PersistentSubscription subscription) {
+        return SubscriptionName.of(users.merge(
+                name.log(),
+                subscription,
+                (user, next) -> !SubscriptionName.of(user).equals(name) && isInUse.test(user) ? user : next));
+    }
+
+    /** The subscription that last got the log in this broker, unless it is gone. */
+    public Optional<SubscriptionName> user(String log) {
+        return Optional.ofNullable(users.get(log)).map(SubscriptionName::of);
+    }
+
+    /** Writes once per log, and only if another subscription can have its name. */
+    public static CompletableFuture<Void> persist(PersistentSubscription subscription, ManagedLedger log) {
+        SubscriptionName name = SubscriptionName.of(subscription);
+        if (name.topic().equals(log.getProperties().get(PROPERTY))
+                || name.withSameLog().isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        CompletableFuture<Void> stored = new CompletableFuture<>();
+        UpdatePropertiesCallback callback = new UpdatePropertiesCallback() {
+            @Override
+            public void updatePropertiesComplete(Map<String, String> properties, Object context) {
+                stored.complete(null);
+            }
+
+            @Override
+            public void updatePropertiesFailed(ManagedLedgerException failure, Object context) {
+                stored.completeExceptionally(failure);
+            }
+        };
+        log.asyncSetProperty(PROPERTY, name.topic(), callback, null);
+        return stored;
+    }
+}
