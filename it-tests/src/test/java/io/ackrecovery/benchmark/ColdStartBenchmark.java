@@ -39,6 +39,7 @@ final class ColdStartBenchmark {
     private static final int USERS = 16;
     private static final int ENTRIES_PER_LEDGER = 50_000;
     private static final long TIMEOUT_SECONDS = 600;
+    private static final String KEEP_CLOSED = "--keep-idle-logs-closed";
     private static final String RESULT = "seconds until ready: ";
 
     private ColdStartBenchmark() {}
@@ -47,17 +48,27 @@ final class ColdStartBenchmark {
         Findings findings = new Findings(options);
         int transactions = options.number("--transactions", 10);
         int open = options.number("--open", 0);
+        boolean idleClosed = keepsIdleLogsClosed(options);
         for (String subscriptions :
                 options.text("--subscriptions", "10,100,1000").split(",")) {
             findings.add(
                     "%s subscriptions, %d transactions each, %d open".formatted(subscriptions, transactions, open),
-                    compare(Integer.parseInt(subscriptions), transactions, open, options.number("--rounds", 5)));
+                    compare(
+                            Integer.parseInt(subscriptions),
+                            transactions,
+                            open,
+                            idleClosed,
+                            options.number("--rounds", 5)));
         }
         findings.write();
     }
 
-    private static Map<String, Double> compare(int subscriptions, int transactions, int open, int rounds)
-            throws Exception {
+    private static boolean keepsIdleLogsClosed(Options options) {
+        return Boolean.parseBoolean(options.text(KEEP_CLOSED, "false"));
+    }
+
+    private static Map<String, Double> compare(
+            int subscriptions, int transactions, int open, boolean idleClosed, int rounds) throws Exception {
         try (BrokerCluster cluster = new BrokerCluster()) {
             int topics = Math.max(1, subscriptions / SUBSCRIPTIONS_IN_TOPIC);
             Map<String, Side> sides = new LinkedHashMap<>();
@@ -68,7 +79,7 @@ final class ColdStartBenchmark {
                             provider, conf -> conf.setManagedLedgerMaxEntriesPerLedger(ENTRIES_PER_LEDGER))) {
                         useAll(broker.broker(), name, topics, subscriptions / topics, transactions, open);
                     }
-                    return start(cluster, provider, name, topics);
+                    return start(cluster, provider, name, topics, KEEP_CLOSED, Boolean.toString(idleClosed));
                 });
             }
             Map<String, Double> found = new Rounds(0, rounds).medians(sides);
@@ -133,7 +144,8 @@ final class ColdStartBenchmark {
      *
      * @param name the topics without their numbers
      */
-    static double start(BrokerCluster cluster, String provider, String name, int topics) throws Exception {
+    static double start(BrokerCluster cluster, String provider, String name, int topics, String... options)
+            throws Exception {
         List<String> command =
                 new ArrayList<>(List.of(ProcessHandle.current().info().command().orElse("java")));
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
@@ -153,6 +165,7 @@ final class ColdStartBenchmark {
                 name,
                 "--topics",
                 Integer.toString(topics)));
+        command.addAll(List.of(options));
         Process child = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
@@ -169,6 +182,9 @@ final class ColdStartBenchmark {
         ServiceConfiguration conf =
                 BrokerCluster.configuration(options.text("--metadata", ""), options.text("--provider", ""));
         conf.setNumTransactionReplayThreadPoolSize(Runtime.getRuntime().availableProcessors());
+        if (keepsIdleLogsClosed(options)) {
+            BrokerCluster.keepIdleLogsClosed(conf);
+        }
         PulsarService broker = new PulsarService(conf);
         broker.start();
         // Clients find the broker, connect and look up their topics first.

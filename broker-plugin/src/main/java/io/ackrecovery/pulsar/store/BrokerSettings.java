@@ -31,6 +31,7 @@ import org.apache.commons.lang3.StringUtils;
  * @param watchInterval how often to check whether a handle, or the broker, was closed
  * @param markDeleteTimeout how long to wait until a subscription's mark-delete position is stored
  * @param conflictCheckInterval how often to ask whether a transaction that keeps out others has ended
+ * @param keepIdleLogsClosed whether an idle log is opened only when a transaction needs it
  */
 record BrokerSettings(
         Config config,
@@ -42,7 +43,8 @@ record BrokerSettings(
         CheckpointSettings checkpoints,
         Duration watchInterval,
         Duration markDeleteTimeout,
-        Duration conflictCheckInterval) {
+        Duration conflictCheckInterval,
+        boolean keepIdleLogsClosed) {
 
     private static final String ROOT = "ack-recovery";
     private static final String PREFIX = "ackRecovery";
@@ -87,7 +89,8 @@ record BrokerSettings(
                 SettingsBinder.read(config, CheckpointSettings.class),
                 plugin.watchInterval,
                 plugin.markDeleteTimeout,
-                plugin.conflictCheckInterval);
+                plugin.conflictCheckInterval,
+                plugin.keepIdleLogsClosed);
     }
 
     @Section("ack-recovery.broker")
@@ -95,10 +98,16 @@ record BrokerSettings(
             @Bounds(min = "10ms", max = "1m") Duration watchInterval,
             @Bounds(min = "1s", max = "1h") Duration markDeleteTimeout,
             @Bounds(min = "100ms", max = "1h") Duration conflictCheckInterval,
+            boolean keepIdleLogsClosed,
             DiscoverySettings discovery) {
         PluginSettings {
             SettingsBinder.check(
-                    PluginSettings.class, watchInterval, markDeleteTimeout, conflictCheckInterval, discovery);
+                    PluginSettings.class,
+                    watchInterval,
+                    markDeleteTimeout,
+                    conflictCheckInterval,
+                    keepIdleLogsClosed,
+                    discovery);
         }
     }
 

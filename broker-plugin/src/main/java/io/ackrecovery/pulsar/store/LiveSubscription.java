@@ -68,6 +68,11 @@ record LiveSubscription(PersistentSubscription subscription) {
         return brokerService().getPulsar();
     }
 
+    /** Whether it is being constructed, with a cursor that no earlier subscription object has used. */
+    boolean isFirstLoad() {
+        return topic().getSubscription(subscription.getName()) == null;
+    }
+
     /** Whether the subscription has acknowledged all messages of its topic, and this is in the metadata store. Valid right after a load. */
     boolean hasStoredAll() {
         ManagedCursor cursor = subscription.getCursor();

@@ -53,12 +53,15 @@ public final class PluginProvider
             if (recovery.isEmpty()) {
                 return stock.checkInitializedBefore(subscription);
             }
+            boolean mayStayClosed = recovery.get().brokerSettings().keepIdleLogsClosed() && live.isFirstLoad();
             return Stages.withTimeout(
                             recovery.get().settings().store().openTimeout(),
                             Stages.call(log::find),
                             () -> HandleExceptions.transientFailure(
                                     "Could not check whether log " + log.name() + " exists: timed out", null))
-                    .thenCompose(found -> withoutIdle(found, live, recovery.get(), !live.hasStoredAll()))
+                    .thenCompose(found -> mayStayClosed
+                            ? withoutIdle(found, live, recovery.get(), !live.hasStoredAll())
+                            : CompletableFuture.completedFuture(found))
                     .thenApply(found -> recovery.get().found().keep(subscription, found))
                     .exceptionallyCompose(failure -> failUnlessLoading(live, Causes.unwrap(failure)));
         });

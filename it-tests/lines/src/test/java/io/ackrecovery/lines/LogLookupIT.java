@@ -71,6 +71,7 @@ class LogLookupIT {
     void aLogIsLoadedIfItTakesTooLongToSeeWhetherItIsIdle(BrokerCluster cluster) throws Exception {
         String topic = "persistent://public/default/lookup-slow";
         try (RunningBroker broker = cluster.run(BrokerCluster.OURS, conf -> {
+            BrokerCluster.keepIdleLogsClosed(conf);
             conf.getProperties().setProperty("ackRecoveryStoreOpenTimeout", "5s");
             conf.getProperties().setProperty("ackRecoveryStoreReadTimeout", "5s");
             conf.getProperties().setProperty("ackRecoveryLogBatchTimeout", "2s");

@@ -97,6 +97,10 @@ public final class BrokerCluster implements AutoCloseable {
         conf.setDefaultRetentionSizeInMB(100);
     }
 
+    public static void keepIdleLogsClosed(ServiceConfiguration conf) {
+        conf.getProperties().setProperty("ackRecoveryBrokerKeepIdleLogsClosed", "true");
+    }
+
     /** Installs the plug-in's servlet in a broker, see {@link RunningBroker#api}. */
     public static void serveApi(ServiceConfiguration conf) {
         conf.getProperties().setProperty("additionalServletDirectory", "target/servlets");
