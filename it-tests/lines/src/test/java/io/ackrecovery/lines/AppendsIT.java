@@ -72,11 +72,16 @@ class AppendsIT {
             Answers answers = new Answers(
                     acks,
                     BrokerAnswers.stats(broker.broker(), topic),
-                    BrokerAnswers.internalStats(broker.broker(), topic),
+                    withoutClaim(BrokerAnswers.internalStats(broker.broker(), topic)),
                     Metrics.since(before, Metrics.scrape(broker.broker(), topic)));
             ackConcurrently(consumer, open);
             return answers;
         }
+    }
+
+    /** The plug-in stores in a property which subscription uses the log. */
+    private static String withoutClaim(String stats) {
+        return stats.replaceFirst("\"ackRecoveryTopic\":\"[^\"]*\"", "");
     }
 
     private static void endTwoTransactions(TransactionClient client, Consumer<Integer> consumer) throws Exception {
