@@ -2,6 +2,7 @@ package io.ackrecovery.pulsar.store;
 
 import io.ackrecovery.admin.SubscriptionNames;
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.pulsar.pendingack.CreationOrder;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -65,6 +66,11 @@ record LiveSubscription(PersistentSubscription subscription) {
 
     PulsarService broker() {
         return brokerService().getPulsar();
+    }
+
+    /** Whether it is being constructed, with a cursor that no earlier subscription object has used. */
+    boolean isFirstLoad() {
+        return topic().getSubscription(subscription.getName()) == null;
     }
 
     /** Whether the subscription has acknowledged all messages of its topic, and this is in the metadata store. Valid right after a load. */
@@ -135,7 +141,8 @@ record LiveSubscription(PersistentSubscription subscription) {
         PersistentTopic topic = topic();
         Topic currentTopic = brokerService().getTopicReference(topic.getName()).orElse(topic);
         PersistentSubscription current = topic.getSubscription(subscription.getName());
-        return currentTopic != topic || current != null && current != subscription;
+        return currentTopic != topic
+                || current != null && current != subscription && CreationOrder.isNewer(current, subscription);
     }
 
     /**
