@@ -200,10 +200,10 @@ class CoordinatorIT {
         try {
             stock.load(theirs);
             Pause.until(() -> isAborted(decided.get(0)));
+            assertThatThrownBy(() -> ours.load(id)).hasMessageContaining("ledger " + lost.get(1));
         } finally {
             broker.broker().getConfiguration().setAutoSkipNonRecoverableData(false);
         }
-        assertThatThrownBy(() -> ours.load(id)).hasMessageContaining("ledger " + lost.get(1));
         RecoveryResource recovery = new RecoveryResource(broker, Coordinators.log(id));
         assertThat(recovery.preview().get("transactions").findValuesAsText("transaction"))
                 .contains(decided.get(1).toString());

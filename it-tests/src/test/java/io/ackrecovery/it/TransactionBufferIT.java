@@ -387,6 +387,8 @@ class TransactionBufferIT {
                 broker.unload(each);
                 broker.client().produce(each, 50, 1);
                 if (each.equals(topic)) {
+                    recovery(topic).await("stopped");
+                    recovery(topic).skip();
                     recovery(topic).awaitRecovered();
                 }
                 TxnID another = new TxnID(committed.getMostSigBits(), committed.getLeastSigBits() + 1_000_000);

@@ -112,11 +112,6 @@ final class BufferLoadRequest implements LoadRequest {
     }
 
     @Override
-    public boolean isAutoSkipEnabled() {
-        return topic.getBrokerService().getPulsar().getConfiguration().isAutoSkipNonRecoverableData();
-    }
-
-    @Override
     public CompletionStage<Optional<LogOpener>> prepare() {
         BrokerService broker = topic.getBrokerService();
         ManagedLedger managedLedger = topic.getManagedLedger();

@@ -115,11 +115,6 @@ final class CoordinatorLoadRequest implements LoadRequest {
     }
 
     @Override
-    public boolean isAutoSkipEnabled() {
-        return broker.getConfiguration().isAutoSkipNonRecoverableData();
-    }
-
-    @Override
     public CompletionStage<Optional<LogOpener>> prepare() {
         return factory instanceof ManagedLedgerFactoryImpl storage
                 ? storage.getBookKeeper().thenApply(client -> {

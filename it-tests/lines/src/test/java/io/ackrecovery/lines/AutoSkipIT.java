@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ackrecovery.it.support.BrokerCluster;
-import io.ackrecovery.it.support.Coordinators;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RecoveryResource;
 import io.ackrecovery.it.support.RunningBroker;
@@ -15,10 +14,7 @@ import io.ackrecovery.log.bookkeeper.LedgerDamage;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.apache.pulsar.broker.transaction.buffer.TransactionBufferProvider;
-import org.apache.pulsar.broker.transaction.buffer.impl.TopicTransactionBufferProvider;
 import org.apache.pulsar.client.api.Consumer;
-import org.apache.pulsar.client.api.transaction.Transaction;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -93,59 +89,6 @@ class AutoSkipIT {
 
         assertPartial(SubscriptionLogs.name(topic), lost);
         assertThat(delivered(topic)).containsExactly(0, 1, 2, 3, 4, 5, 6, 7, 8, 9);
-    }
-
-    @Test
-    void aCoordinatorSkipsALostLedgerAsInAStockBroker() throws Exception {
-        Coordinators ours = Coordinators.of(broker.broker());
-        Coordinators stock = Coordinators.stock(broker.broker());
-        long lost = loseFirstLedgerOfCoordinator(1);
-        loseFirstLedgerOfCoordinator(2);
-
-        stock.load(2);
-        ours.load(1);
-
-        assertThat(ours.unfinished(1)).isNotEmpty().isEqualTo(stock.unfinished(2));
-        assertPartial(Coordinators.log(1), lost);
-        stock.unload(2);
-    }
-
-    private static long loseFirstLedgerOfCoordinator(long id) throws Exception {
-        Coordinators coordinators = Coordinators.of(broker.broker());
-        coordinators.load(id);
-        coordinators.beginMany(id, MESSAGES);
-        long first = coordinators.ledgers(id).get(0);
-        coordinators.unload(id);
-        return delete(first);
-    }
-
-    @Test
-    void aTransactionBufferSkipsALostLedgerAsInAStockBroker() throws Exception {
-        TransactionBufferProvider ours = broker.broker().getTransactionBufferProvider();
-        List<Integer> expected;
-        broker.broker().setTransactionBufferProvider(new TopicTransactionBufferProvider());
-        try {
-            expected = deliveredWithoutSecondLedger(TOPICS + "buffer-stock");
-        } finally {
-            broker.broker().setTransactionBufferProvider(ours);
-        }
-
-        assertThat(deliveredWithoutSecondLedger(TOPICS + "buffer"))
-                .hasSize(MESSAGES - BrokerCluster.ENTRIES_PER_LEDGER)
-                .isEqualTo(expected);
-    }
-
-    /** The transaction keeps the snapshot before the lost ledger, and is committed after it. */
-    private static List<Integer> deliveredWithoutSecondLedger(String topic) throws Exception {
-        broker.client().subscribe(topic).close();
-        Transaction transaction = broker.client().begin();
-        broker.client().produce(topic, transaction, 0, 1);
-        broker.client().produce(topic, 1, MESSAGES - 1);
-        long second = broker.ledgersOf(topic).get(1);
-        broker.unload(topic);
-        delete(second);
-        TransactionClient.commit(transaction);
-        return delivered(topic);
     }
 
     private static void setAutoSkip(boolean on) throws Exception {

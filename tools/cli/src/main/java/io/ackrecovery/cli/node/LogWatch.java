@@ -130,7 +130,7 @@ final class LogWatch extends AbstractBehavior<LogWatch.Message> {
     }
 
     private void recover(String name) {
-        // Like a broker, in which this setting does not apply to coordinators.
+        // Like a broker, which never skips lost data of coordinators without asking.
         boolean maySkip = skipLostData && LogKind.of(name) == LogKind.PENDING_ACKS;
         supervisor.tell(new Recover<>(name, watched.recoveries().apply(name), maySkip, outcomes));
     }
