@@ -32,6 +32,7 @@ final class ClusterRestarter extends AbstractBehavior<ClusterRestarter.Command> 
     private final AtomicReference<ActorSystem<ClusterGuardian.Ask>> current;
     private final TimerScheduler<Command> timers;
     private final Backoff backoff;
+    private final ClusterSettings settings;
     private final Duration endTimeout;
     private final Ticker ticker;
     private final RandomGenerator random;
@@ -71,6 +72,7 @@ final class ClusterRestarter extends AbstractBehavior<ClusterRestarter.Command> 
         this.current = current;
         this.backoff = new Backoff(
                 settings.restartBackoff().min(), settings.restartBackoff().max());
+        this.settings = settings;
         this.endTimeout = settings.endTimeout();
         this.ticker = ticker;
         this.random = random;
@@ -111,6 +113,11 @@ final class ClusterRestarter extends AbstractBehavior<ClusterRestarter.Command> 
     private Behavior<Command> onStartDue() {
         try {
             ActorSystem<ClusterGuardian.Ask> system = starter.start(restart);
+            if (!restart && settings.isUnprotected()) {
+                log.warn(
+                        "Cluster port accepts nodes without TLS, set ack-recovery.cluster.tls: address={}",
+                        settings.bindAddress());
+            }
             restart = true;
             startedAt = ticker.nanos();
             current.set(system);

@@ -4,6 +4,8 @@ import com.typesafe.config.Config;
 import io.ackrecovery.supervisor.settings.SettingsBinder;
 import io.ackrecovery.supervisor.settings.SettingsBinder.Bounds;
 import io.ackrecovery.supervisor.settings.SettingsBinder.Section;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 
@@ -54,6 +56,15 @@ public record ClusterSettings(
                     "ack-recovery.cluster.bind-address must be a host name or an IP address");
         }
         seedNodes.forEach(ClusterSettings::requireHostAndPort);
+    }
+
+    /** Whether other machines can connect without a certificate. Blocks to resolve a host name. */
+    boolean isUnprotected() {
+        try {
+            return !tls.isOn() && !InetAddress.getByName(bindAddress).isLoopbackAddress();
+        } catch (UnknownHostException cannotBind) {
+            return false;
+        }
     }
 
     private static void requireHostAndPort(String seed) {

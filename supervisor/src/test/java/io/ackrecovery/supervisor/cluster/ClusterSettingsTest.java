@@ -62,4 +62,14 @@ class ClusterSettingsTest {
         assertThat(governor.fallback().permits()).isEqualTo(2);
         assertThat(governor.fallback().startsPerSecond()).isInfinite();
     }
+
+    @Test
+    void isUnprotectedOutsideLoopbackWithoutTls() {
+        String everywhere = "bind-address = \"0.0.0.0\"";
+        assertThat(TestSettings.cluster("").isUnprotected()).isFalse();
+        assertThat(TestSettings.cluster(everywhere).isUnprotected()).isTrue();
+        assertThat(TestSettings.cluster(everywhere + ", tls.key-store = k, tls.trust-store = t")
+                        .isUnprotected())
+                .isFalse();
+    }
 }
