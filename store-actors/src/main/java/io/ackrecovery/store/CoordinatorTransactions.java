@@ -33,6 +33,11 @@ public final class CoordinatorTransactions implements RecordHandler<List<Coordin
         /** Whether a record was deleted from its batch. Not called for entries that contain a single record. */
         boolean isDeleted(CoordinatorRecord record);
 
+        /** Whether a whole entry was deleted. Needed only if the log returns such entries. */
+        default boolean isEntryDeleted(LogPosition entry) {
+            return false;
+        }
+
         /** Deletes records that are no longer needed. A call has all records of a transaction, or none. */
         void delete(List<CoordinatorRecord> records);
 
@@ -78,8 +83,12 @@ public final class CoordinatorTransactions implements RecordHandler<List<Coordin
     @Override
     public CompletionStage<Void> apply(List<List<CoordinatorRecord>> entries) {
         for (List<CoordinatorRecord> records : entries) {
+            boolean deleted = !records.isEmpty()
+                    && owner.isEntryDeleted(records.get(0).entry().position());
             for (CoordinatorRecord record : records) {
-                if (record.count() == 1 || !owner.isDeleted(record)) {
+                if (deleted || record.count() > 1 && owner.isDeleted(record)) {
+                    applyDeleted(record);
+                } else {
                     apply(record);
                 }
             }
@@ -88,6 +97,16 @@ public final class CoordinatorTransactions implements RecordHandler<List<Coordin
             deleteFinished();
         }
         return CompletableFuture.completedFuture(null);
+    }
+
+    /** The end of a transaction counts even if it was deleted: the deletion of its other records may be forgotten. */
+    private void applyDeleted(CoordinatorRecord record) {
+        if (record.operation() == Operation.UPDATE && record.status().isFinal()) {
+            Transaction ended = transactions.remove(record.txnId().leastBits());
+            if (ended != null) {
+                finished.addAll(ended.records);
+            }
+        }
     }
 
     private void apply(CoordinatorRecord record) {

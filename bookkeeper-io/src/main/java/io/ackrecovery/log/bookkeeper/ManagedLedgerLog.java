@@ -24,9 +24,15 @@ public final class ManagedLedgerLog extends BookKeeperLog {
     private final LogParts parts;
     private final LogPosition topicStart;
     private final boolean owning;
+    private final boolean skipsDeleted;
     private final Consumer<LogPosition> beforeTrim;
 
-    private ManagedLedgerLog(LogParts parts, Set<Long> abandoned, boolean owning, Consumer<LogPosition> beforeTrim) {
+    private ManagedLedgerLog(
+            LogParts parts,
+            Set<Long> abandoned,
+            boolean owning,
+            boolean skipsDeleted,
+            Consumer<LogPosition> beforeTrim) {
         super(
                 new LedgerOpener(parts.client(), parts.managedLedger().getConfig(), parts.batches()),
                 LedgerChain.of(parts.managedLedger()),
@@ -35,6 +41,7 @@ public final class ManagedLedgerLog extends BookKeeperLog {
         this.parts = parts;
         this.topicStart = null;
         this.owning = owning;
+        this.skipsDeleted = skipsDeleted;
         this.beforeTrim = beforeTrim;
     }
 
@@ -46,7 +53,12 @@ public final class ManagedLedgerLog extends BookKeeperLog {
      * @param beforeTrim receives each position before the log is trimmed up to it; must not block
      */
     public static PendingAckLog over(LogParts parts, Set<Long> abandoned, Consumer<LogPosition> beforeTrim) {
-        return new ManagedLedgerLog(parts, abandoned, false, beforeTrim);
+        return new ManagedLedgerLog(parts, abandoned, false, true, beforeTrim);
+    }
+
+    /** Like {@link #over}, but with the entries that were deleted individually. They are stored until a trim. */
+    public static PendingAckLog withDeleted(LogParts parts, Set<Long> abandoned) {
+        return new ManagedLedgerLog(parts, abandoned, false, false, upTo -> {});
     }
 
     private ManagedLedgerLog(
@@ -55,6 +67,7 @@ public final class ManagedLedgerLog extends BookKeeperLog {
         this.parts = parts;
         this.topicStart = after;
         this.owning = false;
+        this.skipsDeleted = false;
         this.beforeTrim = upTo -> {};
     }
 
@@ -79,7 +92,7 @@ public final class ManagedLedgerLog extends BookKeeperLog {
 
     /** A log that also closes the cursor and the managed ledger. */
     static PendingAckLog owning(LogParts parts, Set<Long> abandoned) {
-        return new ManagedLedgerLog(parts, abandoned, true, upTo -> {});
+        return new ManagedLedgerLog(parts, abandoned, true, true, upTo -> {});
     }
 
     @Override
@@ -90,7 +103,7 @@ public final class ManagedLedgerLog extends BookKeeperLog {
     /** The owner of a coordinator's log deletes the entries of each transaction that has ended. */
     @Override
     LogPosition skipDeleted(LogPosition from) {
-        if (topicStart != null || parts.cursor().getTotalNonContiguousDeletedMessagesRange() == 0) {
+        if (!skipsDeleted || parts.cursor().getTotalNonContiguousDeletedMessagesRange() == 0) {
             return from;
         }
         Position entry = Positions.toManagedLedger(from);

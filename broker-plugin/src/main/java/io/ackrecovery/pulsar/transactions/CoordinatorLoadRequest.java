@@ -1,9 +1,9 @@
 package io.ackrecovery.pulsar.transactions;
 
 import io.ackrecovery.log.ApprovedGaps;
+import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.bookkeeper.LogParts;
-import io.ackrecovery.log.bookkeeper.ManagedLedgerLog;
 import io.ackrecovery.log.bookkeeper.ManagedLedgerLogs;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.logs.BrokerLog;
@@ -231,6 +231,7 @@ final class CoordinatorLoadRequest implements LoadRequest {
 
     private final class OpenCoordinatorLog implements OpenLog {
         private final LogParts parts;
+        private final CompletableFuture<LogPosition> firstBatch = new CompletableFuture<>();
         private final AtomicReference<CompletableFuture<Void>> closed = new AtomicReference<>();
 
         OpenCoordinatorLog(LogParts parts) {
@@ -255,7 +256,7 @@ final class CoordinatorLoadRequest implements LoadRequest {
 
         @Override
         public CompletionStage<PendingAckLog> read(Set<Long> abandoned) {
-            return CompletableFuture.completedFuture(ManagedLedgerLog.over(parts, abandoned, upTo -> {}));
+            return CompletableFuture.completedFuture(new CoordinatorLog(parts, abandoned, firstBatch));
         }
 
         @Override

@@ -145,6 +145,11 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
     }
 
     @Override
+    public boolean isEntryDeleted(LogPosition entry) {
+        return parts.cursor().isMessageDeleted(Positions.toManagedLedger(entry));
+    }
+
+    @Override
     public void delete(List<CoordinatorRecord> records) {
         deletePosition(records.stream().map(CoordinatorStore::position).toList());
     }
