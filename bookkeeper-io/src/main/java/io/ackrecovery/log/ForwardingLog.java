@@ -23,6 +23,11 @@ public abstract class ForwardingLog implements PendingAckLog {
     }
 
     @Override
+    public Optional<LogPosition> startingPoint() {
+        return log.startingPoint();
+    }
+
+    @Override
     public LogPosition end() {
         return log.end();
     }

@@ -25,6 +25,14 @@ public interface PendingAckLog {
     LogPosition first();
 
     /**
+     * The position after which this log was opened, if its owner has chosen one. Empty if the log begins where it was
+     * trimmed. A replay cannot continue in a log with another starting point.
+     */
+    default Optional<LogPosition> startingPoint() {
+        return Optional.empty();
+    }
+
+    /**
      * The last confirmed entry when the log was opened. A replay is complete when it has applied this entry. Before
      * {@link #first()} if there is nothing to replay. Entries appended later are not included.
      */

@@ -46,7 +46,6 @@ class BufferHistoriesIT {
             conf.setTransactionBufferSnapshotSegmentSize(200);
         })) {
             TransactionBufferProvider ours = broker.getTransactionBufferProvider();
-            // Writes the topics. Ours refuses messages that arrive after an abort, but must read them.
             TransactionBufferProvider stock = new TopicTransactionBufferProvider();
             Interception.setField(PulsarService.class, "transactionBufferProvider", broker, stock);
             long open = 0;

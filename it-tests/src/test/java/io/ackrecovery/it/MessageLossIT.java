@@ -28,7 +28,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.commons.lang3.tuple.MutablePair;
-import org.apache.pulsar.broker.service.BrokerServiceException.NotAllowedException;
 import org.apache.pulsar.broker.service.BrokerServiceException.ServiceUnitNotReadyException;
 import org.apache.pulsar.broker.service.Dispatcher;
 import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
@@ -84,7 +83,7 @@ class MessageLossIT {
                     .isNull();
             assertThat(failureAfterLateCumulativeAcknowledgement(broker, "written-ours", true))
                     .isNull();
-            assertThat(failureOfLateMessage(broker, "sent-ours")).isInstanceOf(NotAllowedException.class);
+            assertThat(failureOfLateMessage(broker, "sent-ours")).isNull();
             assertThat(failureOfAbortDuringClose(broker, "closed-ours"))
                     .isInstanceOf(ServiceUnitNotReadyException.class);
             String moved = commitDuringUnload(broker, "moved-ours");
@@ -382,7 +381,7 @@ class MessageLossIT {
                 transaction, List.of(MutablePair.of(position(message), 0)));
     }
 
-    /** If the topic accepts the message, it delivers no later ones until all older transactions have ended. */
+    /** The topic stores the message, and hides it like the others of the transaction. */
     private static Throwable failureOfLateMessage(RunningBroker broker, String name) throws Exception {
         Transaction transaction = broker.client().begin();
         TransactionBuffer buffer = bufferWith(broker, name, transaction);

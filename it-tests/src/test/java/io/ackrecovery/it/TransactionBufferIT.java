@@ -2,7 +2,6 @@ package io.ackrecovery.it;
 
 import static io.ackrecovery.log.bookkeeper.BufferSnapshots.HAD_TRANSACTIONS;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
 import io.ackrecovery.it.support.BrokerCluster;
@@ -140,9 +139,8 @@ class TransactionBufferIT {
             broker.unload(topic);
             assertThat(delivered(healthy)).hasSize(29);
             broker.client().produce(topic, 81, 1);
-            assertThatThrownBy(
-                            () -> broker.client().produce(topic, broker.client().begin(), 90, 1))
-                    .hasMessageContaining("ledger " + lost);
+            broker.client().produce(topic, broker.client().begin(), 90, 1);
+            Pause.until(() -> !lines.at(Level.ERROR).isEmpty());
             assertThat(lines.at(Level.ERROR)).singleElement().asString().contains("ledger " + lost);
         }
         RecoveryResource recovery = recovery(topic);
@@ -275,7 +273,7 @@ class TransactionBufferIT {
         AtomicInteger failures = failSnapshotReads(topic, 3);
         try (LogLines lines = new LogLines()) {
             assertThat(delivered(topic)).isEqualTo(sent);
-            assertThat(readsOfWholeTopic(lines, topic)).hasSize(1);
+            assertThat(readsOfWholeTopic(lines, topic)).isEmpty();
         }
         assertThat(broker.loaded(topic).getManagedLedger().getProperties()).doesNotContainKey(HAD_TRANSACTIONS);
 

@@ -1,5 +1,7 @@
 package io.ackrecovery.log.bookkeeper;
 
+import io.ackrecovery.log.LedgerLost;
+import io.ackrecovery.log.LogLoss;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.PendingAckLog;
@@ -12,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import org.apache.bookkeeper.client.api.BookKeeper;
 import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
 
 /**
@@ -61,6 +64,38 @@ public final class BufferSnapshots {
                         stored.listing(topic),
                         (snapshots, listing) -> snapshots.containsKey(topic)
                                 || listing.properties().containsKey(HAD_TRANSACTIONS));
+    }
+
+    /**
+     * Reads the entries of a system topic that a broker's reader needs. Fails with a {@link LogLoss} only if one of
+     * them is lost.
+     *
+     * @param systemTopic the name of its managed ledger
+     * @param compactor the client with which the broker writes compacted ledgers, whatever the topic's storage class
+     */
+    public CompletableFuture<Void> checkReadable(String systemTopic, BookKeeper compactor) {
+        return stored.cursor(systemTopic, COMPACTION_CURSOR).thenCompose(compaction -> {
+            Optional<Long> before = compaction.property(COMPACTED_LEDGER);
+            LogPosition horizon = before.isPresent() ? compaction.markDelete() : LogPosition.EARLIEST;
+            CompletableFuture<Void> read = before.map(ledger -> checkCompacted(ledger, compactor))
+                    .orElse(CompletableFuture.completedFuture(null))
+                    .thenCompose(none -> logs(stored).open(systemTopic, Set.of()))
+                    .thenCompose(log ->
+                            readFrom(log, horizon.next(), entry -> {}).whenComplete((none, failure) -> log.close()));
+            // A compaction deletes the ledgers that it has replaced.
+            return read.exceptionallyCompose(failure -> compactedLedger(systemTopic)
+                    .thenCompose(after -> after.equals(before) ? read : CompletableFuture.completedFuture(null)));
+        });
+    }
+
+    private CompletableFuture<Void> checkCompacted(long ledger, BookKeeper compactor) {
+        StoredMetadata compacted = new StoredMetadata(stored.metaStore(), compactor, new ManagedLedgerConfig());
+        return compacted
+                .entries(ledger)
+                .thenCompose(found -> found.isPresent()
+                        ? readAll(logs(compacted).openLedger(ledger), entry -> {})
+                        : CompletableFuture.failedFuture(
+                                new LedgerLost("compacted ledger " + ledger + " does not exist", null, null)));
     }
 
     private CompletableFuture<Map<String, LogPosition>> ofNamespace(String topic) {

@@ -86,6 +86,11 @@ public final class ManagedLedgerLog extends BookKeeperLog {
                 .thenApply(chain -> new ManagedLedgerLog(parts, opener, chain, after, abandoned));
     }
 
+    @Override
+    public Optional<LogPosition> startingPoint() {
+        return Optional.ofNullable(topicStart);
+    }
+
     private LogPosition start() {
         return topicStart == null ? parts.markDelete() : topicStart;
     }

@@ -2,18 +2,17 @@ package io.ackrecovery.pulsar.transactions;
 
 import io.ackrecovery.log.ApprovedGaps;
 import io.ackrecovery.log.LogKind;
-import io.ackrecovery.log.LogLoss;
-import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.bookkeeper.LogParts;
 import io.ackrecovery.log.bookkeeper.ManagedLedgerLog;
 import io.ackrecovery.log.bookkeeper.Positions;
-import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.logs.BrokerLog;
 import io.ackrecovery.pulsar.logs.BrokerLogs;
 import io.ackrecovery.pulsar.logs.LoadRequest;
 import io.ackrecovery.pulsar.store.BrokerSupervision;
 import io.ackrecovery.pulsar.store.TxnIds;
+import io.ackrecovery.pulsar.transactions.BufferStart.Source;
 import io.ackrecovery.store.BufferTransactions;
 import io.ackrecovery.store.LogRecovery;
 import io.ackrecovery.store.TransactionRecovery;
@@ -25,14 +24,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
-import org.apache.bookkeeper.mledger.ManagedLedger;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.bookkeeper.mledger.impl.ManagedLedgerFactoryImpl;
-import org.apache.pulsar.broker.service.BrokerService;
 import org.apache.pulsar.broker.service.BrokerServiceException.ServiceUnitNotReadyException;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
 import org.apache.pulsar.broker.transaction.buffer.impl.SupervisedTransactionBuffer;
@@ -45,37 +40,31 @@ import org.slf4j.LoggerFactory;
 final class BufferLoadRequest implements LoadRequest {
     private static final Logger LOG = LoggerFactory.getLogger(BufferLoadRequest.class);
 
-    private static final int PROBE_BYTES = 1;
-
-    /** Where the transactions come from. */
-    private enum Source {
-        SNAPSHOT,
-        WHOLE_TOPIC,
-        /** The topic never had one. */
-        NONE
-    }
-
     private final PersistentTopic topic;
     private final BufferRecovery recovery;
     private final SupervisedTransactionBuffer buffer;
     private final BrokerSupervision supervision;
     private final String log;
     private final BufferTransactions transactions;
-    private volatile Position snapshot;
-    private volatile Source source = Source.SNAPSHOT;
 
-    /** @param snapshot null if it has to be read again */
+    /** Completes once, so that all attempts add to {@link #transactions} from the same starting point. */
+    private final CompletableFuture<BufferStart> start = new CompletableFuture<>();
+
+    /** Ends after {@link #start} is complete, or fails. Used only by the log's actor. */
+    private CompletableFuture<Void> reading = CompletableFuture.completedFuture(null);
+
+    /** @param from empty if the snapshot has to be read again */
     BufferLoadRequest(
             PersistentTopic topic,
             BufferRecovery recovery,
             SupervisedTransactionBuffer buffer,
             BrokerSupervision supervision,
-            Position snapshot) {
+            Optional<BufferStart> from) {
         this.topic = topic;
         this.recovery = recovery;
         this.buffer = buffer;
         this.supervision = supervision;
-        this.snapshot = snapshot;
+        from.ifPresent(this::startAt);
         log = LogKind.bufferOf(TopicName.get(topic.getName()).getPersistenceNamingEncoding());
         transactions =
                 new BufferTransactions(transaction -> recovery.checkAbortedTransaction(TxnIds.toPulsar(transaction)));
@@ -85,6 +74,20 @@ final class BufferLoadRequest implements LoadRequest {
         buffer.resume();
         supervision.failOnEnd(log, this, buffer.getTransactionBufferFuture());
         supervision.logs().tell(new BrokerLogs.Load(log, this));
+    }
+
+    private void startAt(BufferStart from) {
+        if (from.source() == Source.MISSING_SNAPSHOT || from.source() == Source.LOST_SNAPSHOT) {
+            LOG.warn(
+                    "The transaction buffer of topic {} has no readable snapshot: reading the whole topic instead",
+                    topic.getName());
+        }
+        start.complete(from);
+    }
+
+    /** The starting point, if it is a snapshot. */
+    private Optional<BufferStart> snapshot() {
+        return Optional.ofNullable(start.getNow(null)).filter(from -> from.source() == Source.SNAPSHOT);
     }
 
     private void tell(BrokerLog.Command message) {
@@ -113,19 +116,12 @@ final class BufferLoadRequest implements LoadRequest {
 
     @Override
     public CompletionStage<Optional<LogOpener>> prepare() {
-        BrokerService broker = topic.getBrokerService();
-        ManagedLedger managedLedger = topic.getManagedLedger();
-        return broker.getManagedLedgerFactoryForTopic(
-                                TopicName.get(topic.getName()),
-                                managedLedger.getConfig().getStorageClassName())
-                        instanceof ManagedLedgerFactoryImpl factory
-                ? factory.getBookKeeper().thenApply(client -> {
-                    OpenTopic open = new OpenTopic(
-                            new LogParts(managedLedger, null, factory.getMetaStore(), client, supervision.batches()));
-                    return Optional.of(abandoned -> CompletableFuture.completedFuture(open));
-                })
-                : CompletableFuture.failedFuture(new IllegalStateException("topic " + topic.getName()
-                        + " is not stored in BookKeeper: remove transactionBufferProviderClassName"));
+        ManagedLedgerFactoryImpl factory = BufferProvider.storage(topic).orElseThrow();
+        return factory.getBookKeeper().thenApply(client -> {
+            OpenTopic open = new OpenTopic(new LogParts(
+                    topic.getManagedLedger(), null, factory.getMetaStore(), client, supervision.batches()));
+            return Optional.of(abandoned -> CompletableFuture.completedFuture(open));
+        });
     }
 
     @Override
@@ -146,6 +142,13 @@ final class BufferLoadRequest implements LoadRequest {
 
     @Override
     public void recovered() {
+        if (recovery.hasEnded()) {
+            return;
+        }
+        if (wasOvertakenByRetention()) {
+            reload();
+            return;
+        }
         transactions
                 .aborted()
                 .forEach((transaction, marker) -> recovery.putAbortedTxnAndPosition(
@@ -157,19 +160,27 @@ final class BufferLoadRequest implements LoadRequest {
                         open.put(TxnIds.toPulsar(transaction), Positions.toManagedLedger(first)));
         buffer.recovered(
                 open, transactions.inDoubt().stream().map(TxnIds::toPulsar).collect(Collectors.toSet()));
-        if (source == Source.WHOLE_TOPIC && !transactions.foundAny() && !recovery.hadTransactions()) {
-            source = Source.NONE;
+        if (snapshot().isPresent()) {
+            recovery.complete();
+        } else if (transactions.foundAny() || recovery.hadTransactions()) {
+            recovery.completeWithNewSnapshot();
+        } else {
+            recovery.completeWithoutTransactions();
         }
-        switch (source) {
-            case SNAPSHOT -> recovery.complete();
-            case WHOLE_TOPIC -> recovery.completeWithNewSnapshot();
-            case NONE -> recovery.completeWithoutTransactions();
-        }
+    }
+
+    /** If the first message of an open transaction was trimmed after it was read, its marker may be gone unread. */
+    private boolean wasOvertakenByRetention() {
+        Set<Long> ledgers = topic.getManagedLedger().getLedgersInfo().keySet();
+        return transactions.open().values().stream().anyMatch(first -> !ledgers.contains(first.ledgerId()));
     }
 
     @Override
     public void stopped(Throwable cause) {
         buffer.stop("The transactions of topic " + topic.getName() + " cannot be recovered: " + Causes.text(cause));
+        if (snapshot().isPresent() || recovery.hadTransactions()) {
+            buffer.storeWhileStopped();
+        }
     }
 
     /** The topic is closed, and loaded again when a client connects. */
@@ -195,10 +206,13 @@ final class BufferLoadRequest implements LoadRequest {
     /** Starts over, with the same buffer. */
     @Override
     public void reload() {
-        recovery.load(null, supervision);
+        recovery.load(snapshot(), supervision);
     }
 
     void close() {
+        // After a stop nothing else completes it, and the supervision keeps the topic until then.
+        buffer.getTransactionBufferFuture()
+                .completeExceptionally(new ServiceUnitNotReadyException("Topic " + topic.getName() + " is closed"));
         if (!supervision.hasEnded()) {
             tell(new BrokerLog.Unload(this, new CompletableFuture<>()));
         }
@@ -223,59 +237,19 @@ final class BufferLoadRequest implements LoadRequest {
 
         @Override
         public CompletionStage<PendingAckLog> read(Set<Long> abandoned) {
-            return findStart()
-                    .handle((after, unreadable) -> unreadable == null
-                            ? ManagedLedgerLog.ofTopic(parts, after, abandoned)
-                            : withUnreadableSnapshot(abandoned, unreadable))
-                    .thenCompose(opened -> opened);
-        }
-
-        /** The position after which the replay starts. Fails if the snapshot cannot be read. */
-        private CompletableFuture<LogPosition> findStart() {
-            if (snapshot != null) {
-                return CompletableFuture.completedFuture(Positions.fromManagedLedger(snapshot));
+            if (reading.isDone() && !start.isDone()) {
+                reading = recovery.readSnapshot()
+                        .thenAccept(BufferLoadRequest.this::startAt)
+                        .exceptionallyCompose(this::unavailable);
             }
-            return Stages.withTimeout(
-                            supervision.settings().store().openTimeout().dividedBy(2),
-                            recovery.readSnapshot(),
-                            TimeoutException::new)
-                    .thenApply(position -> {
-                        snapshot = position;
-                        return position == null ? withMissingSnapshot() : Positions.fromManagedLedger(position);
-                    });
+            return reading.thenCompose(read -> start)
+                    .thenCompose(from ->
+                            ManagedLedgerLog.ofTopic(parts, Positions.fromManagedLedger(from.after()), abandoned));
         }
 
-        /** If an earlier attempt has begun to read the whole topic, it may have found transactions. */
-        private LogPosition withMissingSnapshot() {
-            if (recovery.hadTransactions() || source == Source.WHOLE_TOPIC) {
-                useWholeTopic();
-                return LogPosition.EARLIEST;
-            }
-            source = Source.NONE;
-            snapshot = topic.getManagedLedger().getLastConfirmedEntry();
-            return Positions.fromManagedLedger(snapshot);
-        }
-
-        private void useWholeTopic() {
-            LOG.warn(
-                    "The transaction buffer of topic {} has no readable snapshot: reading the whole topic instead",
-                    topic.getName());
-            source = Source.WHOLE_TOPIC;
-        }
-
-        /** If the topic itself cannot be read either, the snapshot may be readable again when it can. */
-        private CompletableFuture<PendingAckLog> withUnreadableSnapshot(Set<Long> abandoned, Throwable unreadable) {
-            return ManagedLedgerLog.ofTopic(parts, LogPosition.EARLIEST, abandoned)
-                    .thenCompose(whole -> whole.read(whole.first(), 1, PROBE_BYTES)
-                            .handle((batch, failure) -> {
-                                if (failure != null && !(Causes.unwrap(failure) instanceof LogLoss)) {
-                                    whole.close();
-                                    throw new CompletionException(Causes.unwrap(failure));
-                                }
-                                LOG.debug("Cannot read the snapshot of topic {}", topic.getName(), unreadable);
-                                useWholeTopic();
-                                return whole;
-                            }));
+        private CompletableFuture<Void> unavailable(Throwable failure) {
+            String what = "cannot read the snapshot of topic " + topic.getName() + ": " + Causes.text(failure);
+            return CompletableFuture.failedFuture(new LogUnavailable(what, Causes.unwrap(failure)));
         }
 
         /** The topic notices itself that it was fenced. */

@@ -1,6 +1,10 @@
 package io.ackrecovery.pulsar.transactions;
 
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.apache.bookkeeper.mledger.ManagedLedgerFactory;
+import org.apache.bookkeeper.mledger.impl.ManagedLedgerFactoryImpl;
 import org.apache.pulsar.broker.ServiceConfiguration;
 import org.apache.pulsar.broker.service.Topic;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
@@ -23,6 +27,7 @@ public final class BufferProvider implements TransactionBufferProvider {
 
     private final TransactionBufferProvider stock;
     private final SnapshotReads snapshots = new SnapshotReads();
+    private final SnapshotLosses losses = new SnapshotLosses();
     private final AtomicBoolean reported = new AtomicBoolean();
 
     /** @param stock Pulsar's default provider, used for topics whose messages we cannot read */
@@ -35,7 +40,7 @@ public final class BufferProvider implements TransactionBufferProvider {
     public TransactionBuffer newTransactionBuffer(Topic topic) {
         if (!(topic instanceof PersistentTopic persistent)
                 || TopicName.get(topic.getName()).getDomain() != TopicDomain.persistent
-                || !canRecover(persistent.getBrokerService().getPulsar().getConfiguration())) {
+                || !canRecover(persistent)) {
             return stock.newTransactionBuffer(topic);
         }
         boolean segments = persistent
@@ -43,22 +48,35 @@ public final class BufferProvider implements TransactionBufferProvider {
                 .getPulsar()
                 .getConfiguration()
                 .isTransactionBufferSegmentedSnapshotEnabled();
-        AbortedTxnProcessor snapshot = segments
+        Supplier<AbortedTxnProcessor> processors = () -> segments
                 ? new SnapshotSegmentAbortedTxnProcessorImpl(persistent)
                 : new SingleSnapshotAbortedTxnProcessorImpl(persistent);
-        BufferRecovery recovery = new BufferRecovery(persistent, snapshot, snapshots);
+        BufferRecovery recovery =
+                new BufferRecovery(persistent, new BufferSnapshot(persistent, processors, snapshots, losses));
         SupervisedTransactionBuffer buffer = new SupervisedTransactionBuffer(
                 persistent, recovery, segments ? SnapshotType.Segment : SnapshotType.Single);
         recovery.attach(buffer);
         return buffer;
     }
 
-    private boolean canRecover(ServiceConfiguration conf) {
+    /** Empty if the topic is not stored in BookKeeper. */
+    static Optional<ManagedLedgerFactoryImpl> storage(PersistentTopic topic) {
+        ManagedLedgerFactory storage = topic.getBrokerService()
+                .getManagedLedgerFactoryForTopic(
+                        TopicName.get(topic.getName()),
+                        topic.getManagedLedger().getConfig().getStorageClassName());
+        return storage instanceof ManagedLedgerFactoryImpl factory ? Optional.of(factory) : Optional.empty();
+    }
+
+    private boolean canRecover(PersistentTopic topic) {
+        ServiceConfiguration conf = topic.getBrokerService().getPulsar().getConfiguration();
         String obstacle = null;
         if (!SupervisedTransactionBuffer.isSupported()) {
             obstacle = "this version of Pulsar has another implementation";
         } else if (!conf.getBrokerEntryPayloadProcessors().isEmpty()) {
             obstacle = "brokerEntryPayloadProcessors changes how messages are stored";
+        } else if (storage(topic).isEmpty()) {
+            obstacle = "topics such as " + topic.getName() + " are not stored in BookKeeper";
         }
         if (obstacle != null && !reported.getAndSet(true)) {
             LOG.warn("The recovery of transaction buffers is not supervised: {}", obstacle);

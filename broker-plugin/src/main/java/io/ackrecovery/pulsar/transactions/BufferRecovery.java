@@ -4,6 +4,7 @@ import static io.ackrecovery.log.bookkeeper.BufferSnapshots.HAD_TRANSACTIONS;
 
 import io.ackrecovery.pulsar.store.BrokerSupervision;
 import io.ackrecovery.pulsar.store.BrokerSupervisions;
+import io.ackrecovery.pulsar.transactions.BufferStart.Source;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.util.Map;
 import java.util.Optional;
@@ -13,11 +14,11 @@ import org.apache.bookkeeper.mledger.AsyncCallbacks.UpdatePropertiesCallback;
 import org.apache.bookkeeper.mledger.ManagedLedgerException;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.bookkeeper.mledger.PositionFactory;
+import org.apache.pulsar.broker.service.BrokerServiceException.ServiceUnitNotReadyException;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
 import org.apache.pulsar.broker.transaction.buffer.AbortedTxnProcessor;
 import org.apache.pulsar.broker.transaction.buffer.impl.SupervisedTransactionBuffer;
 import org.apache.pulsar.client.api.transaction.TxnID;
-import org.apache.pulsar.common.naming.TopicName;
 import org.apache.pulsar.common.policies.data.TransactionBufferStats;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,21 +33,16 @@ import org.slf4j.LoggerFactory;
 final class BufferRecovery implements AbortedTxnProcessor {
     private static final Logger LOG = LoggerFactory.getLogger(BufferRecovery.class);
 
-    private static final int SNAPSHOT_ATTEMPTS = 2;
-
     private final PersistentTopic topic;
-    private final AbortedTxnProcessor snapshot;
-    private final SnapshotReads snapshots;
+    private final BufferSnapshot snapshot;
     private final CompletableFuture<SupervisedTransactionBuffer> buffer = new CompletableFuture<>();
     private volatile CompletableFuture<Position> recovered = new CompletableFuture<>();
     private final AtomicBoolean marked = new AtomicBoolean();
     private volatile BufferLoadRequest load;
 
-    /** @param snapshot Pulsar's own processor */
-    BufferRecovery(PersistentTopic topic, AbortedTxnProcessor snapshot, SnapshotReads snapshots) {
+    BufferRecovery(PersistentTopic topic, BufferSnapshot snapshot) {
         this.topic = topic;
         this.snapshot = snapshot;
-        this.snapshots = snapshots;
     }
 
     /** The buffer begins its recovery before it is complete, so it is attached later. */
@@ -58,52 +54,60 @@ final class BufferRecovery implements AbortedTxnProcessor {
     public CompletableFuture<Position> recoverFromSnapshot() {
         CompletableFuture<Position> answer = new CompletableFuture<>();
         recovered = answer;
-        readSnapshot(1);
-        return answer;
-    }
-
-    private void readSnapshot(int attempt) {
-        readSnapshot().whenComplete((position, failure) -> {
-            if (failure != null && attempt < SNAPSHOT_ATTEMPTS) {
-                readSnapshot(attempt + 1);
-            } else if (failure != null || position != null || hadTransactions()) {
-                buffer.thenAccept(ready -> replay(position, failure)).exceptionally(thrown -> {
+        CompletableFuture<BufferStart> start = snapshot.read();
+        start.whenComplete((found, failure) -> {
+            if (failure == null && found.source() == Source.NO_TRANSACTIONS) {
+                completeWithoutTransactions();
+            } else {
+                buffer.thenCompose(ready -> replay(start)).exceptionally(thrown -> {
                     fail(thrown);
                     return null;
                 });
-            } else {
-                completeWithoutTransactions();
             }
         });
+        return answer;
     }
 
-    /** The position up to which the snapshot covers the topic; null if there is no snapshot. */
-    CompletableFuture<Position> readSnapshot() {
-        return snapshots.read(TopicName.get(topic.getName()).getNamespace(), snapshot::recoverFromSnapshot);
+    /** See {@link BufferSnapshot#read}. Never touches the processor of a buffer that is in use. */
+    CompletableFuture<BufferStart> readSnapshot() {
+        return hasEnded()
+                ? CompletableFuture.completedFuture(new BufferStart(
+                        Source.SNAPSHOT, topic.getManagedLedger().getLastConfirmedEntry()))
+                : snapshot.read();
+    }
+
+    boolean hasEnded() {
+        return recovered.isDone();
     }
 
     boolean hadTransactions() {
-        return topic.getManagedLedger().getProperties().containsKey(HAD_TRANSACTIONS);
+        return snapshot.hadTransactions();
     }
 
     /**
      * Starts the supervision if this is the broker's first recovery. That takes too long for the constructor of a topic. With an invalid
      * setting, Pulsar's buffer replays the messages itself.
      */
-    private void replay(Position from, Throwable unreadable) {
+    private CompletableFuture<Void> replay(CompletableFuture<BufferStart> start) {
         Optional<BrokerSupervision> supervision =
                 BrokerSupervisions.active(topic.getBrokerService().getPulsar());
         if (supervision.isPresent()) {
-            load(from, supervision.get());
-        } else if (unreadable != null) {
-            fail(unreadable);
-        } else {
-            recovered.complete(from);
+            return start.thenApply(Optional::of)
+                    .exceptionally(unavailable -> Optional.empty())
+                    .thenAccept(from -> load(from, supervision.get()));
         }
+        return start.thenAccept(found -> {
+            switch (found.source()) {
+                case SNAPSHOT -> recovered.complete(found.after());
+                case LOST_SNAPSHOT ->
+                    fail(new ServiceUnitNotReadyException("The snapshot of " + topic.getName() + " is lost"));
+                case MISSING_SNAPSHOT, NO_TRANSACTIONS -> completeWithoutTransactions();
+            }
+        });
     }
 
-    /** @param from the position of the snapshot; null if it cannot be read, or is missing although the topic had transactions */
-    void load(Position from, BrokerSupervision supervision) {
+    /** @param from empty if the snapshot has to be read again */
+    void load(Optional<BufferStart> from, BrokerSupervision supervision) {
         buffer.thenAccept(ready -> {
             if (!recovered.isDone()) {
                 load = new BufferLoadRequest(topic, this, ready, supervision, from);
@@ -135,21 +139,18 @@ final class BufferRecovery implements AbortedTxnProcessor {
         recovered.completeExceptionally(failure);
     }
 
-    /** Marks the topic as one that has transactions, unless that is done or under way. Never fails. */
-    private CompletableFuture<Void> mark() {
+    /** Marks the topic as one that has transactions. Nothing waits for it: a send must not need the metadata store. */
+    private void mark() {
         if (hadTransactions() || marked.getAndSet(true)) {
-            return CompletableFuture.completedFuture(null);
+            return;
         }
-        CompletableFuture<Void> stored = new CompletableFuture<>();
         topic.getManagedLedger()
                 .asyncSetProperty(
                         HAD_TRANSACTIONS,
                         "true",
                         new UpdatePropertiesCallback() {
                             @Override
-                            public void updatePropertiesComplete(Map<String, String> properties, Object context) {
-                                stored.complete(null);
-                            }
+                            public void updatePropertiesComplete(Map<String, String> properties, Object context) {}
 
                             @Override
                             public void updatePropertiesFailed(ManagedLedgerException failure, Object context) {
@@ -158,41 +159,40 @@ final class BufferRecovery implements AbortedTxnProcessor {
                                         topic.getName(),
                                         Causes.text(failure));
                                 marked.set(false);
-                                stored.complete(null);
                             }
                         },
                         null);
-        return stored;
     }
 
     @Override
     public CompletableFuture<Void> takeAbortedTxnsSnapshot(Position maxReadPosition) {
-        return mark().thenCompose(none -> snapshot.takeAbortedTxnsSnapshot(maxReadPosition));
+        mark();
+        return snapshot.processor().takeAbortedTxnsSnapshot(maxReadPosition);
     }
 
     @Override
     public void putAbortedTxnAndPosition(TxnID transaction, Position marker) {
-        snapshot.putAbortedTxnAndPosition(transaction, marker);
+        snapshot.processor().putAbortedTxnAndPosition(transaction, marker);
     }
 
     @Override
     public void trimExpiredAbortedTxns() {
-        snapshot.trimExpiredAbortedTxns();
+        snapshot.processor().trimExpiredAbortedTxns();
     }
 
     @Override
     public boolean checkAbortedTransaction(TxnID transaction) {
-        return snapshot.checkAbortedTransaction(transaction);
+        return snapshot.processor().checkAbortedTransaction(transaction);
     }
 
     @Override
     public CompletableFuture<Void> clearAbortedTxnSnapshot() {
-        return snapshot.clearAbortedTxnSnapshot();
+        return snapshot.processor().clearAbortedTxnSnapshot();
     }
 
     @Override
     public TransactionBufferStats generateSnapshotStats(boolean segmentStats) {
-        return snapshot.generateSnapshotStats(segmentStats);
+        return snapshot.processor().generateSnapshotStats(segmentStats);
     }
 
     @Override
@@ -201,6 +201,6 @@ final class BufferRecovery implements AbortedTxnProcessor {
         if (last != null) {
             last.close();
         }
-        return snapshot.closeAsync();
+        return snapshot.close();
     }
 }

@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
 import org.apache.bookkeeper.mledger.ManagedLedgerFactory;
+import org.apache.bookkeeper.mledger.impl.ManagedLedgerFactoryImpl;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.transaction.coordinator.TransactionCoordinatorID;
 import org.apache.pulsar.transaction.coordinator.TransactionMetadataStore;
@@ -52,6 +53,9 @@ public final class CoordinatorProvider implements TransactionMetadataStoreProvid
                 LOG.warn(
                         "Transaction coordinators are not supervised: Ack Recovery cannot find the broker of a coordinator"
                                 + " in this version of Pulsar");
+            }
+            if (!(factory instanceof ManagedLedgerFactoryImpl) && !reported.getAndSet(true)) {
+                LOG.warn("Transaction coordinators are not supervised: their logs are not stored in BookKeeper");
             }
             Optional<BrokerSupervision> supervision =
                     Optional.ofNullable(broker).flatMap(BrokerSupervisions::active);

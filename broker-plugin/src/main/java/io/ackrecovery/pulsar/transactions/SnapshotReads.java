@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -12,8 +13,7 @@ import org.apache.bookkeeper.mledger.Position;
 
 /**
  * Reads the snapshots of transaction buffers, one at a time in each namespace: Pulsar 4 has one reader per namespace, and two reads at the
- * same time can take each other's snapshots. If a read fails, all that wait for it fail too, because a read that times out blocks the
- * reader for 30 seconds. Thread-safe.
+ * same time can take each other's snapshots. Thread-safe.
  */
 final class SnapshotReads {
 
@@ -36,30 +36,38 @@ final class SnapshotReads {
         return read.answer();
     }
 
-    private void run(String namespace, Read read) {
-        Stages.call(read.call()).whenComplete((position, failure) -> {
-            List<Read> failed = List.of();
-            Read next;
-            synchronized (this) {
-                Queue<Read> queue = waiting.get(namespace);
-                if (failure != null) {
-                    failed = List.copyOf(queue);
-                    queue.clear();
-                }
-                next = queue.poll();
-                if (next == null) {
-                    waiting.remove(namespace);
-                }
+    /** For a failure that concerns the whole namespace. Each read would need 30 seconds to find it. */
+    void failWaiting(String namespace, Throwable failure) {
+        List<Read> failed;
+        synchronized (this) {
+            Queue<Read> queue = waiting.getOrDefault(namespace, new ArrayDeque<>());
+            failed = List.copyOf(queue);
+            queue.clear();
+        }
+        failed.forEach(read -> read.answer().completeExceptionally(failure));
+    }
+
+    /** A loop, because the reads of any number of closed topics fail at once. */
+    private void run(String namespace, Read first) {
+        for (Optional<Read> read = Optional.of(first); read.isPresent(); read = next(namespace)) {
+            CompletableFuture<Position> answer = read.get().answer();
+            CompletableFuture<Position> result = Stages.call(read.get().call());
+            if (!result.isDone()) {
+                result.whenComplete((position, failure) -> {
+                    next(namespace).ifPresent(following -> run(namespace, following));
+                    Stages.forward(result, answer);
+                });
+                return;
             }
-            if (next != null) {
-                run(namespace, next);
-            }
-            if (failure == null) {
-                read.answer().complete(position);
-            } else {
-                read.answer().completeExceptionally(failure);
-                failed.forEach(other -> other.answer().completeExceptionally(failure));
-            }
-        });
+            Stages.forward(result, answer);
+        }
+    }
+
+    private synchronized Optional<Read> next(String namespace) {
+        Optional<Read> next = Optional.ofNullable(waiting.get(namespace).poll());
+        if (next.isEmpty()) {
+            waiting.remove(namespace);
+        }
+        return next;
     }
 }

@@ -120,15 +120,20 @@ public final class TransactionClient implements AutoCloseable {
 
     /** Sends {@code count} numbers starting with {@code first} in the transaction. */
     public void produce(String topic, Transaction transaction, int first, int count) throws PulsarClientException {
-        try (Producer<Integer> producer = client.newProducer(Schema.INT32)
-                .topic(topic)
-                .enableBatching(false)
-                .sendTimeout(0, TimeUnit.SECONDS)
-                .create()) {
+        try (Producer<Integer> producer = producer(topic)) {
             for (int i = first; i < first + count; i++) {
                 producer.newMessage(transaction).value(i).send();
             }
         }
+    }
+
+    /** A producer that can send in transactions. */
+    public Producer<Integer> producer(String topic) throws PulsarClientException {
+        return client.newProducer(Schema.INT32)
+                .topic(topic)
+                .enableBatching(false)
+                .sendTimeout(0, TimeUnit.SECONDS)
+                .create();
     }
 
     /** Ends a transaction that another client has begun. */

@@ -36,6 +36,7 @@ final class Replay {
     private final LogSlot slot;
     private final SuspectEntry suspectEntry;
 
+    private Optional<LogPosition> startingPoint = Optional.empty();
     private LogPosition next;
     private LogPosition end;
     private LogPosition lastApplied = LogPosition.EARLIEST;
@@ -125,6 +126,11 @@ final class Replay {
 
     /** The log was opened. The first call determines where the replay begins; later calls never move the end back. */
     void opened(PendingAckLog log) {
+        if (next != null && !startingPoint.equals(log.startingPoint())) {
+            throw new IllegalStateException("log " + log.name()
+                    + " was opened again with another starting point: recover it with a new target");
+        }
+        startingPoint = log.startingPoint();
         next = next == null || log.first().isAfter(next) ? log.first() : next;
         end = end == null || log.end().isAfter(end) ? log.end() : end;
         expected = Math.max(expected, log.size());

@@ -1,14 +1,17 @@
 package io.ackrecovery.store.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ackrecovery.log.ApprovedGaps;
+import io.ackrecovery.log.ForwardingLog;
 import io.ackrecovery.log.LedgerLost;
 import io.ackrecovery.log.LogBatch;
 import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.supervisor.status.Gap;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
@@ -36,6 +39,23 @@ class ReplayTest {
         replay.opened(log(at(1, 3), at(2, 9)));
         replay.opened(log(at(2, 0), at(2, 9)));
         assertThat(replay.next()).isEqualTo(at(2, 0));
+    }
+
+    @Test
+    void doesNotContinueFromAnotherStartingPoint() {
+        replay.opened(startingAfter(at(1, 2)));
+        replay.opened(startingAfter(at(1, 2)));
+        assertThatThrownBy(() -> replay.opened(startingAfter(at(2, 0)))).isInstanceOf(IllegalStateException.class);
+        assertThat(replay.next()).isEqualTo(at(1, 3));
+    }
+
+    private static PendingAckLog startingAfter(LogPosition start) {
+        return new ForwardingLog(log(start.next(), at(2, 9))) {
+            @Override
+            public Optional<LogPosition> startingPoint() {
+                return Optional.of(start);
+            }
+        };
     }
 
     @Test

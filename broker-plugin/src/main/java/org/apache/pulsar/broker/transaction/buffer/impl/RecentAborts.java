@@ -56,8 +56,8 @@ public final class RecentAborts {
         aborted.put(transaction, now);
     }
 
-    private synchronized void remove(TxnID transaction) {
-        aborted.remove(transaction);
+    synchronized boolean remove(TxnID transaction) {
+        return aborted.remove(transaction) != null;
     }
 
     public synchronized boolean contains(TxnID transaction) {

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedList;
 import java.util.Map;
 import java.util.Set;
@@ -11,7 +12,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.commons.collections4.map.LinkedMap;
-import org.apache.pulsar.broker.service.BrokerServiceException.NotAllowedException;
 import org.apache.pulsar.broker.service.BrokerServiceException.ServiceUnitNotReadyException;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
 import org.apache.pulsar.broker.transaction.buffer.AbortedTxnProcessor;
@@ -21,25 +21,34 @@ import org.apache.pulsar.client.api.transaction.TxnID;
  * Pulsar's own transaction buffer, except that it receives the result of a supervised recovery, which can stop and continue. In Pulsar's
  * package, because the constructor for another {@link AbortedTxnProcessor} is not public.
  *
- * <p>While the recovery is stopped, messages outside transactions are accepted, transactional ones are refused with the reason, and
- * consumers wait.
+ * <p>It refuses no message. A refusal overtakes the receipts of earlier messages, so that the producer sends them
+ * again, and deduplication then confirms the refused one without storing it.
  */
 public final class SupervisedTransactionBuffer extends TopicTransactionBuffer {
 
     private static final Field ONGOING = field(LinkedMap.class);
     private static final Field PENDING = field(LinkedList.class);
 
+    /** A low-water mark that ends no other transaction. */
+    private static final long KEEP_OTHERS = Long.MIN_VALUE;
+
+    /** Takes a waiting message out of Pulsar's queue. Never reaches a producer. */
+    private static final Exception DEQUEUED = new Exception("dequeued");
+
     private final PersistentTopic topic;
-    private final RecentAborts aborts;
+    /** Aborts for which Pulsar wrote no marker, because the topic had no transactional message yet. */
+    private final RecentAborts unrecorded;
+
     private final Set<TxnID> inDoubt = ConcurrentHashMap.newKeySet();
     private final CompletableFuture<Void> decided = new CompletableFuture<>();
     private volatile String stopped;
+    private volatile boolean storesWhileStopped;
 
     public SupervisedTransactionBuffer(
             PersistentTopic topic, AbortedTxnProcessor processor, AbortedTxnProcessor.SnapshotType type) {
         super(topic, processor, type);
         this.topic = topic;
-        aborts = RecentAborts.of(topic.getBrokerService().getPulsar());
+        unrecorded = RecentAborts.of(topic.getBrokerService().getPulsar());
     }
 
     /** Whether this version of Pulsar has the private members that this class needs. */
@@ -62,24 +71,37 @@ public final class SupervisedTransactionBuffer extends TopicTransactionBuffer {
      */
     @SuppressWarnings("unchecked") // The type of a private field.
     public synchronized void recovered(Map<TxnID, Position> open, Set<TxnID> doubtful) {
-        stopped = null;
+        resume();
         inDoubt.addAll(doubtful);
-        if (!open.isEmpty()) {
-            ((LinkedMap<TxnID, Position>) read(ONGOING)).putAll(open);
-            updateMaxReadPosition(
-                    topic.getManagedLedger()
-                            .getPreviousPosition(open.values().iterator().next()),
-                    false);
+        LinkedMap<TxnID, Position> ongoing = (LinkedMap<TxnID, Position>) read(ONGOING);
+        // Messages that were stored during a stop may lie after the end of the replay.
+        Map<TxnID, Position> all = new HashMap<>(ongoing);
+        all.keySet().removeIf(transaction -> isTxnAborted(transaction, null));
+        all.putAll(open);
+        ongoing.clear();
+        all.entrySet().stream()
+                .sorted(Map.Entry.comparingByValue())
+                .forEach(first -> ongoing.put(first.getKey(), first.getValue()));
+        if (!ongoing.isEmpty()) {
+            updateMaxReadPosition(topic.getManagedLedger().getPreviousPosition(ongoing.getValue(0)), false);
         }
     }
 
-    /** The recovery has stopped. Refuses transactional messages, also those that wait, until {@link #resume}. */
+    /** The recovery has stopped. No transaction can end, and consumers wait, until {@link #resume}. */
     public void stop(String reason) {
         stopped = reason;
+    }
+
+    /**
+     * Stores transactional messages, also those that wait, until {@link #resume}. Otherwise later messages outside
+     * transactions overtake them, and an unload drops them. Call this only if every later load will replay the topic.
+     */
+    public void storeWhileStopped() {
         LinkedList<?> pending = (LinkedList<?>) read(PENDING);
         synchronized (pending) {
+            storesWhileStopped = true;
             while (!pending.isEmpty()) {
-                fail(pending.poll(), new NotAllowedException(reason));
+                dequeue(pending.poll());
             }
         }
     }
@@ -87,6 +109,7 @@ public final class SupervisedTransactionBuffer extends TopicTransactionBuffer {
     /** The recovery continues: transactional messages wait for its end. */
     public void resume() {
         stopped = null;
+        storesWhileStopped = false;
     }
 
     private Object read(Field field) {
@@ -97,22 +120,43 @@ public final class SupervisedTransactionBuffer extends TopicTransactionBuffer {
         }
     }
 
-    private static void fail(Object message, Exception refusal) {
+    private static void dequeue(Object message) {
         try {
             Method fail = message.getClass().getDeclaredMethod("fail", Throwable.class);
             fail.setAccessible(true);
-            fail.invoke(message, refusal);
+            fail.invoke(message, DEQUEUED);
         } catch (ReflectiveOperationException impossible) {
-            throw new LinkageError("Cannot refuse a message that waits for the transaction buffer", impossible);
+            throw new LinkageError("Cannot dequeue a message that waits for the transaction buffer", impossible);
         }
     }
 
     @Override
     public CompletableFuture<Position> appendBufferToTxn(TxnID transaction, long sequenceId, ByteBuf message) {
-        String reason = aborts.contains(transaction) ? "Transaction " + transaction + " was aborted" : stopped;
-        return reason == null
-                ? super.appendBufferToTxn(transaction, sequenceId, message)
-                : CompletableFuture.failedFuture(new NotAllowedException(reason));
+        CompletableFuture<Position> stored = checkIfInitializing()
+                ? appendDuringRecovery(transaction, sequenceId, message)
+                : super.appendBufferToTxn(transaction, sequenceId, message);
+        stored.thenRun(() -> abortIfLate(transaction));
+        return stored;
+    }
+
+    private CompletableFuture<Position> appendDuringRecovery(TxnID transaction, long sequenceId, ByteBuf message) {
+        synchronized (read(PENDING)) {
+            if (storesWhileStopped) {
+                return internalAppendBufferToTxn(transaction, message, sequenceId);
+            }
+            CompletableFuture<Position> queued = super.appendBufferToTxn(transaction, sequenceId, message);
+            message.retain();
+            return queued.exceptionallyCompose(failure ->
+                            failure == DEQUEUED ? internalAppendBufferToTxn(transaction, message, sequenceId) : queued)
+                    .whenComplete((position, failure) -> message.release());
+        }
+    }
+
+    /** The message has opened its transaction again. If this abort fails, the low-water mark ends it, as in Pulsar. */
+    private void abortIfLate(TxnID transaction) {
+        if (unrecorded.remove(transaction)) {
+            abort(transaction, KEEP_OTHERS);
+        }
     }
 
     /** Clients ask this before they ask for the last message, and would get no answer. */
@@ -146,7 +190,7 @@ public final class SupervisedTransactionBuffer extends TopicTransactionBuffer {
         if (inDoubt.contains(transaction) && transaction.getLeastSigBits() <= lowWaterMark) {
             return decided;
         }
-        return aborts.add(transaction, () -> abort(transaction, lowWaterMark)).thenRun(() -> decided(transaction));
+        return abort(transaction, lowWaterMark).thenRun(() -> decided(transaction));
     }
 
     /**
@@ -155,8 +199,12 @@ public final class SupervisedTransactionBuffer extends TopicTransactionBuffer {
      */
     private CompletableFuture<Void> abort(TxnID transaction, long lowWaterMark) {
         return getTransactionBufferFuture()
-                .thenCompose(ready ->
-                        checkIfReady() || checkIfNoSnapshot() ? super.abortTxn(transaction, lowWaterMark) : notReady())
+                .thenCompose(ready -> {
+                    if (checkIfNoSnapshot()) {
+                        return unrecorded.add(transaction, () -> super.abortTxn(transaction, lowWaterMark));
+                    }
+                    return checkIfReady() ? super.abortTxn(transaction, lowWaterMark) : notReady();
+                })
                 .thenCompose(aborted -> checkIfClosed() ? notReady() : CompletableFuture.completedFuture(null));
     }
 
@@ -173,7 +221,6 @@ public final class SupervisedTransactionBuffer extends TopicTransactionBuffer {
 
     /** An operator ends a transaction that is in doubt on this topic. */
     public CompletableFuture<Void> decide(TxnID transaction, boolean commit) {
-        long keepOthers = Long.MIN_VALUE;
-        return commit ? commitTxn(transaction, keepOthers) : abortTxn(transaction, keepOthers);
+        return commit ? commitTxn(transaction, KEEP_OTHERS) : abortTxn(transaction, KEEP_OTHERS);
     }
 }

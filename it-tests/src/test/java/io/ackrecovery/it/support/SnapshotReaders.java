@@ -1,0 +1,71 @@
+package io.ackrecovery.it.support;
+
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import org.apache.pulsar.broker.PulsarService;
+import org.apache.pulsar.broker.service.SystemTopicTxnBufferSnapshotService;
+import org.apache.pulsar.broker.systopic.SystemTopicClient;
+
+/** Lets a broker's reads of the snapshots of transaction buffers fail or wait. Affects only new readers. */
+public final class SnapshotReaders {
+
+    private final AtomicInteger failures = new AtomicInteger();
+    private volatile CompletableFuture<Void> released = CompletableFuture.completedFuture(null);
+
+    public SnapshotReaders(PulsarService broker) throws ReflectiveOperationException {
+        var services = broker.getTransactionBufferSnapshotServiceFactory();
+        for (Object service :
+                List.of(services.getTxnBufferSnapshotService(), services.getTxnBufferSnapshotIndexService())) {
+            Interception.setField(SystemTopicTxnBufferSnapshotService.class, "clients", service, new Clients());
+        }
+    }
+
+    public void fail(int reads) {
+        failures.set(reads);
+    }
+
+    /** Reads that do not fail wait until {@link #heal}. */
+    public void hold() {
+        released = new CompletableFuture<>();
+    }
+
+    public void heal() {
+        failures.set(0);
+        released.complete(null);
+    }
+
+    private final class Clients extends ConcurrentHashMap<Object, Object> {
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        public Object computeIfAbsent(Object namespace, Function<? super Object, ?> create) {
+            return Interception.wrap(
+                    SystemTopicClient.class,
+                    super.computeIfAbsent(namespace, create),
+                    SnapshotReaders.this::onClientCall);
+        }
+    }
+
+    private Object onClientCall(Object client, Method method, Object[] arguments) throws Throwable {
+        Object answer = Interception.proceed(client, method, arguments);
+        return method.getName().equals("newReaderAsync")
+                ? ((CompletableFuture<?>) answer)
+                        .thenApply(
+                                reader -> Interception.wrap(SystemTopicClient.Reader.class, reader, this::onReaderCall))
+                : answer;
+    }
+
+    private Object onReaderCall(Object reader, Method method, Object[] arguments) throws Throwable {
+        if (!method.getName().equals("hasMoreEventsAsync")) {
+            return Interception.proceed(reader, method, arguments);
+        }
+        return failures.getAndDecrement() > 0
+                ? CompletableFuture.failedFuture(new TimeoutException("no answer"))
+                : released.thenCompose(none -> ((SystemTopicClient.Reader<?>) reader).hasMoreEventsAsync());
+    }
+}
