@@ -57,21 +57,37 @@ public final class BatchReads implements AutoCloseable {
         return settings;
     }
 
-    /** The client for reading this ledger in batches; empty if the ledger must be read entry by entry. Never fails. */
-    CompletableFuture<Optional<BookKeeper>> clientFor(long ledger) {
+    /**
+     * The client for reading this ledger in batches; empty if the ledger must be read entry by entry. Never fails.
+     *
+     * @param owner the client of the ledger's log, which may use another BookKeeper cluster
+     */
+    CompletableFuture<Optional<BookKeeper>> clientFor(long ledger, org.apache.bookkeeper.client.api.BookKeeper owner) {
         if (!settings.batches()) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         return Stages.call(this::client)
                 .thenCompose(batchClient -> batchClient
                         .getLedgerMetadata(ledger)
-                        .thenCompose(metadata -> allSupportBatches(batchClient, metadata))
+                        .thenCompose(metadata -> owner == batchClient
+                                ? allSupportBatches(batchClient, metadata)
+                                : owner.getLedgerMetadata(ledger)
+                                        .thenCompose(own -> isSameLedger(own, metadata)
+                                                ? allSupportBatches(batchClient, metadata)
+                                                : CompletableFuture.completedFuture(false)))
                         .thenApply(all -> all ? Optional.of(batchClient) : Optional.<BookKeeper>empty()))
                 .completeOnTimeout(Optional.empty(), settings.batchTimeout().toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionally(failure -> {
                     LOG.debug("Cannot read ledger in batches: ledger={}", ledger, failure);
                     return Optional.empty();
                 });
+    }
+
+    /** Ledger ids are unique only within one BookKeeper cluster. */
+    private static boolean isSameLedger(LedgerMetadata one, LedgerMetadata other) {
+        return one.getAllEnsembles().equals(other.getAllEnsembles())
+                && one.getCtime() == other.getCtime()
+                && one.getLength() == other.getLength();
     }
 
     private synchronized CompletableFuture<BookKeeper> client() {

@@ -42,6 +42,9 @@ abstract class BookKeeperLog implements PendingAckLog {
     /** Offloaded copies of ledgers that the bookies have deleted since the log was opened. */
     private final Map<Long, Offloaded> offloadedSinceOpen = new ConcurrentHashMap<>();
 
+    /** Ledgers whose offloaded copy is lost, but which the bookies may still have. */
+    private final Set<Long> lostCopies = ConcurrentHashMap.newKeySet();
+
     private final AtomicReference<CompletableFuture<Void>> closed = new AtomicReference<>();
 
     BookKeeperLog(LedgerOpener opener, LedgerChain chain, LogPosition markDelete, Set<Long> abandoned) {
@@ -142,10 +145,10 @@ abstract class BookKeeperLog implements PendingAckLog {
         return next;
     }
 
-    /** The offloaded copy, if the bookies no longer have the ledger. */
+    /** The offloaded copy, if it has priority or the bookies no longer have the ledger. */
     private Optional<Offloaded> offloadedCopy(Ledger ledger) {
         return Optional.ofNullable(offloadedSinceOpen.get(ledger.id()))
-                .or(() -> ledger.offloaded().filter(Offloaded::only));
+                .or(() -> opener.preferredCopy(ledger).filter(copy -> !lostCopies.contains(ledger.id())));
     }
 
     private CompletableFuture<LogBatch> readLedger(
@@ -211,6 +214,9 @@ abstract class BookKeeperLog implements PendingAckLog {
                 return read(chain.afterLedger(ledger.id()), limits);
             }
             Optional<Offloaded> copy = needed.get().offloaded();
+            if (wasOffloaded && copy.filter(Offloaded::only).isEmpty() && lostCopies.add(ledger.id())) {
+                return read(start, limits);
+            }
             if (copy.isEmpty() || wasOffloaded) {
                 return CompletableFuture.failedFuture(lost);
             }

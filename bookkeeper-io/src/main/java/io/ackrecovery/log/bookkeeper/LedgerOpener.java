@@ -6,13 +6,17 @@ import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Offloaded;
 import io.netty.buffer.ByteBuf;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ToIntFunction;
 import org.apache.bookkeeper.client.api.BookKeeper;
 import org.apache.bookkeeper.client.api.OpenBuilder;
 import org.apache.bookkeeper.client.api.ReadHandle;
+import org.apache.bookkeeper.mledger.LedgerOffloader;
 import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
 import org.apache.bookkeeper.mledger.impl.NullLedgerOffloader;
+import org.apache.pulsar.common.policies.data.OffloadPolicies;
+import org.apache.pulsar.common.policies.data.OffloadedReadPriority;
 import org.apache.pulsar.common.protocol.Commands;
 
 /**
@@ -59,7 +63,7 @@ record LedgerOpener(
     CompletableFuture<LedgerReader> open(Ledger ledger, int entriesPerRead) {
         return ledger.entries() <= entriesPerRead
                 ? open(ledger, client, withoutBatches())
-                : batches.clientFor(ledger.id())
+                : batches.clientFor(ledger.id(), client)
                         .thenCompose(found -> found.isPresent()
                                 ? open(ledger, found.get(), batches.settings())
                                 : open(ledger, client, withoutBatches()));
@@ -94,6 +98,21 @@ record LedgerOpener(
                 .withLedgerId(ledger)
                 .withDigestType(config.getDigestType())
                 .withPassword(config.getPassword());
+    }
+
+    /** The copy in tiered storage, if a managed ledger would read it instead of the bookies. */
+    Optional<Offloaded> preferredCopy(Ledger ledger) {
+        return ledger.offloaded().filter(copy -> copy.only() || prefersTieredStorage());
+    }
+
+    private boolean prefersTieredStorage() {
+        LedgerOffloader offloader = config.getLedgerOffloader();
+        if (offloader == null || offloader == NullLedgerOffloader.INSTANCE) {
+            return false;
+        }
+        OffloadPolicies policies = offloader.getOffloadPolicies();
+        return policies == null
+                || policies.getManagedLedgerOffloadedReadPriority() != OffloadedReadPriority.BOOKKEEPER_FIRST;
     }
 
     CompletableFuture<LedgerReader> openOffloaded(String log, Ledger ledger, Offloaded copy) {

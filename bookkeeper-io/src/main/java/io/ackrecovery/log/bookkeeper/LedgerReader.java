@@ -23,6 +23,10 @@ final class LedgerReader {
     private final ReadHandle handle;
     private final Duration batchTimeout;
     private final ToIntFunction<ByteBuf> neededBytes;
+
+    /** Of the whole ledger; 0 if unknown. The entries that were read last say little about the next ones. */
+    private final long ledgerAverageBytes;
+
     private volatile boolean batches;
     private volatile long averageBytes;
 
@@ -41,6 +45,8 @@ final class LedgerReader {
         batchTimeout = settings.batchTimeout();
         this.handle = handle;
         this.averageBytes = averageBytes;
+        ledgerAverageBytes =
+                averageBytes > 0 ? averageBytes : handle.getLength() / Math.max(1, handle.getLastAddConfirmed() + 1);
         batches = settings.batches() && !isStriped(handle.getLedgerMetadata());
     }
 
@@ -55,7 +61,7 @@ final class LedgerReader {
     /** The number of entries to request; at least 1. */
     int entriesPerRead(long available, int maxEntries, int maxBytes) {
         long average = averageBytes;
-        long bySize = average == 0 ? 1 : Math.max(1, maxBytes / average);
+        long bySize = average == 0 ? 1 : Math.max(1, maxBytes / Math.max(average, ledgerAverageBytes));
         return (int) Math.min(Math.min(available, maxEntries), bySize);
     }
 

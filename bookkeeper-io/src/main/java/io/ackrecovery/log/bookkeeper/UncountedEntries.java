@@ -2,7 +2,6 @@ package io.ackrecovery.log.bookkeeper;
 
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Ledger;
-import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Offloaded;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.bookkeeper.mledger.ManagedLedger;
@@ -30,8 +29,8 @@ record UncountedEntries(ManagedLedger topic, LedgerOpener opener) {
                 .thenApply(ledgers -> new LedgerChain(topic.getName(), end(ledgers, confirmed), ledgers));
     }
 
-    private static boolean isOnBookies(Ledger ledger) {
-        return ledger.offloaded().filter(Offloaded::only).isEmpty();
+    private boolean isOnBookies(Ledger ledger) {
+        return opener.preferredCopy(ledger).isEmpty();
     }
 
     /** Never lowers the count: a loss is reported by the read that needs the entries. */

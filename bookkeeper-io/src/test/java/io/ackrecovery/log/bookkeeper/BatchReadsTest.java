@@ -48,14 +48,14 @@ class BatchReadsTest {
             return CompletableFuture.completedFuture(own);
         });
 
-        assertThat(Answers.of(batches.clientFor(ledger))).containsSame(own);
-        assertThat(Answers.of(batches.clientFor(ledger))).containsSame(own);
+        assertThat(Answers.of(batches.clientFor(ledger, logs.client))).containsSame(own);
+        assertThat(Answers.of(batches.clientFor(ledger, logs.client))).containsSame(own);
         assertThat(created).hasValue(1);
 
         batches.close();
 
         await().until(() -> own.getClientCtx().isClientClosed());
-        assertThat(Answers.of(batches.clientFor(ledger))).isEmpty();
+        assertThat(Answers.of(batches.clientFor(ledger, logs.client))).isEmpty();
     }
 
     @Test
@@ -67,15 +67,15 @@ class BatchReadsTest {
                         ? CompletableFuture.failedFuture(new IllegalStateException("not yet"))
                         : CompletableFuture.completedFuture(logs.client));
 
-        assertThat(Answers.of(batches.clientFor(ledger))).isEmpty();
-        assertThat(Answers.of(batches.clientFor(ledger))).isPresent();
+        assertThat(Answers.of(batches.clientFor(ledger, logs.client))).isEmpty();
+        assertThat(Answers.of(batches.clientFor(ledger, logs.client))).isPresent();
     }
 
     @Test
     void timesOutIfNoClientIsCreated() {
         BatchReads batches = new BatchReads(READS, CompletableFuture::new);
 
-        assertThat(Answers.of(batches.clientFor(ledger))).isEmpty();
+        assertThat(Answers.of(batches.clientFor(ledger, logs.client))).isEmpty();
     }
 
     @Test
@@ -83,12 +83,12 @@ class BatchReadsTest {
         BatchReads batches = BatchReads.through(logs.client, READS);
         logs.bookKeeper.stopAllBookies();
         try {
-            assertThat(Answers.of(batches.clientFor(ledger))).isEmpty();
+            assertThat(Answers.of(batches.clientFor(ledger, logs.client))).isEmpty();
         } finally {
             logs.bookKeeper.startAllBookies();
         }
 
-        await().until(() -> Answers.of(batches.clientFor(ledger)).isPresent());
+        await().until(() -> Answers.of(batches.clientFor(ledger, logs.client)).isPresent());
     }
 
     @Test
@@ -97,6 +97,6 @@ class BatchReadsTest {
             throw new AssertionError("created a client");
         });
 
-        assertThat(Answers.of(batches.clientFor(ledger))).isEmpty();
+        assertThat(Answers.of(batches.clientFor(ledger, logs.client))).isEmpty();
     }
 }
