@@ -101,7 +101,7 @@
       </modules>
     </profile>
     <profile>
-      <!-- Copies the dependencies for bin/fault-test. -->
+      <!-- Copies the dependencies for bin/fault-test and bin/differential-test. -->
       <id>benchmark</id>
       <build>
         <plugins>
@@ -186,10 +186,13 @@
             <testInclude>io/ackrecovery/lines/**</testInclude>
             <testInclude>io/ackrecovery/benchmark/LineBenchmark.java</testInclude>
             <testInclude>io/ackrecovery/faults/**</testInclude>
+            <testInclude>io/ackrecovery/differential/**</testInclude>
           </testIncludes>
           <testExcludes>
             <testExclude>io/ackrecovery/faults/*Test.java</testExclude>
             <testExclude>io/ackrecovery/faults/*IT.java</testExclude>
+            <testExclude>io/ackrecovery/differential/*Test.java</testExclude>
+            <testExclude>io/ackrecovery/differential/*IT.java</testExclude>
           </testExcludes>
         </configuration>
       </plugin>

@@ -1,0 +1,111 @@
+package io.ackrecovery.differential;
+
+import io.ackrecovery.it.support.BrokerCluster;
+import io.ackrecovery.it.support.Interception;
+import io.ackrecovery.it.support.Metrics;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.apache.pulsar.broker.PulsarServerException;
+import org.apache.pulsar.broker.PulsarService;
+import org.apache.pulsar.broker.ServiceConfiguration;
+import org.apache.pulsar.client.admin.PulsarAdmin;
+import org.apache.pulsar.client.api.PulsarClient;
+import org.apache.pulsar.client.api.transaction.TransactionCoordinatorClient;
+import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.client.impl.PulsarClientImpl;
+import org.apache.pulsar.common.util.FieldParser;
+
+/** One broker in this JVM, from its start to its kill, with a client. Blocking. */
+final class Broker {
+
+    static final String NAMESPACE = "public/default";
+
+    /** With these settings, an idle log is due for a checkpoint after {@link #ENTRIES_FOR_CHECKPOINT} entries. */
+    private static final Map<String, String> EARLY_CHECKPOINTS =
+            Map.of("ackRecoveryCheckpointMinEntries", "100", "ackRecoveryCheckpointInterval", "100ms");
+
+    static final int ENTRIES_FOR_CHECKPOINT = 5;
+
+    private final PulsarService service;
+    private final PulsarClientImpl client;
+    private final boolean plugin;
+
+    Broker(BrokerCluster cluster, boolean plugin, Map<String, String> settings) throws Exception {
+        this.plugin = plugin;
+        service = cluster.start(plugin ? BrokerCluster.OURS : BrokerCluster.STOCK, conf -> configure(conf, settings));
+        // Takes the bundle. A client's lookup could also load all its topics.
+        admin().lookups().lookupTopic(NAMESPACE + "/any");
+        client = (PulsarClientImpl) PulsarClient.builder()
+                .serviceUrl(service.getBrokerServiceUrl())
+                .operationTimeout((int) Wait.LIMIT.toSeconds(), TimeUnit.SECONDS)
+                .enableTransaction(true)
+                .build();
+    }
+
+    private static void configure(ServiceConfiguration conf, Map<String, String> settings) {
+        ServiceConfiguration defaults = new ServiceConfiguration();
+        conf.setAcknowledgmentAtBatchIndexLevelEnabled(defaults.isAcknowledgmentAtBatchIndexLevelEnabled());
+        conf.setManagedLedgerMaxEntriesPerLedger(defaults.getManagedLedgerMaxEntriesPerLedger());
+        conf.setManagedLedgerMinLedgerRolloverTimeMinutes(defaults.getManagedLedgerMinLedgerRolloverTimeMinutes());
+        conf.setNumTransactionReplayThreadPoolSize(defaults.getNumTransactionReplayThreadPoolSize());
+        BrokerCluster.keepMessages(conf);
+        conf.setActiveConsumerFailoverDelayTimeMillis(0);
+        // A WireConsumer answers no pings.
+        conf.setKeepAliveIntervalSeconds(0);
+        // A commit that the coordinator repeats because the machine is busy would be a step that no seed has.
+        conf.setTransactionBufferClientOperationTimeoutInMills(Wait.LIMIT.toMillis());
+        FieldParser.update(settings, conf);
+        conf.getProperties().putAll(EARLY_CHECKPOINTS);
+        conf.getProperties().putAll(settings);
+    }
+
+    boolean hasPlugin() {
+        return plugin;
+    }
+
+    PulsarService service() {
+        return service;
+    }
+
+    PulsarAdmin admin() throws PulsarServerException {
+        return service.getAdminClient();
+    }
+
+    PulsarClient client() {
+        return client;
+    }
+
+    TransactionCoordinatorClient coordinator() {
+        return client.getTcClient();
+    }
+
+    TxnID begin() throws Exception {
+        return Wait.get(coordinator().newTransactionAsync(1, TimeUnit.HOURS));
+    }
+
+    /** The checkpoints that this broker has completed. */
+    long checkpoints() throws Exception {
+        return Metrics.ofPlugin(service.getWebServiceAddress()).entrySet().stream()
+                .filter(sample -> sample.getKey().matches("ack_recovery_checkpoints_total.*\"shortened\".*"))
+                .mapToLong(sample -> sample.getValue().longValue())
+                .findAny()
+                .orElseThrow(() -> new IllegalStateException(
+                        "the plug-in is not active; check that this jar knows each ackRecovery setting"));
+    }
+
+    /**
+     * Cuts the broker off from the metadata store and the bookies, and only then releases its threads. Storage is left
+     * as after the end of a process: no ledger is closed and no cursor is written.
+     */
+    void kill() throws Exception {
+
+        service.getLocalMetadataStore().close();
+        service.getBookKeeperClient().close();
+        client.closeAsync();
+        // Closing would wait five seconds for its retries.
+        Object coordination = service.getCoordinationService();
+        ((ExecutorService) Interception.field(coordination.getClass(), "executor", coordination)).shutdownNow();
+        Wait.get(service.closeAsync().exceptionally(withoutStorage -> null));
+    }
+}

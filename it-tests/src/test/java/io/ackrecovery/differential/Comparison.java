@@ -1,0 +1,97 @@
+package io.ackrecovery.differential;
+
+import io.ackrecovery.differential.Answer.Done;
+import io.ackrecovery.differential.Answer.Refused;
+import io.ackrecovery.differential.Verdict.BothRight;
+import io.ackrecovery.differential.Verdict.Failure;
+import io.ackrecovery.differential.Verdict.Kind;
+import io.ackrecovery.differential.Verdict.KnownDefects;
+import io.ackrecovery.differential.Verdict.OnlyStockWrong;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.stream.IntStream;
+
+/** The answers of both brokers to a sequence. A list ends early after {@link Failed}. */
+record Comparison(Sequence sequence, List<Answer> stock, List<Answer> ours) {
+
+    private record Finding(int index, Deviation deviation, Set<Defect> causes) {}
+
+    Verdict verdict() {
+        List<Finding> ofStock = findings(stock);
+        Set<Defect> defects = EnumSet.noneOf(Defect.class);
+        for (Finding finding : findings(ours)) {
+            if (isComparable(finding) && !isShared(finding, ofStock)) {
+                return new Failure(Kind.WORSE_THAN_STOCK, finding.index(), finding.deviation(), finding.causes());
+            }
+            if (finding.causes().isEmpty()) {
+                return new Failure(Kind.UNNAMED_DEFECT, finding.index(), finding.deviation(), Set.of());
+            }
+            defects.addAll(finding.causes());
+        }
+        if (!defects.isEmpty()) {
+            return new KnownDefects(defects);
+        }
+        return ofStock.isEmpty() ? new BothRight() : new OnlyStockWrong();
+    }
+
+    private List<Finding> findings(List<Answer> answers) {
+        Model model = new Model(sequence.topic(), sequence.settings());
+        Exposure exposure = new Exposure(sequence, model);
+        List<Operation> operations = sequence.operations();
+        List<Finding> findings = new ArrayList<>();
+        for (int i = 0; i < answers.size(); i++) {
+            exposure.apply(operations.get(i), answers.get(i));
+            for (Deviation deviation : model.check(operations.get(i), answers.get(i))) {
+                findings.add(new Finding(i, deviation, exposure.explain(deviation)));
+            }
+            model.apply(operations.get(i), answers.get(i));
+        }
+        return findings;
+    }
+
+    /** Once only one broker has accepted an acknowledgement, they no longer run the same history. */
+    private boolean isComparable(Finding finding) {
+        Model model = new Model(sequence.topic(), sequence.settings());
+        List<Operation> operations = sequence.operations();
+        return finding.index() < stock.size()
+                && IntStream.range(0, finding.index())
+                        .allMatch(i -> stock.get(i) instanceof Refused == ours.get(i) instanceof Refused
+                                && model.ordinaryAcks(operations.get(i), stock.get(i))
+                                        .equals(model.ordinaryAcks(operations.get(i), ours.get(i))));
+    }
+
+    private static boolean isShared(Finding finding, List<Finding> ofStock) {
+        Deviation deviation = finding.deviation();
+        return ofStock.stream()
+                .filter(other -> other.index() == finding.index())
+                .map(Finding::deviation)
+                .anyMatch(other -> other.symptom() == deviation.symptom()
+                        && other.messages().containsAll(deviation.messages()));
+    }
+
+    /** The steps up to the failure, if there is one, with the answers. */
+    String describe() {
+        Verdict verdict = verdict();
+        StringJoiner lines = new StringJoiner("\n  ");
+        lines.add("Seed " + sequence.seed() + ": " + verdict);
+        lines.add(sequence.type() + (sequence.sendsBatchSize() ? "" : ", no batch_size") + ", " + sequence.settings());
+        lines.add(sequence.topic().toString());
+        int steps = verdict instanceof Failure failure ? failure.index() + 1 : ours.size();
+        for (int i = 0; i < steps; i++) {
+            lines.add("%2d %s%s"
+                    .formatted(sequence.numbers().get(i), sequence.operations().get(i), answers(i)));
+        }
+        return lines.toString();
+    }
+
+    private String answers(int index) {
+        Answer ofStock = stock.get(Math.min(index, stock.size() - 1));
+        if (!ofStock.equals(ours.get(index))) {
+            return " -> stock " + ofStock + ", ours " + ours.get(index);
+        }
+        return ofStock instanceof Done ? "" : " -> " + ofStock;
+    }
+}

@@ -1,0 +1,214 @@
+package io.ackrecovery.differential;
+
+import static io.ackrecovery.differential.Deviation.Symptom.WITHHELD;
+
+import io.ackrecovery.differential.Answer.Refused;
+import io.ackrecovery.differential.Operation.Ack;
+import io.ackrecovery.differential.Operation.AckUpTo;
+import io.ackrecovery.differential.Operation.Cursor;
+import io.ackrecovery.differential.Operation.End;
+import io.ackrecovery.differential.Operation.Ending;
+import io.ackrecovery.differential.Operation.Kill;
+import io.ackrecovery.differential.Operation.Reload;
+import io.ackrecovery.differential.Operation.Seek;
+import io.ackrecovery.differential.Operation.TxnAck;
+import io.ackrecovery.differential.Operation.TxnAckUpTo;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Follows a sequence and notes for each {@link Defect} the messages that have met its conditions. */
+final class Exposure {
+
+    /** An accepted acknowledgement in a transaction. */
+    private record Request(int transaction, Messages messages, boolean cumulative) {}
+
+    private final Sequence sequence;
+    private final Topic topic;
+    private final Model model;
+    private final Map<Defect, Messages> exposed = new EnumMap<>(Defect.class);
+    private final Map<Defect, Messages> atNextLoad = new EnumMap<>(Defect.class);
+    private final List<Request> open = new ArrayList<>();
+    private final List<Request> committed = new ArrayList<>();
+    private Messages ordinary = Messages.NONE;
+    private Messages partsInHandle = Messages.NONE;
+    private Messages clearedBySeek = Messages.NONE;
+    private Messages refusedCumulatively = Messages.NONE;
+
+    Exposure(Sequence sequence, Model model) {
+        this.sequence = sequence;
+        this.topic = sequence.topic();
+        this.model = model;
+    }
+
+    /** The defects that together account for the whole deviation, or none. */
+    Set<Defect> explain(Deviation deviation) {
+        Set<Defect> causes = EnumSet.noneOf(Defect.class);
+        Messages explained = Messages.NONE;
+        for (Defect defect : exposed.keySet()) {
+            if (defect.causes(deviation.symptom())
+                    && to(defect).intersects(deviation.messages().minus(explained))) {
+                causes.add(defect);
+                explained = explained.plus(to(defect));
+                if (deviation.followsFrom(explained)) {
+                    return causes;
+                }
+            }
+        }
+        return Set.of();
+    }
+
+    /** Call this before the model applies the operation. */
+    void apply(Operation operation, Answer answer) {
+        Messages acknowledged = model.ordinaryAcks(operation, answer);
+        ordinary = ordinary.plus(acknowledged);
+        afterLoad(Defect.LOAD_FORGETS_BATCH_INDEXES, topic.parts(acknowledged));
+        if (operation instanceof Ack && sequence.isShared()) {
+            partsInHandle = partsInHandle.plus(topic.parts(acknowledged));
+        } else if (operation instanceof AckUpTo) {
+            onMarkDelete(acknowledged);
+        } else if (operation instanceof TxnAck ack) {
+            onIndividualAck(ack, answer);
+        } else if (operation instanceof TxnAckUpTo ack) {
+            onCumulativeAck(ack, answer);
+        } else if (operation instanceof End end) {
+            onEnd(end);
+        } else if (operation instanceof Seek seek) {
+            onSeek(topic.from(seek.message()));
+        } else if (operation instanceof Reload reload) {
+            onReload(reload);
+        }
+    }
+
+    private void onIndividualAck(TxnAck ack, Answer answer) {
+        if (answer instanceof Refused) {
+            afterLoad(Defect.REPLAY_ACCEPTS_REFUSED_ACK, ack.messages());
+            return;
+        }
+        open.add(new Request(ack.transaction(), ack.messages(), false));
+        Messages conflicts = model.conflicts(ack);
+        for (Messages entry : topic.entriesOf(conflicts)) {
+            boolean wholeOverPart = ack.messages().containsAll(entry) && !conflicts.containsAll(entry);
+            boolean noSize = !ack.messages().containsAll(entry) && !sequence.sendsBatchSize();
+            Messages rest =
+                    entry.within(model.free().plus(model.pendingCumulatively().minus(conflicts)));
+            int words = rest.isEmpty() ? 0 : (rest.last() - entry.first()) / Long.SIZE + 1;
+            boolean omitted = conflicts.within(entry).first() >= entry.first() + words * Long.SIZE;
+            if (entry.size() > 1 && (wholeOverPart || noSize || omitted)) {
+                now(Defect.BATCH_CONFLICT_MISSED, conflicts.within(entry));
+            }
+        }
+    }
+
+    private void onCumulativeAck(TxnAckUpTo ack, Answer answer) {
+        Messages covered = topic.upTo(ack.message());
+        if (answer instanceof Refused) {
+            refusedCumulatively = refusedCumulatively.plus(covered);
+            afterLoad(Defect.REPLAY_ACCEPTS_REFUSED_ACK, topic.wholeEntries(covered));
+        } else {
+            open.add(new Request(ack.transaction(), covered, true));
+            afterLoad(
+                    Defect.REPLAY_WIDENS_CUMULATIVE_ACK,
+                    topic.wholeEntries(covered).minus(covered));
+        }
+    }
+
+    private void onEnd(End end) {
+        Messages heldCumulatively =
+                model.pendingCumulatively().plus(refusedCumulatively.within(to(Defect.REPLAY_ACCEPTS_REFUSED_ACK)));
+        List<Request> ended = open.stream()
+                .filter(request -> request.transaction() == end.transaction())
+                .toList();
+        open.removeAll(ended);
+        for (Request request : ended) {
+            if (!request.cumulative()
+                    && heldCumulatively.intersects(
+                            topic.partitionOf(request.messages().first()))) {
+                now(Defect.CUMULATIVE_ACK_HIDES_END, request.messages());
+            }
+            if (end.ending() == Ending.COMMIT) {
+                onCommit(request);
+            } else if (!request.cumulative() && !sequence.sendsBatchSize()) {
+                now(Defect.ABORT_NEEDS_BATCH_SIZE, topic.parts(request.messages()));
+            }
+        }
+        if (end.ending() != Ending.COMMIT) {
+            afterLoad(
+                    Defect.REPLAY_ABORTS_OTHER_TRANSACTION,
+                    messagesOf(open.stream().filter(Request::cumulative)));
+        }
+    }
+
+    private void onCommit(Request request) {
+        committed.add(request);
+        if (request.cumulative()) {
+            onMarkDelete(request.messages());
+        } else {
+            partsInHandle = partsInHandle.plus(topic.parts(request.messages()));
+        }
+    }
+
+    private void onMarkDelete(Messages covered) {
+        Messages restOfBatch = topic.wholeEntries(covered).minus(covered);
+        now(Defect.CUMULATIVE_ACK_REPLACES_INDEXES, restOfBatch.within(model.possiblyAcknowledged()));
+    }
+
+    private void onSeek(Messages back) {
+        afterLoad(Defect.REPLAY_UNDOES_SEEK, back.within(messagesOf(committed.stream())));
+        now(Defect.SEEK_KEEPS_BATCH_PARTS, back.within(partsInHandle));
+        clearedBySeek = clearedBySeek.plus(back.within(model.possiblyAcknowledged()));
+    }
+
+    private void onReload(Reload reload) {
+        atNextLoad.forEach(this::now);
+        if (reload instanceof Kill kill && kill.cursor() == Cursor.AS_WRITTEN) {
+            now(Defect.SEEK_STORES_OLD_ACKS, clearedBySeek);
+        }
+        boolean partlyStored = sequence.settings().smallCursorLimits()
+                || reload instanceof Kill kill && kill.cursor() != Cursor.CURRENT;
+        Stream.concat(
+                        open.stream().filter(this::meetsOtherAck),
+                        committed.stream()
+                                .filter(request -> partlyStored
+                                        || !topic.parts(request.messages()).isEmpty())
+                                .filter(request -> meetsOtherAck(request) || isList(request)))
+                .forEach(request -> now(Defect.REPLAY_DROPS_RECORD, request.messages()));
+    }
+
+    private boolean meetsOtherAck(Request request) {
+        if (request.cumulative()) {
+            return request.messages().intersects(refusedCumulatively)
+                    || open.contains(request) && model.possiblyAcknowledged().containsAll(request.messages());
+        }
+        Messages others =
+                messagesOf(Stream.concat(open.stream(), committed.stream()).filter(other -> other != request));
+        Messages withheld = Messages.union(exposed.keySet().stream()
+                .filter(defect -> defect.causes(WITHHELD))
+                .map(this::to));
+        return request.messages().intersects(ordinary.plus(others).plus(withheld));
+    }
+
+    private boolean isList(Request request) {
+        return !request.cumulative() && topic.entriesOf(request.messages()).size() > 1;
+    }
+
+    private static Messages messagesOf(Stream<Request> requests) {
+        return Messages.union(requests.map(Request::messages));
+    }
+
+    private Messages to(Defect defect) {
+        return exposed.getOrDefault(defect, Messages.NONE);
+    }
+
+    private void now(Defect defect, Messages messages) {
+        exposed.merge(defect, messages, Messages::plus);
+    }
+
+    private void afterLoad(Defect defect, Messages messages) {
+        atNextLoad.merge(defect, messages, Messages::plus);
+    }
+}

@@ -1,0 +1,170 @@
+package io.ackrecovery.differential;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import java.io.BufferedInputStream;
+import java.io.Closeable;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.apache.bookkeeper.mledger.Position;
+import org.apache.bookkeeper.mledger.PositionFactory;
+import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.common.api.proto.BaseCommand;
+import org.apache.pulsar.common.api.proto.BaseCommand.Type;
+import org.apache.pulsar.common.api.proto.CommandAck;
+import org.apache.pulsar.common.api.proto.CommandAck.AckType;
+import org.apache.pulsar.common.api.proto.CommandAckResponse;
+import org.apache.pulsar.common.api.proto.CommandMessage;
+import org.apache.pulsar.common.api.proto.CommandSubscribe.InitialPosition;
+import org.apache.pulsar.common.api.proto.CommandSubscribe.SubType;
+import org.apache.pulsar.common.api.proto.MessageIdData;
+import org.apache.pulsar.common.api.proto.ServerError;
+import org.apache.pulsar.common.protocol.Commands;
+
+/**
+ * A consumer that speaks Pulsar's binary protocol on its own connection. Unlike a client library, it sends exactly the
+ * given fields, never groups or repeats a request, and leaves a transaction open after a refusal. Blocking.
+ */
+final class WireConsumer implements Closeable {
+
+    private static final long CONSUMER = 1;
+    private static final int PERMITS = 1_000_000;
+
+    /** @param ackSet the batch indexes to pass to the application; empty for all */
+    record Delivery(Position position, BitSet ackSet) {}
+
+    private final Socket socket;
+    private final DataInputStream in;
+    private final List<Delivery> deliveries = new ArrayList<>();
+    private long requests;
+
+    WireConsumer(int port) throws IOException {
+        socket = new Socket("127.0.0.1", port);
+        socket.setTcpNoDelay(true);
+        in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
+    }
+
+    void subscribe(String topic, String subscription, SubType type) throws IOException {
+        send(Commands.newConnect("none", "", "differential-test"));
+        await(Type.CONNECTED);
+        BaseCommand command = new BaseCommand().setType(Type.SUBSCRIBE);
+        command.setSubscribe()
+                .setTopic(topic)
+                .setSubscription(subscription)
+                .setSubType(type)
+                .setConsumerName("consumer")
+                .setConsumerId(CONSUMER)
+                .setRequestId(++requests)
+                .setInitialPosition(InitialPosition.Earliest);
+        send(Commands.serializeWithSize(command));
+        await(Type.SUCCESS);
+    }
+
+    Answer acknowledge(AckType type, List<MessageIdData> ids, Optional<TxnID> transaction) throws IOException {
+        BaseCommand command = new BaseCommand().setType(Type.ACK);
+        CommandAck ack = command.setAck()
+                .setConsumerId(CONSUMER)
+                .setRequestId(++requests)
+                .setAckType(type);
+        ack.addAllMessageIds(ids);
+        transaction.ifPresent(id -> ack.setTxnidMostBits(id.getMostSigBits()).setTxnidLeastBits(id.getLeastSigBits()));
+        send(Commands.serializeWithSize(command));
+        CommandAckResponse response = await(Type.ACK_RESPONSE).getAckResponse();
+        if (!response.hasError()) {
+            return Answer.DONE;
+        }
+        if (response.getError() == ServerError.TransactionConflict) {
+            return Answer.REFUSED;
+        }
+        throw new IOException(response.getError() + (response.hasMessage() ? ": " + response.getMessage() : ""));
+    }
+
+    /** The broker detaches the consumer. */
+    void seek(Position position) throws IOException {
+        send(Commands.newSeek(CONSUMER, ++requests, position.getLedgerId(), position.getEntryId(), new long[0]));
+        await(Type.SUCCESS);
+    }
+
+    /** Nothing is delivered before this call. */
+    void grantPermits() throws IOException {
+        send(Commands.newFlow(CONSUMER, PERMITS));
+        roundTrip();
+    }
+
+    void awaitRedelivery(List<MessageIdData> ids) throws IOException {
+        send(Commands.newRedeliverUnacknowledgedMessages(CONSUMER, ids));
+        await(Type.MESSAGE);
+    }
+
+    /** All that the dispatcher has passed to the connection. */
+    List<Delivery> deliveries() throws IOException {
+        // The broker's event loop may answer a ping before it runs the writes that are in its queue.
+        roundTrip();
+        roundTrip();
+        return List.copyOf(deliveries);
+    }
+
+    /** When this returns, the subscription accepts another exclusive consumer. */
+    void detach() throws IOException {
+        BaseCommand command = new BaseCommand().setType(Type.CLOSE_CONSUMER);
+        command.setCloseConsumer().setConsumerId(CONSUMER).setRequestId(++requests);
+        send(Commands.serializeWithSize(command));
+        await(Type.SUCCESS);
+    }
+
+    private void roundTrip() throws IOException {
+        BaseCommand command = new BaseCommand().setType(Type.PING);
+        command.setPing();
+        send(Commands.serializeWithSize(command));
+        await(Type.PONG);
+    }
+
+    private void send(ByteBuf frame) throws IOException {
+        try {
+            socket.getOutputStream().write(ByteBufUtil.getBytes(frame));
+        } finally {
+            frame.release();
+        }
+    }
+
+    private BaseCommand await(Type expected) throws IOException {
+        socket.setSoTimeout((int) Wait.LIMIT.toMillis());
+        long start = System.nanoTime();
+        while (System.nanoTime() - start < Wait.LIMIT.toNanos()) {
+            ByteBuf frame = Unpooled.wrappedBuffer(in.readNBytes(in.readInt()));
+            BaseCommand command = new BaseCommand();
+            command.parseFrom(frame, frame.readInt());
+            if (command.getType() == Type.ERROR) {
+                throw new IOException(command.getError().getError() + ": "
+                        + command.getError().getMessage());
+            }
+            if (command.getType() == Type.MESSAGE) {
+                deliveries.add(delivery(command.getMessage()));
+            }
+            if (command.getType() == expected) {
+                return command;
+            }
+        }
+        throw new IOException("no " + expected + " within " + Wait.LIMIT.toSeconds() + " s");
+    }
+
+    private static Delivery delivery(CommandMessage message) {
+        MessageIdData id = message.getMessageId();
+        long[] ackSet = IntStream.range(0, message.getAckSetsCount())
+                .mapToLong(message::getAckSetAt)
+                .toArray();
+        return new Delivery(PositionFactory.create(id.getLedgerId(), id.getEntryId()), BitSet.valueOf(ackSet));
+    }
+
+    @Override
+    public void close() throws IOException {
+        socket.close();
+    }
+}
