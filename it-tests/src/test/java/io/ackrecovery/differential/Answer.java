@@ -24,5 +24,11 @@ sealed interface Answer {
     record Unavailable(String reason) implements Answer {}
 
     /** Any other error, or no answer in time. The state is unknown afterwards, so the sequence ends. */
-    record Failed(String reason) implements Answer {}
+    record Failed(String reason) implements Answer {
+
+        /** Since Pulsar 5.0, a cumulative acknowledgement behind the cursor is an error. It has no code of its own. */
+        boolean isBehindCursor() {
+            return reason.contains("MarkDeletingMarkedPosition");
+        }
+    }
 }

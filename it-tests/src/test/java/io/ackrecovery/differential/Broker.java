@@ -50,7 +50,9 @@ final class Broker {
         conf.setManagedLedgerMinLedgerRolloverTimeMinutes(defaults.getManagedLedgerMinLedgerRolloverTimeMinutes());
         conf.setNumTransactionReplayThreadPoolSize(defaults.getNumTransactionReplayThreadPoolSize());
         BrokerCluster.keepMessages(conf);
+        // These two only add delays.
         conf.setActiveConsumerFailoverDelayTimeMillis(0);
+        conf.setMetadataStoreBatchingEnabled(false);
         // A WireConsumer answers no pings.
         conf.setKeepAliveIntervalSeconds(0);
         // A commit that the coordinator repeats because the machine is busy would be a step that no seed has.

@@ -17,13 +17,13 @@ import java.util.stream.IntStream;
 /** The answers of both brokers to a sequence. A list ends early after {@link Failed}. */
 record Comparison(Sequence sequence, List<Answer> stock, List<Answer> ours) {
 
-    private record Finding(int index, Deviation deviation, Set<Defect> causes) {}
+    private record Finding(int index, Deviation deviation, Set<Defect> causes, Messages cancelling) {}
 
     Verdict verdict() {
         List<Finding> ofStock = findings(stock);
         Set<Defect> defects = EnumSet.noneOf(Defect.class);
         for (Finding finding : findings(ours)) {
-            if (isComparable(finding) && !isShared(finding, ofStock)) {
+            if (isComparable(finding) && isStockRight(finding, ofStock)) {
                 return new Failure(Kind.WORSE_THAN_STOCK, finding.index(), finding.deviation(), finding.causes());
             }
             if (finding.causes().isEmpty()) {
@@ -45,7 +45,11 @@ record Comparison(Sequence sequence, List<Answer> stock, List<Answer> ours) {
         for (int i = 0; i < answers.size(); i++) {
             exposure.apply(operations.get(i), answers.get(i));
             for (Deviation deviation : model.check(operations.get(i), answers.get(i))) {
-                findings.add(new Finding(i, deviation, exposure.explain(deviation)));
+                findings.add(new Finding(
+                        i,
+                        deviation,
+                        exposure.explain(operations.get(i), answers.get(i), deviation),
+                        exposure.cancelling(deviation.symptom())));
             }
             model.apply(operations.get(i), answers.get(i));
         }
@@ -63,13 +67,20 @@ record Comparison(Sequence sequence, List<Answer> stock, List<Answer> ours) {
                                         .equals(model.ordinaryAcks(operations.get(i), ours.get(i))));
     }
 
-    private static boolean isShared(Finding finding, List<Finding> ofStock) {
-        Deviation deviation = finding.deviation();
-        return ofStock.stream()
-                .filter(other -> other.index() == finding.index())
+    /** Judges by entry: once a broker is wrong about a batch, its state says nothing about the rest of that batch. */
+    private boolean isStockRight(Finding finding, List<Finding> ofStock) {
+        if (ofStock.stream()
+                .anyMatch(other ->
+                        other.index() == finding.index() && other.deviation().equals(finding.deviation()))) {
+            return false;
+        }
+        Messages wrong = Messages.union(ofStock.stream()
+                .filter(other -> other.index() <= finding.index())
                 .map(Finding::deviation)
-                .anyMatch(other -> other.symptom() == deviation.symptom()
-                        && other.messages().containsAll(deviation.messages()));
+                .filter(Deviation::exact)
+                .map(Deviation::messages));
+        return !finding.deviation()
+                .followsFrom(sequence.topic().wholeEntries(wrong).plus(finding.cancelling()));
     }
 
     /** The steps up to the failure, if there is one, with the answers. */

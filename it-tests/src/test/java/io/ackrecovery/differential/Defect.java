@@ -26,10 +26,14 @@ enum Defect {
     CUMULATIVE_ACK_HIDES_END(WITHHELD, FORGOTTEN),
     /** A cumulative acknowledgement inside a batch replaces the batch indexes of the cursor. */
     CUMULATIVE_ACK_REPLACES_INDEXES(FORGOTTEN),
+    /** Since Pulsar 5.0, a commit fails if the cursor has passed its cumulative acknowledgement. */
+    COMMIT_BEHIND_CURSOR_FAILS(Symptom.UNANSWERED),
     /** A cursor that is loaded from the metadata store has no batch indexes (apache/pulsar 26475). */
     LOAD_FORGETS_BATCH_INDEXES(FORGOTTEN),
     /** Without {@code batch_size}, an abort does not release a part of a batch. */
-    ABORT_NEEDS_BATCH_SIZE(WITHHELD),
+    ABORT_KEEPS_OWN_PART(WITHHELD),
+    /** Without {@code batch_size}, an abort releases the other parts of the batch. */
+    ABORT_RELEASES_OTHER_PARTS(FORGOTTEN),
     /** The conflict check misses an overlap without {@code batch_size}, with a whole entry, or in an omitted word. */
     BATCH_CONFLICT_MISSED(FORGOTTEN);
 
@@ -37,6 +41,11 @@ enum Defect {
 
     Defect(Symptom... symptoms) {
         this.symptoms = Set.of(symptoms);
+    }
+
+    /** Whether it depends on the log or its replay, so that the plug-in could be the cause. */
+    boolean involvesLog() {
+        return name().startsWith("REPLAY_");
     }
 
     boolean causes(Symptom symptom) {

@@ -16,6 +16,7 @@ import java.util.function.Predicate;
 import java.util.logging.LogManager;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.apache.pulsar.PulsarVersion;
 
 /** Runs seeds on a stock broker and on one with the plug-in, and prints the verdicts. See docs/differential.md. */
@@ -27,7 +28,7 @@ public final class DifferentialRun {
     private static final String COMMAND = System.getProperty("differential.command", "bin/differential-test");
 
     /** @param failures each with its steps and its command */
-    record Summary(int sequences, long checkpoints, List<String> failures) {}
+    record Summary(long checkpoints, List<String> failures) {}
 
     private record Round(List<Comparison> comparisons, long checkpoints) {}
 
@@ -70,18 +71,27 @@ public final class DifferentialRun {
         long from = options.seed();
         while (from < end && Instant.now().isBefore(deadline)) {
             long to = Math.min(end, (from / Sequence.PER_ROUND + 1) * Sequence.PER_ROUND);
-            List<Sequence> sequences =
-                    LongStream.range(from, to).mapToObj(this::sequence).toList();
-            Round round = compare(sequences);
-            checkpoints += round.checkpoints();
-            out.printf(
-                    "Seeds %d to %d: %d checkpoints, %s%n",
-                    from, to - 1, round.checkpoints(), sequences.get(0).settings());
-            round.comparisons().forEach(this::report);
+            runRound(from, to);
             from = to;
         }
         printTotals();
-        return new Summary(verdicts.size(), checkpoints, List.copyOf(failures));
+        return new Summary(checkpoints, List.copyOf(failures));
+    }
+
+    private void runRound(long from, long to) {
+        List<Sequence> sequences = LongStream.range(from, to)
+                .mapToObj(this::sequence)
+                .filter(sequence -> sequence.topic().largestBatch() <= options.maxBatch())
+                .flatMap(sequence -> Stream.generate(() -> sequence).limit(options.copies()))
+                .toList();
+        if (sequences.isEmpty()) {
+            return;
+        }
+        Round round = compare(sequences);
+        checkpoints += round.checkpoints();
+        Settings settings = sequences.get(0).settings();
+        out.printf("Seeds %d to %d: %d checkpoints, %s%n", from, to - 1, round.checkpoints(), settings);
+        round.comparisons().forEach(this::report);
     }
 
     private Sequence sequence(long seed) {
@@ -131,7 +141,7 @@ public final class DifferentialRun {
             String text = shortest.describe() + "\n  " + COMMAND + " " + options.repeat(seed, Shrinker.steps(shortest));
             failures.add(text);
             out.println(text);
-        } else if (options.sequences() == 1) {
+        } else if (options.sequences() == 1 && options.copies() == 1) {
             out.println(comparison.describe());
         }
     }

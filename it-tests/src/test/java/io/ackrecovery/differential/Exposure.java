@@ -2,7 +2,9 @@ package io.ackrecovery.differential;
 
 import static io.ackrecovery.differential.Deviation.Symptom.WITHHELD;
 
+import io.ackrecovery.differential.Answer.Failed;
 import io.ackrecovery.differential.Answer.Refused;
+import io.ackrecovery.differential.Deviation.Symptom;
 import io.ackrecovery.differential.Operation.Ack;
 import io.ackrecovery.differential.Operation.AckUpTo;
 import io.ackrecovery.differential.Operation.Cursor;
@@ -19,6 +21,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Follows a sequence and notes for each {@link Defect} the messages that have met its conditions. */
@@ -46,7 +49,10 @@ final class Exposure {
     }
 
     /** The defects that together account for the whole deviation, or none. */
-    Set<Defect> explain(Deviation deviation) {
+    Set<Defect> explain(Operation operation, Answer answer, Deviation deviation) {
+        if (operation instanceof End && answer instanceof Failed failed && failed.isBehindCursor()) {
+            return Set.of(Defect.COMMIT_BEHIND_CURSOR_FAILS);
+        }
         Set<Defect> causes = EnumSet.noneOf(Defect.class);
         Messages explained = Messages.NONE;
         for (Defect defect : exposed.keySet()) {
@@ -60,6 +66,15 @@ final class Exposure {
             }
         }
         return Set.of();
+    }
+
+    /**
+     * The messages for which a stock broker can be right by accident: a defect outside the log gives them the symptom,
+     * and a defect of its replay has the opposite effect.
+     */
+    Messages cancelling(Symptom symptom) {
+        return toAny(defect -> !defect.involvesLog() && defect.causes(symptom))
+                .within(toAny(defect -> defect.involvesLog() && !defect.causes(symptom)));
     }
 
     /** Call this before the model applies the operation. */
@@ -133,7 +148,11 @@ final class Exposure {
             if (end.ending() == Ending.COMMIT) {
                 onCommit(request);
             } else if (!request.cumulative() && !sequence.sendsBatchSize()) {
-                now(Defect.ABORT_NEEDS_BATCH_SIZE, topic.parts(request.messages()));
+                Messages parts = topic.parts(request.messages());
+                now(Defect.ABORT_KEEPS_OWN_PART, parts);
+                now(
+                        Defect.ABORT_RELEASES_OTHER_PARTS,
+                        topic.wholeEntries(parts).minus(parts).minus(model.free()));
             }
         }
         if (end.ending() != Ending.COMMIT) {
@@ -186,9 +205,7 @@ final class Exposure {
         }
         Messages others =
                 messagesOf(Stream.concat(open.stream(), committed.stream()).filter(other -> other != request));
-        Messages withheld = Messages.union(exposed.keySet().stream()
-                .filter(defect -> defect.causes(WITHHELD))
-                .map(this::to));
+        Messages withheld = toAny(defect -> defect.causes(WITHHELD));
         return request.messages().intersects(ordinary.plus(others).plus(withheld));
     }
 
@@ -202,6 +219,10 @@ final class Exposure {
 
     private Messages to(Defect defect) {
         return exposed.getOrDefault(defect, Messages.NONE);
+    }
+
+    private Messages toAny(Predicate<Defect> which) {
+        return Messages.union(exposed.keySet().stream().filter(which).map(this::to));
     }
 
     private void now(Defect defect, Messages messages) {

@@ -45,13 +45,14 @@ final class Generator {
         NO_BATCH_SIZE(30),
         STUCK_MESSAGE(50),
         LISTS(45),
-        CUMULATIVE(55),
+        CUMULATIVE(65),
         BOTH_KINDS(15),
-        CONFLICTS(50),
+        CONFLICTS(60),
+        SLOW_AFTER_REFUSAL(60),
         COMMIT_AFTER_REFUSAL(25),
         ABORTS(60),
-        ORDINARY_ACKS(50),
-        SEEK(35),
+        ORDINARY_ACKS(60),
+        SEEK(40),
         SKIP(25),
         EXPIRY(15),
         CLEAR_BACKLOG(10),
@@ -79,6 +80,10 @@ final class Generator {
     private final Model model;
     private final List<Integer> open = new ArrayList<>();
     private final Set<Integer> refused = new HashSet<>();
+    /** Refused, and left open until the end of the sequence. */
+    private final List<Integer> abandoned = new ArrayList<>();
+
+    private Messages attempted = Messages.NONE;
     private int transactions;
     private int kills;
     private boolean onStock;
@@ -110,6 +115,9 @@ final class Generator {
             if (has(Feature.CHECKPOINTS) && random.nextBoolean()) {
                 add(new Checkpoint());
             }
+            if (has(Feature.SEEK) && random.nextBoolean()) {
+                add(seek());
+            }
             add(reload());
             if (random.nextInt(5) == 0) {
                 add(reload());
@@ -118,6 +126,7 @@ final class Generator {
                 add(new Receive());
             }
         }
+        open.addAll(abandoned);
         while (!open.isEmpty()) {
             add(end());
         }
@@ -130,14 +139,23 @@ final class Generator {
         boolean refuse = !model.conflicts(operation).isEmpty();
         if (operation instanceof TxnAck ack) {
             indivisible = indivisible.plus(ack.messages().minus(topic.parts(ack.messages())));
+            attempted = attempted.plus(ack.messages());
             if (refuse) {
-                refused.add(ack.transaction());
+                onRefused(ack.transaction());
             }
         } else if (operation instanceof TxnAckUpTo ack && refuse) {
-            refused.add(ack.transaction());
+            onRefused(ack.transaction());
         }
         model.apply(operation, refuse ? Answer.REFUSED : Answer.DONE);
         sequence.steps().put(sequence.steps().size(), operation);
+    }
+
+    private void onRefused(Integer transaction) {
+        refused.add(transaction);
+        if (has(Feature.SLOW_AFTER_REFUSAL)) {
+            open.remove(transaction);
+            abandoned.add(transaction);
+        }
     }
 
     private Operation next() {
@@ -148,7 +166,7 @@ final class Generator {
                         weigh(7, !open.isEmpty(), this::end),
                         weigh(4, has(Feature.ORDINARY_ACKS), () -> new Ack(messages())),
                         weigh(2, has(Feature.ORDINARY_ACKS) && cumulative, () -> new AckUpTo(cumulativeTarget())),
-                        weigh(2, has(Feature.SEEK), () -> new Seek(entry().first(), random.nextBoolean())),
+                        weigh(2, has(Feature.SEEK), this::seek),
                         weigh(2, has(Feature.SKIP), () -> new Skip(partition(), random.nextInt(1, 4))),
                         weigh(2, has(Feature.EXPIRY), () -> new ExpireUpTo(entry().last())),
                         weigh(1, has(Feature.CLEAR_BACKLOG), () -> new ClearBacklog(partition())),
@@ -164,6 +182,10 @@ final class Generator {
 
     private static List<Supplier<Operation>> weigh(int weight, boolean possible, Supplier<Operation> operation) {
         return Collections.nCopies(possible ? weight : 0, operation);
+    }
+
+    private Operation seek() {
+        return new Seek(entry().first(), random.nextBoolean());
     }
 
     private Operation reload() {
@@ -182,7 +204,9 @@ final class Generator {
     }
 
     private int transaction() {
-        if (open.isEmpty() || open.size() < MAX_OPEN && random.nextBoolean()) {
+        // Of several transactions with cumulative acknowledgements, all but one are only refused.
+        boolean another = random.nextInt(has(Feature.CUMULATIVE) ? 5 : 2) == 0;
+        if (open.isEmpty() || open.size() < MAX_OPEN && another) {
             open.add(++transactions);
             return transactions;
         }
@@ -215,7 +239,11 @@ final class Generator {
     private Messages candidates() {
         Messages partition = topic.partitions().get(partition());
         Messages free = model.free().within(partition);
-        return free.isEmpty() || has(Feature.CONFLICTS) && random.nextInt(3) == 0 ? partition : free;
+        if (free.isEmpty() || has(Feature.CONFLICTS) && random.nextInt(3) == 0) {
+            return partition;
+        }
+        Messages redelivered = free.within(attempted);
+        return redelivered.isEmpty() || random.nextInt(3) == 0 ? free : redelivered;
     }
 
     /** Applications acknowledge roughly in order. This also makes operations meet at the same entries. */

@@ -58,13 +58,18 @@ record Internals(PulsarService broker, String topic) {
         }
     }
 
-    /** The topic must not be loaded. A cursor that was closed or never written may have no ledger. */
-    void deleteCursorLedger() throws Exception {
-        long ledger = broker.getDefaultManagedLedgerFactory()
+    /** From the metadata store. Negative if the cursor was closed or never written. */
+    long cursorLedger() throws Exception {
+        return broker.getDefaultManagedLedgerFactory()
                 .getManagedLedgerInfo(TopicName.get(topic).getPersistenceNamingEncoding())
                 .cursors
                 .get(Partition.SUBSCRIPTION)
                 .cursorsLedgerId;
+    }
+
+    /** The topic must not be loaded. */
+    void deleteCursorLedger() throws Exception {
+        long ledger = cursorLedger();
         try {
             if (ledger >= 0) {
                 broker.getBookKeeperClient().deleteLedger(ledger);

@@ -13,14 +13,23 @@ import java.util.stream.Stream;
  *
  * @param time after which no further round starts
  * @param steps to keep of each sequence; empty for all
+ * @param maxBatch seeds with a larger batch are left out
+ * @param copies how often to run each sequence
  * @param shrink how many failures to shrink
  * @param settings further lines of {@code broker.conf}
  */
 record Options(
-        long seed, long sequences, Duration time, List<Integer> steps, long shrink, Map<String, String> settings) {
+        long seed,
+        long sequences,
+        Duration time,
+        List<Integer> steps,
+        long maxBatch,
+        long copies,
+        long shrink,
+        Map<String, String> settings) {
 
-    private static final List<String> NAMES =
-            List.of("--seed", "--sequences", "--minutes", "--steps", "--shrink", "--settings");
+    private static final List<String> NAMES = List.of(
+            "--seed", "--sequences", "--minutes", "--steps", "--max-batch", "--copies", "--shrink", "--settings");
 
     /** @throws IllegalArgumentException with a message for the user */
     static Options parse(String... arguments) {
@@ -33,7 +42,8 @@ record Options(
         }
         long sequences = number(values, "--sequences", values.containsKey("--steps") ? 1 : Integer.MAX_VALUE);
         long minutes = number(values, "--minutes", sequences == Integer.MAX_VALUE ? 3 : Integer.MAX_VALUE);
-        require(sequences > 0 && minutes > 0, "--sequences and --minutes must be above 0");
+        long copies = number(values, "--copies", 1);
+        require(sequences > 0 && minutes > 0 && copies > 0, "--sequences, --minutes and --copies must be above 0");
         return new Options(
                 number(values, "--seed", 0),
                 sequences,
@@ -41,6 +51,8 @@ record Options(
                 list(values, "--steps", "[0-9]{1,9}", "numbers")
                         .map(Integer::valueOf)
                         .toList(),
+                number(values, "--max-batch", Integer.MAX_VALUE),
+                copies,
                 number(values, "--shrink", values.containsKey("--steps") ? 0 : 1),
                 list(values, "--settings", "[^=]+=.*", "key=value")
                         .map(line -> line.split("=", 2))

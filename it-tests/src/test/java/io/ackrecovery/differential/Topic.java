@@ -30,6 +30,10 @@ record Topic(List<Messages> partitions, List<Messages> entries) {
         return Messages.union(partitions.stream());
     }
 
+    int largestBatch() {
+        return entries.stream().mapToInt(Messages::size).max().orElseThrow();
+    }
+
     Messages partitionOf(int message) {
         return partitions.get(partitionIndex(message));
     }

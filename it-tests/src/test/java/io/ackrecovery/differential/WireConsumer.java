@@ -1,5 +1,6 @@
 package io.ackrecovery.differential;
 
+import io.ackrecovery.differential.Answer.Failed;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -83,7 +84,11 @@ final class WireConsumer implements Closeable {
         if (response.getError() == ServerError.TransactionConflict) {
             return Answer.REFUSED;
         }
-        throw new IOException(response.getError() + (response.hasMessage() ? ": " + response.getMessage() : ""));
+        Failed failed = new Failed(response.getError() + (response.hasMessage() ? ": " + response.getMessage() : ""));
+        if (transaction.isEmpty() && failed.isBehindCursor()) {
+            return Answer.DONE;
+        }
+        throw new IOException(failed.reason());
     }
 
     /** The broker detaches the consumer. */

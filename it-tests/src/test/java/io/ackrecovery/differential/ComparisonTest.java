@@ -1,0 +1,138 @@
+package io.ackrecovery.differential;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ackrecovery.differential.Answer.Delivered;
+import io.ackrecovery.differential.Answer.Failed;
+import io.ackrecovery.differential.Operation.Ack;
+import io.ackrecovery.differential.Operation.Cursor;
+import io.ackrecovery.differential.Operation.End;
+import io.ackrecovery.differential.Operation.Ending;
+import io.ackrecovery.differential.Operation.Kill;
+import io.ackrecovery.differential.Operation.Receive;
+import io.ackrecovery.differential.Operation.Seek;
+import io.ackrecovery.differential.Operation.TxnAck;
+import io.ackrecovery.differential.Operation.Unload;
+import io.ackrecovery.differential.Verdict.BothRight;
+import io.ackrecovery.differential.Verdict.Failure;
+import io.ackrecovery.differential.Verdict.Kind;
+import io.ackrecovery.differential.Verdict.KnownDefects;
+import io.ackrecovery.differential.Verdict.OnlyStockWrong;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.apache.pulsar.common.api.proto.CommandSubscribe.SubType;
+import org.junit.jupiter.api.Test;
+
+class ComparisonTest {
+
+    /** Entries {0}, {1}, {2} and {3-4}. */
+    private static final Topic TOPIC = Topic.of(1, 1, 1, 1, 2);
+
+    private static final Operation ACK = new TxnAck(1, Messages.of(1));
+    private static final Operation COMMIT = new End(1, Ending.COMMIT);
+    private static final Operation SEEK = new Seek(0, true);
+    private static final Sequence UNDONE_COMMIT = sequence(ACK, COMMIT, SEEK, new Unload(), new Receive());
+
+    @Test
+    void passesIfOursIsRight() {
+        assertThat(verdict(UNDONE_COMMIT, allBut(), allBut())).isEqualTo(new BothRight());
+        assertThat(verdict(UNDONE_COMMIT, allBut(1), allBut())).isEqualTo(new OnlyStockWrong());
+    }
+
+    @Test
+    void namesTheDefectIfBothAreWrong() {
+        assertThat(verdict(UNDONE_COMMIT, allBut(1), allBut(1)))
+                .isEqualTo(new KnownDefects(Set.of(Defect.REPLAY_UNDOES_SEEK)));
+    }
+
+    @Test
+    void aDefectIsNoExcuseIfStockIsRight() {
+        assertFails(verdict(UNDONE_COMMIT, allBut(), allBut(1)), Kind.WORSE_THAN_STOCK);
+    }
+
+    @Test
+    void aMistakeOfStockIsNoExcuseForAnotherEntry() {
+        assertFails(verdict(UNDONE_COMMIT, allBut(1), allBut(1, 2)), Kind.WORSE_THAN_STOCK);
+    }
+
+    @Test
+    void aDefectExplainsOnlyItsOwnMessages() {
+        assertFails(verdict(UNDONE_COMMIT, allBut(1, 2), allBut(1, 2)), Kind.UNNAMED_DEFECT);
+    }
+
+    @Test
+    void aDefectOfTheReplayExplainsNothingBeforeALoad() {
+        assertFails(verdict(sequence(ACK, COMMIT, SEEK, new Receive()), allBut(1), allBut(1)), Kind.UNNAMED_DEFECT);
+    }
+
+    @Test
+    void noDefectExplainsThatAPlainCommitIsForgotten() {
+        Sequence crash = sequence(ACK, COMMIT, new Kill(Cursor.LEDGER_LOST), new Receive());
+
+        assertFails(verdict(crash, allBut(), allBut()), Kind.UNNAMED_DEFECT);
+    }
+
+    @Test
+    void anErrorFails() {
+        Answer error = new Failed("timeout");
+
+        assertFails(verdict(UNDONE_COMMIT, allBut(1), error), Kind.WORSE_THAN_STOCK);
+        assertFails(verdict(UNDONE_COMMIT, error, error), Kind.UNNAMED_DEFECT);
+    }
+
+    @Test
+    void twoDefectsThatCancelOutDoNotMakeStockRight() {
+        Messages part = Messages.of(3);
+        Sequence sequence = sequence(new TxnAck(1, part), COMMIT, SEEK, new Ack(part), new Unload(), new Receive());
+
+        assertThat(verdict(sequence, allBut(3), allBut())).isInstanceOf(KnownDefects.class);
+    }
+
+    @Test
+    void aCommitAfterASeekMustLast() {
+        Sequence sequence = sequence(
+                ACK,
+                COMMIT,
+                SEEK,
+                new TxnAck(2, Messages.of(1)),
+                new End(2, Ending.COMMIT),
+                new Kill(Cursor.LEDGER_LOST),
+                new Receive());
+
+        assertFails(verdict(sequence, allBut(1), allBut()), Kind.WORSE_THAN_STOCK);
+    }
+
+    static Sequence sequence(Operation... operations) {
+        SortedMap<Integer, Operation> steps = new TreeMap<>();
+        Stream.of(operations).forEach(operation -> steps.put(steps.size(), operation));
+        return new Sequence(
+                0, new Settings(Map.of(Settings.BATCH_INDEXES, "true")), TOPIC, SubType.Exclusive, true, steps);
+    }
+
+    /** All steps before the last one succeed. */
+    static Comparison endingWith(Sequence sequence, Answer stock, Answer ours) {
+        Function<Answer, List<Answer>> answers =
+                last -> Stream.concat(sequence.numbers().stream().skip(1).map(step -> Answer.DONE), Stream.of(last))
+                        .toList();
+        return new Comparison(sequence, answers.apply(stock), answers.apply(ours));
+    }
+
+    static Answer allBut(int... messages) {
+        return new Delivered(TOPIC.all().minus(Messages.of(messages)));
+    }
+
+    private static Verdict verdict(Sequence sequence, Answer stock, Answer ours) {
+        return endingWith(sequence, stock, ours).verdict();
+    }
+
+    private static void assertFails(Verdict verdict, Kind kind) {
+        assertThat(verdict)
+                .isInstanceOfSatisfying(
+                        Failure.class, failure -> assertThat(failure.kind()).isEqualTo(kind));
+    }
+}

@@ -1,0 +1,67 @@
+package io.ackrecovery.differential;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ackrecovery.differential.DifferentialRun.Summary;
+import io.ackrecovery.differential.Operation.Cursor;
+import io.ackrecovery.differential.Operation.End;
+import io.ackrecovery.differential.Operation.Ending;
+import io.ackrecovery.differential.Operation.Kill;
+import io.ackrecovery.differential.Operation.TxnAck;
+import io.ackrecovery.it.support.BrokerCluster;
+import java.util.Map;
+import org.apache.pulsar.broker.PulsarService;
+import org.junit.jupiter.api.Test;
+
+/** Fixed seeds of the differential test. {@code bin/differential-test} runs others, and on each Pulsar line. */
+class DifferentialIT {
+
+    @Test
+    void thePluginIsNotWorseThanStock() {
+        // Three rounds: the defaults, and batch-index acknowledgement off and on.
+        Options options = Options.parse(
+                "--seed",
+                "0",
+                "--sequences",
+                "150",
+                "--shrink",
+                "0",
+                "--settings",
+                "ackRecoveryCheckpointForSize=true");
+
+        Summary summary = new DifferentialRun(options, System.out).run();
+
+        assertThat(summary.failures()).isEmpty();
+        assertThat(summary.checkpoints()).isPositive();
+    }
+
+    @Test
+    void aKillClosesNeitherTheLogNorTheCursor() throws Exception {
+        String topic = "persistent://" + Broker.NAMESPACE + "/killed";
+        Driver driver = new Driver(
+                ComparisonTest.sequence(
+                        new TxnAck(1, Messages.of(1)), new End(1, Ending.COMMIT), new Kill(Cursor.AS_WRITTEN)),
+                topic);
+        try (BrokerCluster cluster = new BrokerCluster()) {
+            long logLedger;
+            Broker first = new Broker(cluster, true, Map.of());
+            try {
+                driver.moveTo(first);
+                driver.proceed();
+                logLedger = new Internals(first.service(), topic)
+                        .log()
+                        .orElseThrow()
+                        .getLastConfirmedEntry()
+                        .getLedgerId();
+            } finally {
+                first.kill();
+            }
+
+            try (PulsarService next = cluster.start(BrokerCluster.STOCK, conf -> {})) {
+                assertThat(next.getBookKeeperClient().isClosed(logLedger)).isFalse();
+                assertThat(next.getBookKeeperClient().isClosed(new Internals(next, topic).cursorLedger()))
+                        .isFalse();
+            }
+        }
+    }
+}
