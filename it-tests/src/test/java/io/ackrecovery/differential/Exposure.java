@@ -37,6 +37,11 @@ final class Exposure {
     private final Map<Defect, Messages> atNextLoad = new EnumMap<>(Defect.class);
     private final List<Request> open = new ArrayList<>();
     private final List<Request> committed = new ArrayList<>();
+    private final List<Messages> refused = new ArrayList<>();
+    /** Whether the cursor may have lost the reason for a refusal. */
+    private boolean movedBack;
+
+    private Messages contested = Messages.NONE;
     private Messages ordinary = Messages.NONE;
     private Messages partsInHandle = Messages.NONE;
     private Messages clearedBySeek = Messages.NONE;
@@ -70,11 +75,13 @@ final class Exposure {
 
     /**
      * The messages for which a stock broker can be right by accident: a defect outside the log gives them the symptom,
-     * and a defect of its replay has the opposite effect.
+     * and a defect of its replay has the opposite effect. Or its replay accepts one refused acknowledgement, which keeps
+     * out another.
      */
     Messages cancelling(Symptom symptom) {
         return toAny(defect -> !defect.involvesLog() && defect.causes(symptom))
-                .within(toAny(defect -> defect.involvesLog() && !defect.causes(symptom)));
+                .within(toAny(defect -> defect.involvesLog() && !defect.causes(symptom)))
+                .plus(contested);
     }
 
     /** Call this before the model applies the operation. */
@@ -101,6 +108,7 @@ final class Exposure {
 
     private void onIndividualAck(TxnAck ack, Answer answer) {
         if (answer instanceof Refused) {
+            refused.add(ack.messages());
             afterLoad(Defect.REPLAY_ACCEPTS_REFUSED_ACK, ack.messages());
             return;
         }
@@ -144,6 +152,10 @@ final class Exposure {
                     && heldCumulatively.intersects(
                             topic.partitionOf(request.messages().first()))) {
                 now(Defect.CUMULATIVE_ACK_HIDES_END, request.messages());
+                if (heldCumulatively.intersects(toAny(Defect::involvesLog))) {
+                    // A replay that has lost the cumulative acknowledgement avoids this defect.
+                    contested = contested.plus(request.messages());
+                }
             }
             if (end.ending() == Ending.COMMIT) {
                 onCommit(request);
@@ -177,6 +189,7 @@ final class Exposure {
     }
 
     private void onSeek(Messages back) {
+        movedBack = true;
         afterLoad(Defect.REPLAY_UNDOES_SEEK, back.within(messagesOf(committed.stream())));
         now(Defect.SEEK_KEEPS_BATCH_PARTS, back.within(partsInHandle));
         clearedBySeek = clearedBySeek.plus(back.within(model.possiblyAcknowledged()));
@@ -189,6 +202,10 @@ final class Exposure {
         }
         boolean partlyStored = sequence.settings().smallCursorLimits()
                 || reload instanceof Kill kill && kill.cursor() != Cursor.CURRENT;
+        movedBack |= partlyStored;
+        if (movedBack) {
+            contested = contested.plus(overlappingRefusals());
+        }
         Stream.concat(
                         open.stream().filter(this::meetsOtherAck),
                         committed.stream()
@@ -196,6 +213,14 @@ final class Exposure {
                                         || !topic.parts(request.messages()).isEmpty())
                                 .filter(request -> meetsOtherAck(request) || isList(request)))
                 .forEach(request -> now(Defect.REPLAY_DROPS_RECORD, request.messages()));
+    }
+
+    /** Includes the accepted acknowledgements that these can displace. */
+    private Messages overlappingRefusals() {
+        Messages overlapping = Messages.union(refused.stream()
+                .filter(one -> refused.stream().anyMatch(other -> !other.equals(one) && other.intersects(one))));
+        return overlapping.plus(messagesOf(Stream.concat(open.stream(), committed.stream())
+                .filter(request -> !request.cumulative() && request.messages().intersects(overlapping))));
     }
 
     private boolean meetsOtherAck(Request request) {

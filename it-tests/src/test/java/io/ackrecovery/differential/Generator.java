@@ -54,11 +54,12 @@ final class Generator {
         ORDINARY_ACKS(60),
         SEEK(40),
         SKIP(25),
-        EXPIRY(15),
+        EXPIRY(35),
         CLEAR_BACKLOG(10),
         DEAD_LETTERS(25),
         STATS(25),
         CHECKPOINTS(80),
+        BURSTS(50),
         KILL(45),
         RETURN_TO_STOCK(20);
 
@@ -109,30 +110,58 @@ final class Generator {
 
     private Sequence generate() {
         for (int loads = random.nextInt(1, 4); loads > 0; loads--) {
-            for (int steps = random.nextInt(4, 18); steps > 0; steps--) {
-                add(next());
-            }
-            if (has(Feature.CHECKPOINTS) && random.nextBoolean()) {
-                add(new Checkpoint());
-            }
-            if (has(Feature.SEEK) && random.nextBoolean()) {
-                add(seek());
-            }
-            add(reload());
-            if (random.nextInt(5) == 0) {
-                add(reload());
-            }
-            if (random.nextInt(4) > 0) {
-                add(new Receive());
-            }
+            work();
+            interrupt();
         }
         open.addAll(abandoned);
-        while (!open.isEmpty()) {
-            add(end());
-        }
+        endOpen();
         add(new Receive());
         add(new Backlog());
         return sequence;
+    }
+
+    private void work() {
+        if (has(Feature.EXPIRY)) {
+            // While the application was away.
+            add(new ExpireUpTo(entry().last()));
+        }
+        for (int steps = random.nextInt(3, 15); steps > 0; steps--) {
+            add(next());
+        }
+        if (has(Feature.BURSTS)) {
+            endOpen();
+            for (int i = 0; i < MAX_OPEN; i++) {
+                add(
+                        has(Feature.CUMULATIVE)
+                                ? new TxnAckUpTo(begin(), cumulativeTarget())
+                                : new TxnAck(begin(), messages()));
+            }
+        }
+    }
+
+    private void interrupt() {
+        if (has(Feature.CHECKPOINTS) && random.nextInt(3) > 0) {
+            add(new Checkpoint());
+        }
+        if (has(Feature.SEEK) && random.nextBoolean()) {
+            add(seek());
+        }
+        add(reload());
+        if (random.nextInt(5) == 0) {
+            add(reload());
+        }
+        if (has(Feature.BURSTS) && random.nextInt(4) > 0) {
+            endOpen();
+        }
+        if (random.nextInt(4) > 0) {
+            add(new Receive());
+        }
+    }
+
+    private void endOpen() {
+        while (!open.isEmpty()) {
+            add(end());
+        }
     }
 
     private void add(Operation operation) {
@@ -185,7 +214,9 @@ final class Generator {
     }
 
     private Operation seek() {
-        return new Seek(entry().first(), random.nextBoolean());
+        Messages done = model.possiblyAcknowledged();
+        Messages target = done.isEmpty() || random.nextBoolean() ? entry() : topic.entryOf(done.last());
+        return new Seek(target.first(), random.nextBoolean());
     }
 
     private Operation reload() {
@@ -206,11 +237,12 @@ final class Generator {
     private int transaction() {
         // Of several transactions with cumulative acknowledgements, all but one are only refused.
         boolean another = random.nextInt(has(Feature.CUMULATIVE) ? 5 : 2) == 0;
-        if (open.isEmpty() || open.size() < MAX_OPEN && another) {
-            open.add(++transactions);
-            return transactions;
-        }
-        return any(open);
+        return open.isEmpty() || open.size() < MAX_OPEN && another ? begin() : any(open);
+    }
+
+    private int begin() {
+        open.add(++transactions);
+        return transactions;
     }
 
     private Operation end() {
