@@ -3,9 +3,13 @@ package io.ackrecovery.differential;
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.Interception;
 import io.ackrecovery.it.support.Metrics;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+import java.util.stream.Stream;
 import org.apache.pulsar.broker.PulsarServerException;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.ServiceConfiguration;
@@ -27,12 +31,21 @@ final class Broker {
 
     static final int ENTRIES_FOR_CHECKPOINT = 5;
 
+    /** These warn at each start or kill. A logger keeps its level only while it is referenced. */
+    private static final List<Logger> NOISY = Stream.of(
+                    "com.github.benmanes.caffeine",
+                    "org.glassfish.jersey.server.wadl",
+                    "io.opentelemetry.sdk.OpenTelemetrySdk")
+            .map(Logger::getLogger)
+            .toList();
+
     private final PulsarService service;
     private final PulsarClientImpl client;
     private final boolean plugin;
 
     Broker(BrokerCluster cluster, boolean plugin, Map<String, String> settings) throws Exception {
         this.plugin = plugin;
+        NOISY.forEach(logger -> logger.setLevel(Level.OFF));
         service = cluster.start(plugin ? BrokerCluster.OURS : BrokerCluster.STOCK, conf -> configure(conf, settings));
         // Takes the bundle. A client's lookup could also load all its topics.
         admin().lookups().lookupTopic(NAMESPACE + "/any");

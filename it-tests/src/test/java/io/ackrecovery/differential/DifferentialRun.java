@@ -13,7 +13,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
-import java.util.logging.LogManager;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -46,8 +45,7 @@ public final class DifferentialRun {
 
     /** Exits with 1 after a failure, and with 2 after wrong usage. */
     public static void main(String[] arguments) {
-        // Libraries of a killed broker would print stack traces.
-        LogManager.getLogManager().reset();
+
         int status = 1;
         try {
             status = new DifferentialRun(Options.parse(arguments), System.out)
