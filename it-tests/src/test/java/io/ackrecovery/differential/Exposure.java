@@ -75,8 +75,8 @@ final class Exposure {
 
     /**
      * The messages for which a stock broker can be right by accident: a defect outside the log gives them the symptom,
-     * and a defect of its replay has the opposite effect. Or its replay accepts one refused acknowledgement, which keeps
-     * out another.
+     * and a defect of its replay has the opposite effect. Or its replay accepts one refused
+     * acknowledgement, which keeps out another.
      */
     Messages cancelling(Symptom symptom) {
         return toAny(defect -> !defect.involvesLog() && defect.causes(symptom))
