@@ -216,7 +216,10 @@ class BrokerTrimmingIT {
         String topic = "persistent://public/default/caught-up";
         String log = SubscriptionLogs.name(topic);
         int messages = BrokerCluster.ENTRIES_PER_LEDGER - 2;
-        try (RunningBroker ours = cluster.run(BrokerCluster.OURS, BrokerCluster::keepMessages)) {
+        try (RunningBroker ours = cluster.run(BrokerCluster.OURS, conf -> {
+            BrokerCluster.keepMessages(conf);
+            BrokerCluster.keepIdleLogsClosed(conf);
+        })) {
             commit(ours, topic, messages);
             long created = ours.tap().createdForEntries(log);
             ours.unload(topic);
@@ -246,6 +249,7 @@ class BrokerTrimmingIT {
         return cluster.run(BrokerCluster.OURS, conf -> {
             conf.getProperties().setProperty("ackRecoverySupervisorHousekeepingInterval", housekeepingInterval);
             conf.setManagedLedgerDefaultMarkDeleteRateLimit(0);
+            BrokerCluster.keepIdleLogsClosed(conf);
             // Pulsar does not trim a log with fewer entries.
             conf.setTransactionPendingAckLogIndexMinLag(MESSAGES);
         });
