@@ -106,6 +106,12 @@ public final class CoordinatorTransactions implements RecordHandler<List<Coordin
             if (ended != null) {
                 finished.addAll(ended.records);
             }
+        } else if (record.operation() == Operation.UPDATE) {
+            // Otherwise an end whose deletion is forgotten would not apply.
+            Transaction ending = transactions.get(record.txnId().leastBits());
+            if (ending != null && ending.status.allows(record)) {
+                ending.status = record.status();
+            }
         }
     }
 

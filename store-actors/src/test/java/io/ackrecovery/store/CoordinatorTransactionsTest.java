@@ -1,0 +1,43 @@
+package io.ackrecovery.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ackrecovery.log.LogEntry;
+import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.store.record.CoordinatorRecord;
+import io.ackrecovery.store.record.CoordinatorRecord.Operation;
+import io.ackrecovery.store.record.CoordinatorRecord.Status;
+import io.ackrecovery.store.record.TxnId;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class CoordinatorTransactionsTest {
+    /** The cursor has forgotten the deleted records of the first and the last entry, which others still need. */
+    @Test
+    void aTransactionEndsAlthoughOnlyItsDecisionIsKnownToBeDeleted() {
+        CoordinatorTransactions transactions = new CoordinatorTransactions(new CoordinatorTransactions.Owner() {
+            @Override
+            public boolean isDeleted(CoordinatorRecord record) {
+                return record.status() == Status.COMMITTING;
+            }
+
+            @Override
+            public void delete(List<CoordinatorRecord> records) {}
+
+            @Override
+            public void deleteBefore(LogPosition entry) {}
+        });
+
+        transactions.apply(List.of(
+                entry(0, Operation.NEW, null, null),
+                entry(1, Operation.UPDATE, Status.OPEN, Status.COMMITTING),
+                entry(2, Operation.UPDATE, Status.COMMITTING, Status.COMMITTED)));
+
+        assertThat(transactions.finish()).isEmpty();
+    }
+
+    private static List<CoordinatorRecord> entry(int id, Operation operation, Status expected, Status status) {
+        LogEntry entry = new LogEntry(new LogPosition(1, id), new byte[0]);
+        return List.of(new CoordinatorRecord(entry, 0, 2, new TxnId(0, 7), operation, expected, status, 7));
+    }
+}
