@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 final class ConflictGroups {
     /** The approximate heap that a position of an open group takes, beyond its encoded size. */
     private static final int POSITION_BYTES = 300;
+    /** The same for a batch with committed parts. */
+    private static final int BATCH_BYTES = 130;
 
     private static final class Group {
         final List<Member> members = new ArrayList<>(1);
@@ -41,9 +43,24 @@ final class ConflictGroups {
         }
     }
 
+    /**
+     * What a member has acknowledged of an entry.
+     *
+     * @param isOrdered whether its effect depends on the other parts of the batch. The handle misses a repeated message
+     *     once all later ones of the batch are acknowledged. See also {@link AckSets#lacksBatchSize}.
+     */
+    private record Part(AckedPosition position, boolean isOrdered) {
+        Part and(Part more) {
+            return new Part(position.and(more.position), isOrdered || more.isOrdered);
+        }
+    }
+
+    /** What transactions have committed of batches. */
+    private final Map<TopicPosition, AckedPosition> committed = new HashMap<>();
+
     private final Map<TxnId, Member> open = new LinkedHashMap<>();
     /** What the members of open groups have acknowledged, also those that have ended. */
-    private final Map<TopicPosition, Map<Member, AckedPosition>> acked = new HashMap<>();
+    private final Map<TopicPosition, Map<Member, Part>> acked = new HashMap<>();
     /** A member of the open group with cumulative acknowledgements, which is then the only open group. */
     private @Nullable Member cumulative;
 
@@ -69,24 +86,33 @@ final class ConflictGroups {
     }
 
     private void index(Member member, AckedPosition position) {
-        Map<Member, AckedPosition> others = acked.computeIfAbsent(position.position(), entry -> new HashMap<>(2));
+        Map<Member, Part> others = acked.computeIfAbsent(position.position(), entry -> new HashMap<>(2));
+        AckedPosition earlier = committed.get(position.position());
+        boolean isOrdered = AckSets.lacksBatchSize(position)
+                || earlier != null && AckSets.overlap(earlier, position)
+                || others.values().stream().anyMatch(held -> AckSets.overlap(held.position(), position));
         others.forEach((other, held) -> {
-            if (other != member
-                    && (AckSets.overlap(held, position)
-                            || AckSets.lacksBatchSize(held)
-                            || AckSets.lacksBatchSize(position))) {
-                member.transaction.conflictsWith(other.transaction);
+            if (other != member && (isOrdered || held.isOrdered())) {
                 merge(member, other);
+                if (AckSets.overlap(held.position(), position)) {
+                    member.transaction.conflictsWith(other.transaction);
+                }
             }
         });
         if (!others.containsKey(member)) {
             member.entries.add(position.position());
         }
-        others.merge(
-                member,
-                position,
-                (held, more) ->
-                        AckSets.lacksBatchSize(held) ? held : AckSets.lacksBatchSize(more) ? more : held.and(more));
+        others.merge(member, new Part(position, isOrdered), Part::and);
+    }
+
+    /** Takes a committed position. */
+    void committed(AckedPosition position) {
+        if (!position.isWholeEntry()) {
+            if (!committed.containsKey(position.position())) {
+                bytes += BATCH_BYTES + position.batchSize() / Byte.SIZE;
+            }
+            committed.merge(position.position(), position, AckedPosition::and);
+        }
     }
 
     private static void merge(Member one, Member other) {
@@ -132,7 +158,7 @@ final class ConflictGroups {
                 .toList();
     }
 
-    /** The approximate heap of the open groups. */
+    /** The approximate heap that this takes. */
     long bytes() {
         return bytes;
     }

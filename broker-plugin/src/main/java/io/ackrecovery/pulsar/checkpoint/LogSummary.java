@@ -28,7 +28,8 @@ import java.util.function.Consumer;
  *
  * <p>Acknowledgements keep their type, positions, ack sets and batch sizes, because a replay accepts or refuses each as
  * a whole. The log gets shorter in three ways: aborted transactions are left out, committed ones share commits, and
- * records share entries. Transactions that {@linkplain ConflictGroups conflict} are repeated unchanged. Not thread-safe.
+ * records share entries. Transactions that {@linkplain ConflictGroups conflict} are repeated unchanged.
+ * Not thread-safe.
  */
 final class LogSummary {
     /** A bookie stores at least the ledger id and the entry id with each entry. */
@@ -81,7 +82,7 @@ final class LogSummary {
     private void add(LogPosition at, Numbered next) {
         TxnId id = next.record().txnId();
         if (next.record() instanceof Commit commit) {
-            end(id, transaction -> transaction.commit(next, commit.ackType(), ack -> remaining(at, ack)));
+            end(id, transaction -> transaction.commit(next, commit.ackType(), ack -> onCommitted(at, ack)));
             if (commit.ackType() == AckType.CUMULATIVE) {
                 // Only the holder can commit, so the acknowledgements of all others were refused.
                 List.copyOf(openCumulative).forEach(refused -> end(refused, transaction -> {}));
@@ -96,9 +97,12 @@ final class LogSummary {
         }
     }
 
-    private Optional<PendingAckRecord> remaining(LogPosition committedAt, PendingAckRecord ack) {
+    /** Returns what the seek has left of the acknowledgement. */
+    private Optional<PendingAckRecord> onCommitted(LogPosition committedAt, PendingAckRecord ack) {
         Optional<PendingAckRecord> left = seek.remaining(committedAt, ack);
         hasUndone |= !left.equals(Optional.of(ack));
+        left.filter(IndividualAck.class::isInstance)
+                .ifPresent(kept -> AckSets.positionsOf(kept).forEach(groups::committed));
         return left;
     }
 
@@ -113,8 +117,8 @@ final class LogSummary {
     }
 
     /**
-     * Drops the acknowledgements of open transactions that the handle has refused. After a seek, the reason may be gone,
-     * and a replay would accept them. Call this while the handle has processed exactly the entries that were added.
+     * Drops the acknowledgements of open transactions that the handle has refused. After a seek, the reason may be
+     * gone, and a replay would accept them. Call this while the handle has processed exactly the added entries.
      */
     void dropRefused(HeldAcks held) {
         List<LoggedTransaction> open = groups.openGroups().stream()
@@ -206,7 +210,7 @@ final class LogSummary {
 
     /**
      * Returns the entries of the checkpoint. Call this once, after the last entry. Empty if a crash before the trim
-     * could do harm: Pulsar's replay applies any cumulative end to the open acknowledgement, throws if it gets a part of
+     * could do harm: Pulsar's replay applies any cumulative end to the open acknowledgement, throws at a part of
      * an entry that is held whole, and {@linkplain LoggedTransaction#dependsOnAbortedList can undo a refusal}.
      */
     Optional<List<byte[]>> finish() {

@@ -26,7 +26,7 @@ final class LoggedTransaction {
 
     private final TxnId id;
     private final List<Numbered> records = new ArrayList<>(2);
-    /** The acknowledgements that wait for an end. A commit or abort ends those of its own type only, as in the handle. */
+    /** Acknowledgements without an end. A commit or abort ends those of its own type only, as in the handle. */
     private final List<Numbered> pending = new ArrayList<>(1);
 
     private TopicPosition highestAffected = TopicPosition.EARLIEST;

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 /**
  * Finds the acknowledgements of open transactions that a replay would lose. It drops a whole record if the cursor has
- * one of its messages, as after a skip, an expiry or an ordinary acknowledgement. It cannot do better, because a refused
+ * one of its messages, as after a skip, an expiry or an ordinary acknowledgement. It cannot do better: a refused
  * record looks the same. Only the live handle knows the difference, so the other entries are written again, one per
  * record. Parts of batches are not: Pulsar's replay throws if one meets a refused acknowledgement of the whole batch.
  * Thread-safe.
@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 final class OvertakenAcks {
     private final HeldAcks held;
     private final SubscriptionCursor subscription;
-    /** Pulsar 5.0 holds a committed transaction until the cursor is stored. A record after the commit would reopen it. */
+    /** Pulsar 5.0 holds a committed transaction until the cursor is stored. A later record would reopen it. */
     private final Set<TxnId> committed = ConcurrentHashMap.newKeySet();
 
     private final Map<TxnId, Set<AckedPosition>> written = new ConcurrentHashMap<>();

@@ -48,7 +48,7 @@ public final class CheckpointReplay {
         return isOwn;
     }
 
-    /** Also call this after the last record: an interrupted checkpoint lacks its commit, and no coordinator sends one. */
+    /** Also call this at the end: an interrupted checkpoint lacks its commit, and no coordinator sends one. */
     public void commit() {
         flush();
         if (needsCommit) {

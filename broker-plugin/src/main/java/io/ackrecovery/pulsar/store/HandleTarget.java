@@ -3,7 +3,6 @@ package io.ackrecovery.pulsar.store;
 import io.ackrecovery.pulsar.pendingack.CheckpointReplay;
 import io.ackrecovery.store.PendingAckEntry;
 import io.ackrecovery.store.PendingAckTarget;
-import io.ackrecovery.store.PendingAckTarget.Appended;
 import io.ackrecovery.store.record.TopicPosition;
 import io.ackrecovery.supervisor.policy.Ticker;
 import java.util.Arrays;

@@ -85,6 +85,13 @@ class LogSummaryTest {
     }
 
     @Test
+    void aRepeatedMessageStaysBeforeThePartThatCompletesItsBatch() throws Exception {
+        add(part(A, 1, 2, 0b01), commit(A), part(B, 1, 2, 0b01), part(C, 1, 2, 0b10), commit(C));
+
+        assertThat(checkpoint()).endsWith(part(B, 1, 2, 0b01), part(C, 1, 2, 0b10), commit(C), END);
+    }
+
+    @Test
     void onlyCommittedTransactionsUpToTheDurablePositionAreLeftOut() throws Exception {
         summary = summary(5, SeekFilter.NONE);
 

@@ -14,7 +14,7 @@ import org.apache.pulsar.metadata.api.MetadataStore;
 public final class CursorLedgers {
     private CursorLedgers() {}
 
-    /** Loads the topic with the metadata that a crash would leave. They name a cursor ledger that the unload has deleted. */
+    /** Loads the topic with the metadata of a crash. They name a cursor ledger that the unload has deleted. */
     public static List<Integer> deliveredAfterRewind(RunningBroker broker, String topic) throws Exception {
         MetadataStore metadata = broker.broker().getLocalMetadataStore();
         ManagedCursorImpl cursor =
@@ -43,7 +43,7 @@ public final class CursorLedgers {
                 && !((ManagedCursorImpl) moved).getState().equals("SwitchingLedger"));
     }
 
-    /** Starts a new cursor ledger if the current one is a second old. This stores the position in the metadata store. */
+    /** Starts a new cursor ledger if the current one is a second old. This updates the metadata store. */
     public static void rollOver(RunningBroker broker, String topic) {
         ManagedCursor cursor = broker.subscription(topic).getCursor();
         cursor.getManagedLedger().getConfig().setLedgerRolloverTimeout(1);
