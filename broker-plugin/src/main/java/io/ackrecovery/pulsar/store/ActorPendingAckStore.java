@@ -204,6 +204,10 @@ final class ActorPendingAckStore extends MLPendingAckStore {
                     .thenCompose(Function.identity());
         }
         releaseEnded(txn);
+        if (position.compareTo(subscriptionCursor.getMarkDeletedPosition()) <= 0) {
+            // The handle refuses it next. A replay with a rewound cursor would accept it, and keep out the real holder.
+            return CompletableFuture.completedFuture(null);
+        }
         updateHighestAcked(position);
         return releaseIfAborted(
                 txn, checkLogOnFailure(checkpoints.append(() -> super.appendCumulativeAck(txn, position))));

@@ -132,6 +132,21 @@ class AcknowledgementsIT {
     }
 
     @Test
+    void aRefusedCumulativeAcknowledgementKeepsOutNoOtherAfterARewind() throws Exception {
+        DirectSubscription orders = new DirectSubscription(broker, "rewound-cumulative", 20, 1);
+        await(orders.subscription().skipMessages(5));
+        assertThatThrownBy(() -> await(orders.requestUpTo(orders.begin(), 2)))
+                .hasCauseInstanceOf(TransactionConflictException.class);
+        TxnID holder = orders.begin();
+        await(orders.requestUpTo(holder, 14));
+
+        CursorLedgers.deliveredAfterRewind(broker, orders.topic());
+        orders.commit(holder);
+
+        assertThat(orders.subscription().getCursor().getMarkDeletedPosition()).isEqualTo(orders.entry(14));
+    }
+
+    @Test
     void ackSetsNeedNoBatchSize() throws Exception {
         DirectSubscription orders = new DirectSubscription(broker, "no-batch-size", 10, 10);
         TxnID committed = orders.begin();
