@@ -23,10 +23,14 @@ import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.bookkeeper.client.LedgerHandle;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 
 /** Checks with Netty's leak detector that read buffers are released on every code path. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class BuffersIT {
 
     private static final int LOGS = 6;
@@ -130,8 +134,9 @@ class BuffersIT {
         Pause.until(() -> watch.pinnedBytes() < CONNECTION_BYTES);
     }
 
-    /** Control: shows that the leak detector works. */
+    /** Control: shows that the leak detector works. Runs last, because its leaks can be reported late. */
     @Test
+    @Order(Integer.MAX_VALUE)
     void aBufferThatIsNotReleasedIsDetected() throws Exception {
         WrittenEntries written = bookies.write(100, 301);
         try (LeakWatch watch = new LeakWatch()) {
