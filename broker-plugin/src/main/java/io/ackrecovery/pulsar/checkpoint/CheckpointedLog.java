@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The log of a loaded subscription. All appends of its store go through this class, so that a checkpoint can hold them
- * and a seek is noticed. Call {@link #append} and {@link #commit} on the owner's thread; the rest is thread-safe.
+ * and a seek is noticed. Append, commit and abort on the owner's thread; the rest is thread-safe.
  */
 public final class CheckpointedLog {
     private static final Logger LOG = LoggerFactory.getLogger(CheckpointedLog.class);
@@ -56,9 +56,13 @@ public final class CheckpointedLog {
         batches.forEach(seeks::watch);
     }
 
-    /** Appends an acknowledgement or an abort. */
+    /** Appends an acknowledgement. */
     public CompletableFuture<Void> append(Supplier<CompletionStage<Void>> append) {
         return gate.append(append, () -> {});
+    }
+
+    public CompletableFuture<Void> abort(TxnId transaction, Supplier<CompletionStage<Void>> append) {
+        return gate.append(append, () -> overtaken.ended(transaction));
     }
 
     public CompletableFuture<Void> commit(TxnId transaction, Supplier<CompletionStage<Void>> append) {
@@ -73,7 +77,7 @@ public final class CheckpointedLog {
                     return append.get();
                 },
                 () -> {
-                    overtaken.committed(transaction);
+                    overtaken.ended(transaction);
                     highest.ifPresent(this::onCommitted);
                 });
     }

@@ -20,8 +20,11 @@ import java.util.stream.Stream;
 final class OvertakenAcks {
     private final HeldAcks held;
     private final SubscriptionCursor subscription;
-    /** Pulsar 5.0 holds a committed transaction until the cursor is stored. A later record would reopen it. */
-    private final Set<TxnId> committed = ConcurrentHashMap.newKeySet();
+    /**
+     * A record after the end would reopen these. Pulsar 5.0 holds a transaction until its commit is in the cursor
+     * ledger, and every line keeps one that ends during a cumulative acknowledgement.
+     */
+    private final Set<TxnId> ended = ConcurrentHashMap.newKeySet();
 
     private final Map<TxnId, Set<AckedPosition>> written = new ConcurrentHashMap<>();
     private volatile Set<TxnId> openAtLastCheck = Set.of();
@@ -31,10 +34,10 @@ final class OvertakenAcks {
         this.subscription = subscription;
     }
 
-    /** The commit is in the log. */
-    void committed(TxnId transaction) {
-        committed.add(transaction);
-        committed.removeIf(earlier -> !held.contains(earlier));
+    /** The commit or abort is in the log. */
+    void ended(TxnId transaction) {
+        ended.add(transaction);
+        ended.removeIf(earlier -> !held.contains(earlier));
     }
 
     /**
@@ -67,7 +70,7 @@ final class OvertakenAcks {
     }
 
     private List<AckedPosition> unwritten(TxnId transaction) {
-        List<AckedPosition> positions = committed.contains(transaction) ? List.of() : held.of(transaction);
+        List<AckedPosition> positions = ended.contains(transaction) ? List.of() : held.of(transaction);
         if (positions.stream().noneMatch(this::isOvertaken)) {
             return List.of();
         }

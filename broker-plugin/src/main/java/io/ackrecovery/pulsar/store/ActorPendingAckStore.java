@@ -204,8 +204,8 @@ final class ActorPendingAckStore extends MLPendingAckStore {
                     .thenCompose(Function.identity());
         }
         releaseEnded(txn);
-        if (position.compareTo(subscriptionCursor.getMarkDeletedPosition()) <= 0) {
-            // The handle refuses it next. A replay with a rewound cursor would accept it, and keep out the real holder.
+        if (checkpointed.refusesCumulative(txn, position, endingCumulative)) {
+            // A replay with another cursor position could accept it, and keep out the real holder.
             return CompletableFuture.completedFuture(null);
         }
         updateHighestAcked(position);
@@ -296,8 +296,8 @@ final class ActorPendingAckStore extends MLPendingAckStore {
         if (!isReplayed) {
             return refuse();
         }
-        Supplier<CompletableFuture<Void>> append =
-                () -> checkLogOnFailure(checkpoints.append(() -> super.appendAbortMark(txn, ackType)));
+        Supplier<CompletableFuture<Void>> append = () ->
+                checkLogOnFailure(checkpoints.abort(TxnIds.fromPulsar(txn), () -> super.appendAbortMark(txn, ackType)));
         if (ackType != AckType.Cumulative) {
             return handleLast(aborts.add(txn, () -> txn.equals(cumulativeHolder()) ? repeatRequest() : append.get()));
         }

@@ -100,6 +100,17 @@ record CheckpointedHandle(PendingAckHandleImpl handle, ManagedCursor cursor) imp
                 : held;
     }
 
+    /**
+     * Whether the handle refuses this acknowledgement if it checks it in the current task.
+     *
+     * @param isEnding whether an end is being written, which may release the holder at any moment
+     */
+    boolean refusesCumulative(TxnID transaction, Position position, boolean isEnding) {
+        Pair<TxnID, Position> held = StockInternals.cumulativeAck(handle);
+        return position.compareTo(cursor.getMarkDeletedPosition()) <= 0
+                || !isEnding && held != null && !held.getKey().equals(transaction);
+    }
+
     /** Whether the record has a part of an entry that is held whole. The handle would throw instead of refusing it. */
     boolean cannotReplay(PendingAckMetadataEntry record) {
         for (int i = 0; record.getAckType() == AckType.Individual && i < record.getPendingAckMetadatasCount(); i++) {

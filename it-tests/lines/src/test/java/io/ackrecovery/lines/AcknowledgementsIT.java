@@ -147,6 +147,35 @@ class AcknowledgementsIT {
     }
 
     @Test
+    void aSkipPastTheHolderLetsInNoRefusedAcknowledgement() throws Exception {
+        DirectSubscription orders = new DirectSubscription(broker, "skipped-holder", 20, 1);
+        await(orders.requestUpTo(orders.begin(), 2));
+        TxnID refused = orders.begin();
+        assertThatThrownBy(() -> await(orders.requestUpTo(refused, 14)))
+                .hasCauseInstanceOf(TransactionConflictException.class);
+        await(orders.subscription().skipMessages(5));
+
+        orders.reload();
+        orders.commit(refused);
+
+        assertThat(orders.delivered()).isEqualTo(numbers(5, 20));
+    }
+
+    @Test
+    void aListThatWasAbortedDuringACumulativeAcknowledgementIsNotWrittenAgain() throws Exception {
+        DirectSubscription orders = new DirectSubscription(broker, "aborted-list", 5, 1);
+        await(orders.requestUpTo(orders.begin(), 0));
+        TxnID aborted = orders.begin();
+        await(orders.request(aborted, 1, 4));
+        orders.abort(aborted);
+        await(orders.subscription().skipMessages(2));
+
+        orders.reload();
+
+        assertThat(orders.delivered()).isEqualTo(numbers(2, 5));
+    }
+
+    @Test
     void ackSetsNeedNoBatchSize() throws Exception {
         DirectSubscription orders = new DirectSubscription(broker, "no-batch-size", 10, 10);
         TxnID committed = orders.begin();
