@@ -16,6 +16,8 @@ public final class HeldAppends {
     public HeldAppends(RunningBroker broker, String topic) throws Exception {
         subscription = broker.subscription(topic);
         log = (ManagedLedgerImpl) broker.cursorOfLog(topic).getManagedLedger();
+        // A callback of the last append may still be running, and would see the test's next request.
+        CompletableFuture.runAsync(() -> {}, log.getExecutor()).get(15, TimeUnit.SECONDS);
         log.getExecutor().execute(released::join);
     }
 
