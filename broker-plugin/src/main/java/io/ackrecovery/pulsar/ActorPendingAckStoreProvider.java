@@ -20,7 +20,7 @@ import org.apache.pulsar.broker.transaction.pendingack.impl.MLPendingAckStorePro
  */
 public final class ActorPendingAckStoreProvider extends MLPendingAckStoreProvider {
 
-    private static final String PLUGIN = "io.ackrecovery.pulsar.store.PluginProvider";
+    private static final String PLUGIN = "io.ackrecovery.pulsar.pendingack.PluginProvider";
 
     private static final String DEFAULT_SINCE_5_0 =
             "org.apache.pulsar.broker.transaction.pendingack.impl.DispatchingTransactionPendingAckStoreProvider";

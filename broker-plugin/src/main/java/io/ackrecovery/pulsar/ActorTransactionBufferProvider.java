@@ -11,7 +11,7 @@ import org.apache.pulsar.broker.transaction.buffer.impl.TopicTransactionBufferPr
  */
 public final class ActorTransactionBufferProvider implements TransactionBufferProvider {
 
-    private static final String PLUGIN = "io.ackrecovery.pulsar.transactions.BufferProvider";
+    private static final String PLUGIN = "io.ackrecovery.pulsar.buffer.BufferProvider";
 
     private static final String DEFAULT_SINCE_5_0 =
             "org.apache.pulsar.broker.transaction.buffer.impl.DispatchingTransactionBufferProvider";

@@ -18,7 +18,7 @@ import org.apache.pulsar.transaction.coordinator.impl.TxnLogBufferedWriterConfig
  */
 public final class ActorTransactionMetadataStoreProvider implements TransactionMetadataStoreProvider {
 
-    private static final String PLUGIN = "io.ackrecovery.pulsar.transactions.CoordinatorProvider";
+    private static final String PLUGIN = "io.ackrecovery.pulsar.coordinator.CoordinatorProvider";
 
     private final TransactionMetadataStoreProvider plugin = PluginClasses.create(
             TransactionMetadataStoreProvider.class, PLUGIN, new MLTransactionMetadataStoreProvider());

@@ -2,7 +2,7 @@ package io.ackrecovery.pulsar;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ackrecovery.pulsar.store.PluginProvider;
+import io.ackrecovery.pulsar.pendingack.PluginProvider;
 import java.io.IOException;
 import java.net.MalformedURLException;
 import java.net.URL;
@@ -65,8 +65,8 @@ class LinkCheckTest {
                                     ActorTransactionMetadataStoreProvider.class.getName(),
                                     ActorTransactionBufferProvider.class.getName(),
                                     PluginProvider.class.getName(),
-                                    "io.ackrecovery.pulsar.transactions.CoordinatorProvider",
-                                    "io.ackrecovery.pulsar.transactions.BufferProvider"))
+                                    "io.ackrecovery.pulsar.coordinator.CoordinatorProvider",
+                                    "io.ackrecovery.pulsar.buffer.BufferProvider"))
                     .isEmpty();
         }
     }

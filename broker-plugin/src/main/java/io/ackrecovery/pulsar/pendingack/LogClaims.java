@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.bookkeeper.mledger.AsyncCallbacks.UpdatePropertiesCallback;
 import org.apache.bookkeeper.mledger.ManagedLedger;
@@ -29,15 +28,13 @@ public final class LogClaims {
     private static final String PROPERTY = "ackRecoveryTopic";
 
     private final PulsarService broker;
-    private final Predicate<PersistentSubscription> isInUse;
 
     /** The last subscription that got each log in this broker. Also covers logs whose claim is not stored. */
     private final Map<String, PersistentSubscription> users =
             new MapMaker().weakValues().makeMap();
 
-    public LogClaims(PulsarService broker, Predicate<PersistentSubscription> isInUse) {
+    public LogClaims(PulsarService broker) {
         this.broker = broker;
-        this.isInUse = isInUse;
     }
 
     /** What the metadata store says about a log, from the view of one subscription. */
@@ -131,7 +128,10 @@ public final class LogClaims {
         return SubscriptionName.of(users.merge(
                 name.log(),
                 subscription,
-                (user, next) -> !SubscriptionName.of(user).equals(name) && isInUse.test(user) ? user : next));
+                (user, next) -> !SubscriptionName.of(user).equals(name)
+                                && new LiveSubscription(user).closedReason().isEmpty()
+                        ? user
+                        : next));
     }
 
     /** The subscription that last got the log in this broker, unless it is gone. */

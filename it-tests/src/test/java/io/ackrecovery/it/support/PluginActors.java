@@ -17,7 +17,7 @@ public final class PluginActors {
 
     /** @param broker must have loaded a subscription */
     public static PluginActors of(RunningBroker broker) throws ReflectiveOperationException {
-        Class<?> supervisions = broker.pluginLoader().loadClass("io.ackrecovery.pulsar.store.BrokerSupervisions");
+        Class<?> supervisions = broker.pluginLoader().loadClass("io.ackrecovery.pulsar.runtime.BrokerSupervisions");
         Object recovery = ((Map<?, ?>) Interception.field(supervisions, "BROKERS", null)).get(broker.broker());
         return new PluginActors(broker.pluginLoader(), Interception.field(recovery.getClass(), "system", recovery));
     }

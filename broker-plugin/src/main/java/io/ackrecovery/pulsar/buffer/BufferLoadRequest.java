@@ -1,0 +1,268 @@
+package io.ackrecovery.pulsar.buffer;
+
+import io.ackrecovery.log.ApprovedGaps;
+import io.ackrecovery.log.LogKind;
+import io.ackrecovery.log.LogUnavailable;
+import io.ackrecovery.log.PendingAckLog;
+import io.ackrecovery.log.bookkeeper.LogParts;
+import io.ackrecovery.log.bookkeeper.ManagedLedgerLog;
+import io.ackrecovery.log.bookkeeper.Positions;
+import io.ackrecovery.pulsar.buffer.BufferStart.Source;
+import io.ackrecovery.pulsar.compat.TxnIds;
+import io.ackrecovery.pulsar.logs.BrokerLog;
+import io.ackrecovery.pulsar.logs.BrokerLogs;
+import io.ackrecovery.pulsar.logs.LoadRequest;
+import io.ackrecovery.pulsar.logs.LoadRequest.LogOpener;
+import io.ackrecovery.pulsar.logs.LoadRequest.OpenLog;
+import io.ackrecovery.pulsar.runtime.BrokerSupervision;
+import io.ackrecovery.store.BufferTransactions;
+import io.ackrecovery.store.LogRecovery;
+import io.ackrecovery.store.TransactionRecovery;
+import io.ackrecovery.store.record.TxnId;
+import io.ackrecovery.supervisor.policy.Causes;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import org.apache.bookkeeper.mledger.Position;
+import org.apache.bookkeeper.mledger.impl.ManagedLedgerFactoryImpl;
+import org.apache.pulsar.broker.service.BrokerServiceException.ServiceUnitNotReadyException;
+import org.apache.pulsar.broker.service.persistent.PersistentTopic;
+import org.apache.pulsar.broker.transaction.buffer.impl.SupervisedTransactionBuffer;
+import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.common.naming.TopicName;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The {@link LoadRequest} of a topic's transaction buffer. The topic is open, so this only reads it. Thread-safe. */
+final class BufferLoadRequest implements LoadRequest {
+    private static final Logger LOG = LoggerFactory.getLogger(BufferLoadRequest.class);
+
+    private final PersistentTopic topic;
+    private final BufferRecovery recovery;
+    private final SupervisedTransactionBuffer buffer;
+    private final BrokerSupervision supervision;
+    private final String log;
+    private final BufferTransactions transactions;
+
+    /** Completes once, so that all attempts add to {@link #transactions} from the same starting point. */
+    private final CompletableFuture<BufferStart> start = new CompletableFuture<>();
+
+    /** Ends after {@link #start} is complete, or fails. Used only by the log's actor. */
+    private CompletableFuture<Void> reading = CompletableFuture.completedFuture(null);
+
+    /** @param from empty if the snapshot has to be read again */
+    BufferLoadRequest(
+            PersistentTopic topic,
+            BufferRecovery recovery,
+            SupervisedTransactionBuffer buffer,
+            BrokerSupervision supervision,
+            Optional<BufferStart> from) {
+        this.topic = topic;
+        this.recovery = recovery;
+        this.buffer = buffer;
+        this.supervision = supervision;
+        from.ifPresent(this::startAt);
+        log = LogKind.bufferOf(TopicName.get(topic.getName()).getPersistenceNamingEncoding());
+        transactions =
+                new BufferTransactions(transaction -> recovery.checkAbortedTransaction(TxnIds.toPulsar(transaction)));
+    }
+
+    void start() {
+        buffer.resume();
+        supervision.failOnEnd(log, this, buffer.getTransactionBufferFuture());
+        supervision.logs().tell(new BrokerLogs.Load(log, this));
+    }
+
+    private void startAt(BufferStart from) {
+        if (from.source() == Source.MISSING_SNAPSHOT || from.source() == Source.LOST_SNAPSHOT) {
+            LOG.warn(
+                    "The transaction buffer of topic {} has no readable snapshot: reading the whole topic instead",
+                    topic.getName());
+        }
+        start.complete(from);
+    }
+
+    /** The starting point, if it is a snapshot. */
+    private Optional<BufferStart> snapshot() {
+        return Optional.ofNullable(start.getNow(null)).filter(from -> from.source() == Source.SNAPSHOT);
+    }
+
+    private void tell(BrokerLog.Command message) {
+        supervision.logs().tell(new BrokerLogs.ToLog(log, message));
+    }
+
+    @Override
+    public Optional<Exception> closedReason() {
+        return topic.isClosingOrDeleting() || isReplaced()
+                ? Optional.of(new ServiceUnitNotReadyException("Topic " + topic.getName() + " is closing or closed"))
+                : Optional.empty();
+    }
+
+    /** A topic that is being created is not known to the broker yet. */
+    @Override
+    public boolean isReplaced() {
+        return topic.getBrokerService().getTopicReference(topic.getName()).orElse(topic) != topic;
+    }
+
+    @Override
+    public CompletionStage<Void> confirmOwner() {
+        return closedReason()
+                .<CompletionStage<Void>>map(CompletableFuture::failedStage)
+                .orElseGet(() -> CompletableFuture.completedStage(null));
+    }
+
+    @Override
+    public CompletionStage<Optional<LogOpener>> prepare() {
+        ManagedLedgerFactoryImpl factory = BufferProvider.storage(topic).orElseThrow();
+        return factory.getBookKeeper().thenApply(client -> {
+            OpenTopic open = new OpenTopic(new LogParts(
+                    topic.getManagedLedger(), null, factory.getMetaStore(), client, supervision.batches()));
+            return Optional.of(abandoned -> CompletableFuture.completedFuture(open));
+        });
+    }
+
+    @Override
+    public LogRecovery recovery(ApprovedGaps approved) {
+        return new TransactionRecovery(log, transactions, approved);
+    }
+
+    /** The buffer receives the transactions only at the end. */
+    @Override
+    public boolean isUntouched() {
+        return false;
+    }
+
+    @Override
+    public void useStockStore() {
+        throw new IllegalStateException("a transaction buffer has no store");
+    }
+
+    @Override
+    public void recovered() {
+        if (recovery.hasEnded()) {
+            return;
+        }
+        if (wasOvertakenByRetention()) {
+            reload();
+            return;
+        }
+        transactions
+                .aborted()
+                .forEach((transaction, marker) -> recovery.putAbortedTxnAndPosition(
+                        TxnIds.toPulsar(transaction), Positions.toManagedLedger(marker)));
+        Map<TxnID, Position> open = new LinkedHashMap<>();
+        transactions
+                .open()
+                .forEach((transaction, first) ->
+                        open.put(TxnIds.toPulsar(transaction), Positions.toManagedLedger(first)));
+        buffer.recovered(
+                open, transactions.inDoubt().stream().map(TxnIds::toPulsar).collect(Collectors.toSet()));
+        if (snapshot().isPresent()) {
+            recovery.complete();
+        } else if (transactions.foundAny() || recovery.hadTransactions()) {
+            recovery.completeWithNewSnapshot();
+        } else {
+            recovery.completeWithoutTransactions();
+        }
+    }
+
+    /** If the first message of an open transaction was trimmed after it was read, its marker may be gone unread. */
+    private boolean wasOvertakenByRetention() {
+        Set<Long> ledgers = topic.getManagedLedger().getLedgersInfo().keySet();
+        return transactions.open().values().stream().anyMatch(first -> !ledgers.contains(first.ledgerId()));
+    }
+
+    @Override
+    public void stopped(Throwable cause) {
+        buffer.stop("The transactions of topic " + topic.getName() + " cannot be recovered: " + Causes.text(cause));
+        if (snapshot().isPresent() || recovery.hadTransactions()) {
+            buffer.storeWhileStopped();
+        }
+    }
+
+    /** The topic is closed, and loaded again when a client connects. */
+    @Override
+    public void failed(Throwable failure) {
+        recovery.fail(failure);
+    }
+
+    @Override
+    public List<TxnId> doubtful() {
+        return buffer.getTransactionBufferFuture().isDone()
+                ? buffer.inDoubt().stream().map(TxnIds::fromPulsar).sorted().toList()
+                : List.copyOf(transactions.open().keySet());
+    }
+
+    @Override
+    public CompletionStage<Void> end(TxnId transaction, boolean commit) {
+        return doubtful().contains(transaction)
+                ? buffer.decide(TxnIds.toPulsar(transaction), commit)
+                : LoadRequest.super.end(transaction, commit);
+    }
+
+    /** Starts over, with the same buffer. */
+    @Override
+    public void reload() {
+        recovery.load(snapshot(), supervision);
+    }
+
+    void close() {
+        // After a stop nothing else completes it, and the supervision keeps the topic until then.
+        buffer.getTransactionBufferFuture()
+                .completeExceptionally(new ServiceUnitNotReadyException("Topic " + topic.getName() + " is closed"));
+        if (!supervision.hasEnded()) {
+            tell(new BrokerLog.Unload(this, new CompletableFuture<>()));
+        }
+    }
+
+    private final class OpenTopic implements OpenLog {
+        private final LogParts parts;
+
+        OpenTopic(LogParts parts) {
+            this.parts = parts;
+        }
+
+        @Override
+        public void provideStore() {
+            tell(new BrokerLog.ReplayRequested(BufferLoadRequest.this));
+        }
+
+        @Override
+        public boolean isSameAs(OpenLog other) {
+            return other instanceof OpenTopic;
+        }
+
+        @Override
+        public CompletionStage<PendingAckLog> read(Set<Long> abandoned) {
+            if (reading.isDone() && !start.isDone()) {
+                reading = recovery.readSnapshot()
+                        .thenAccept(BufferLoadRequest.this::startAt)
+                        .exceptionallyCompose(this::unavailable);
+            }
+            return reading.thenCompose(read -> start)
+                    .thenCompose(from ->
+                            ManagedLedgerLog.ofTopic(parts, Positions.fromManagedLedger(from.after()), abandoned));
+        }
+
+        private CompletableFuture<Void> unavailable(Throwable failure) {
+            String what = "cannot read the snapshot of topic " + topic.getName() + ": " + Causes.text(failure);
+            return CompletableFuture.failedFuture(new LogUnavailable(what, Causes.unwrap(failure)));
+        }
+
+        /** The topic notices itself that it was fenced. */
+        @Override
+        public boolean isFenced() {
+            return false;
+        }
+
+        @Override
+        public CompletionStage<Void> close() {
+            return CompletableFuture.completedStage(null);
+        }
+    }
+}

@@ -1,0 +1,86 @@
+package io.ackrecovery.pulsar.buffer;
+
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.apache.bookkeeper.mledger.ManagedLedgerFactory;
+import org.apache.bookkeeper.mledger.impl.ManagedLedgerFactoryImpl;
+import org.apache.pulsar.broker.ServiceConfiguration;
+import org.apache.pulsar.broker.service.Topic;
+import org.apache.pulsar.broker.service.persistent.PersistentTopic;
+import org.apache.pulsar.broker.transaction.buffer.AbortedTxnProcessor;
+import org.apache.pulsar.broker.transaction.buffer.AbortedTxnProcessor.SnapshotType;
+import org.apache.pulsar.broker.transaction.buffer.TransactionBuffer;
+import org.apache.pulsar.broker.transaction.buffer.TransactionBufferProvider;
+import org.apache.pulsar.broker.transaction.buffer.impl.SingleSnapshotAbortedTxnProcessorImpl;
+import org.apache.pulsar.broker.transaction.buffer.impl.SnapshotSegmentAbortedTxnProcessorImpl;
+import org.apache.pulsar.broker.transaction.buffer.impl.SupervisedTransactionBuffer;
+import org.apache.pulsar.common.naming.TopicDomain;
+import org.apache.pulsar.common.naming.TopicName;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Creates the transaction buffers of a broker's topics. */
+public final class BufferProvider implements TransactionBufferProvider {
+
+    private static final Logger LOG = LoggerFactory.getLogger(BufferProvider.class);
+
+    private final TransactionBufferProvider stock;
+    private final SnapshotReads snapshots = new SnapshotReads();
+    private final SnapshotLosses losses = new SnapshotLosses();
+    private final AtomicBoolean reported = new AtomicBoolean();
+
+    /** @param stock Pulsar's default provider, used for topics whose messages we cannot read */
+    public BufferProvider(TransactionBufferProvider stock) {
+        this.stock = stock;
+    }
+
+    /** Called by the constructor of the topic. */
+    @Override
+    public TransactionBuffer newTransactionBuffer(Topic topic) {
+        if (!(topic instanceof PersistentTopic persistent)
+                || TopicName.get(topic.getName()).getDomain() != TopicDomain.persistent
+                || !canRecover(persistent)) {
+            return stock.newTransactionBuffer(topic);
+        }
+        boolean segments = persistent
+                .getBrokerService()
+                .getPulsar()
+                .getConfiguration()
+                .isTransactionBufferSegmentedSnapshotEnabled();
+        Supplier<AbortedTxnProcessor> processors = () -> segments
+                ? new SnapshotSegmentAbortedTxnProcessorImpl(persistent)
+                : new SingleSnapshotAbortedTxnProcessorImpl(persistent);
+        BufferRecovery recovery =
+                new BufferRecovery(persistent, new BufferSnapshot(persistent, processors, snapshots, losses));
+        SupervisedTransactionBuffer buffer = new SupervisedTransactionBuffer(
+                persistent, recovery, segments ? SnapshotType.Segment : SnapshotType.Single);
+        recovery.attach(buffer);
+        return buffer;
+    }
+
+    /** Empty if the topic is not stored in BookKeeper. */
+    static Optional<ManagedLedgerFactoryImpl> storage(PersistentTopic topic) {
+        ManagedLedgerFactory storage = topic.getBrokerService()
+                .getManagedLedgerFactoryForTopic(
+                        TopicName.get(topic.getName()),
+                        topic.getManagedLedger().getConfig().getStorageClassName());
+        return storage instanceof ManagedLedgerFactoryImpl factory ? Optional.of(factory) : Optional.empty();
+    }
+
+    private boolean canRecover(PersistentTopic topic) {
+        ServiceConfiguration conf = topic.getBrokerService().getPulsar().getConfiguration();
+        String obstacle = null;
+        if (!SupervisedTransactionBuffer.isSupported()) {
+            obstacle = "this version of Pulsar has another implementation";
+        } else if (!conf.getBrokerEntryPayloadProcessors().isEmpty()) {
+            obstacle = "brokerEntryPayloadProcessors changes how messages are stored";
+        } else if (storage(topic).isEmpty()) {
+            obstacle = "topics such as " + topic.getName() + " are not stored in BookKeeper";
+        }
+        if (obstacle != null && !reported.getAndSet(true)) {
+            LOG.warn("The recovery of transaction buffers is not supervised: {}", obstacle);
+        }
+        return obstacle == null;
+    }
+}

@@ -1,0 +1,206 @@
+package io.ackrecovery.pulsar.buffer;
+
+import static io.ackrecovery.log.bookkeeper.BufferSnapshots.HAD_TRANSACTIONS;
+
+import io.ackrecovery.pulsar.buffer.BufferStart.Source;
+import io.ackrecovery.pulsar.runtime.BrokerSupervision;
+import io.ackrecovery.pulsar.runtime.BrokerSupervisions;
+import io.ackrecovery.supervisor.policy.Causes;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.bookkeeper.mledger.AsyncCallbacks.UpdatePropertiesCallback;
+import org.apache.bookkeeper.mledger.ManagedLedgerException;
+import org.apache.bookkeeper.mledger.Position;
+import org.apache.bookkeeper.mledger.PositionFactory;
+import org.apache.pulsar.broker.service.BrokerServiceException.ServiceUnitNotReadyException;
+import org.apache.pulsar.broker.service.persistent.PersistentTopic;
+import org.apache.pulsar.broker.transaction.buffer.AbortedTxnProcessor;
+import org.apache.pulsar.broker.transaction.buffer.impl.SupervisedTransactionBuffer;
+import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.common.policies.data.TransactionBufferStats;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Recovers the transaction buffer of one topic. Pulsar's own processor reads and writes the snapshots. A topic without a snapshot never had
+ * a transaction, and is ready at once; for others a {@link BufferLoadRequest} replays the messages since the snapshot under supervision.
+ *
+ * <p>Pulsar's buffer replays the messages after the position that {@link #recoverFromSnapshot} returns, in a loop that never ends if one of
+ * them cannot be read. Since all of them are replayed already, it receives a position after all messages.
+ */
+final class BufferRecovery implements AbortedTxnProcessor {
+    private static final Logger LOG = LoggerFactory.getLogger(BufferRecovery.class);
+
+    private final PersistentTopic topic;
+    private final BufferSnapshot snapshot;
+    private final CompletableFuture<SupervisedTransactionBuffer> buffer = new CompletableFuture<>();
+    private volatile CompletableFuture<Position> recovered = new CompletableFuture<>();
+    private final AtomicBoolean marked = new AtomicBoolean();
+    private volatile BufferLoadRequest load;
+
+    BufferRecovery(PersistentTopic topic, BufferSnapshot snapshot) {
+        this.topic = topic;
+        this.snapshot = snapshot;
+    }
+
+    /** The buffer begins its recovery before it is complete, so it is attached later. */
+    void attach(SupervisedTransactionBuffer recovering) {
+        buffer.complete(recovering);
+    }
+
+    @Override
+    public CompletableFuture<Position> recoverFromSnapshot() {
+        CompletableFuture<Position> answer = new CompletableFuture<>();
+        recovered = answer;
+        CompletableFuture<BufferStart> start = snapshot.read();
+        start.whenComplete((found, failure) -> {
+            if (failure == null && found.source() == Source.NO_TRANSACTIONS) {
+                completeWithoutTransactions();
+            } else {
+                buffer.thenCompose(ready -> replay(start)).exceptionally(thrown -> {
+                    fail(thrown);
+                    return null;
+                });
+            }
+        });
+        return answer;
+    }
+
+    /** See {@link BufferSnapshot#read}. Never touches the processor of a buffer that is in use. */
+    CompletableFuture<BufferStart> readSnapshot() {
+        return hasEnded()
+                ? CompletableFuture.completedFuture(new BufferStart(
+                        Source.SNAPSHOT, topic.getManagedLedger().getLastConfirmedEntry()))
+                : snapshot.read();
+    }
+
+    boolean hasEnded() {
+        return recovered.isDone();
+    }
+
+    boolean hadTransactions() {
+        return snapshot.hadTransactions();
+    }
+
+    /**
+     * Starts the supervision if this is the broker's first recovery. That takes too long for the constructor of a topic. With an invalid
+     * setting, Pulsar's buffer replays the messages itself.
+     */
+    private CompletableFuture<Void> replay(CompletableFuture<BufferStart> start) {
+        Optional<BrokerSupervision> supervision =
+                BrokerSupervisions.active(topic.getBrokerService().getPulsar());
+        if (supervision.isPresent()) {
+            return start.thenApply(Optional::of)
+                    .exceptionally(unavailable -> Optional.empty())
+                    .thenAccept(from -> load(from, supervision.get()));
+        }
+        return start.thenAccept(found -> {
+            switch (found.source()) {
+                case SNAPSHOT -> recovered.complete(found.after());
+                case LOST_SNAPSHOT ->
+                    fail(new ServiceUnitNotReadyException("The snapshot of " + topic.getName() + " is lost"));
+                case MISSING_SNAPSHOT, NO_TRANSACTIONS -> completeWithoutTransactions();
+            }
+        });
+    }
+
+    /** @param from empty if the snapshot has to be read again */
+    void load(Optional<BufferStart> from, BrokerSupervision supervision) {
+        buffer.thenAccept(ready -> {
+            if (!recovered.isDone()) {
+                load = new BufferLoadRequest(topic, this, ready, supervision, from);
+                load.start();
+            }
+        });
+    }
+
+    /** The buffer has its transactions, and becomes ready. */
+    void complete() {
+        recovered.complete(PositionFactory.LATEST);
+        mark();
+    }
+
+    /** Like {@link #complete}, and writes a snapshot. Pulsar would wait for the next message, and until then each load would read the whole topic. */
+    void completeWithNewSnapshot() {
+        buffer.thenAccept(ready ->
+                ready.getTransactionBufferFuture().thenRun(() -> takeAbortedTxnsSnapshot(ready.getMaxReadPosition())));
+        complete();
+    }
+
+    /** The topic never had a transaction. The buffer writes a snapshot before it accepts the first. */
+    void completeWithoutTransactions() {
+        recovered.complete(null);
+    }
+
+    /** The buffer fails, and its topic is closed. */
+    void fail(Throwable failure) {
+        recovered.completeExceptionally(failure);
+    }
+
+    /** Marks the topic as one that has transactions. Nothing waits for it: a send must not need the metadata store. */
+    private void mark() {
+        if (hadTransactions() || marked.getAndSet(true)) {
+            return;
+        }
+        topic.getManagedLedger()
+                .asyncSetProperty(
+                        HAD_TRANSACTIONS,
+                        "true",
+                        new UpdatePropertiesCallback() {
+                            @Override
+                            public void updatePropertiesComplete(Map<String, String> properties, Object context) {}
+
+                            @Override
+                            public void updatePropertiesFailed(ManagedLedgerException failure, Object context) {
+                                LOG.warn(
+                                        "Cannot mark topic {} as one with transactions: if it loses its snapshot, that will not be noticed: {}",
+                                        topic.getName(),
+                                        Causes.text(failure));
+                                marked.set(false);
+                            }
+                        },
+                        null);
+    }
+
+    @Override
+    public CompletableFuture<Void> takeAbortedTxnsSnapshot(Position maxReadPosition) {
+        mark();
+        return snapshot.processor().takeAbortedTxnsSnapshot(maxReadPosition);
+    }
+
+    @Override
+    public void putAbortedTxnAndPosition(TxnID transaction, Position marker) {
+        snapshot.processor().putAbortedTxnAndPosition(transaction, marker);
+    }
+
+    @Override
+    public void trimExpiredAbortedTxns() {
+        snapshot.processor().trimExpiredAbortedTxns();
+    }
+
+    @Override
+    public boolean checkAbortedTransaction(TxnID transaction) {
+        return snapshot.processor().checkAbortedTransaction(transaction);
+    }
+
+    @Override
+    public CompletableFuture<Void> clearAbortedTxnSnapshot() {
+        return snapshot.processor().clearAbortedTxnSnapshot();
+    }
+
+    @Override
+    public TransactionBufferStats generateSnapshotStats(boolean segmentStats) {
+        return snapshot.processor().generateSnapshotStats(segmentStats);
+    }
+
+    @Override
+    public CompletableFuture<Void> closeAsync() {
+        BufferLoadRequest last = load;
+        if (last != null) {
+            last.close();
+        }
+        return snapshot.close();
+    }
+}

@@ -1,0 +1,16 @@
+package io.ackrecovery.pulsar.buffer;
+
+import org.apache.bookkeeper.mledger.Position;
+
+/** Where the replay of a topic begins. Its state is valid only for this starting point. */
+record BufferStart(Source source, Position after) {
+
+    enum Source {
+        SNAPSHOT,
+        /** There is no snapshot, although the topic had transactions. */
+        MISSING_SNAPSHOT,
+        /** The snapshot cannot be read, because data is lost. The topic may never have had one. */
+        LOST_SNAPSHOT,
+        NO_TRANSACTIONS
+    }
+}

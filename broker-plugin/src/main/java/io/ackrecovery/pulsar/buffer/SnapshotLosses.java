@@ -1,0 +1,95 @@
+package io.ackrecovery.pulsar.buffer;
+
+import io.ackrecovery.log.LogLoss;
+import io.ackrecovery.log.bookkeeper.BufferSnapshots;
+import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.log.bookkeeper.StoredMetadata;
+import io.ackrecovery.supervisor.policy.Causes;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.bookkeeper.mledger.ManagedLedgerException.NonRecoverableLedgerException;
+import org.apache.bookkeeper.mledger.ManagedLedgerFactory;
+import org.apache.bookkeeper.mledger.impl.ManagedLedgerFactoryImpl;
+import org.apache.pulsar.broker.ServiceConfiguration;
+import org.apache.pulsar.broker.service.BrokerService;
+import org.apache.pulsar.common.naming.NamespaceName;
+import org.apache.pulsar.common.naming.SystemTopicNames;
+import org.apache.pulsar.common.naming.TopicName;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Looks for evidence that the snapshots of a namespace are lost. Pulsar's reader only times out, whether they are lost
+ * or unavailable. Read-only and thread-safe.
+ */
+final class SnapshotLosses {
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotLosses.class);
+
+    private static final int MAX_CAUSES = 20;
+
+    private final Map<NamespaceName, CompletableFuture<Optional<LogLoss>>> running = new ConcurrentHashMap<>();
+
+    /** Pulsar reads the segments of a snapshot without that reader, and reports their loss. */
+    static boolean isEvidence(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(MAX_CAUSES)
+                .anyMatch(cause -> cause instanceof LogLoss || cause instanceof NonRecoverableLedgerException);
+    }
+
+    /** Empty in case of doubt; never fails. Topics that ask at the same time share one search. */
+    CompletableFuture<Optional<LogLoss>> find(BrokerService broker, NamespaceName namespace) {
+        CompletableFuture<Optional<LogLoss>> answer = new CompletableFuture<>();
+        CompletableFuture<Optional<LogLoss>> earlier = running.putIfAbsent(namespace, answer);
+        if (earlier != null) {
+            return earlier;
+        }
+        ServiceConfiguration conf = broker.getPulsar().getConfiguration();
+        // Without an index, Pulsar looks for a snapshot in the older format.
+        List<String> topics = conf.isTransactionBufferSegmentedSnapshotEnabled()
+                ? List.of(
+                        SystemTopicNames.TRANSACTION_BUFFER_SNAPSHOT_INDEXES,
+                        SystemTopicNames.TRANSACTION_BUFFER_SNAPSHOT)
+                : List.of(SystemTopicNames.TRANSACTION_BUFFER_SNAPSHOT);
+        Stages.forEach(topics, 1, name -> readPartitions(broker, TopicName.get("persistent", namespace, name)))
+                .orTimeout(conf.getMetadataStoreOperationTimeoutSeconds(), TimeUnit.SECONDS)
+                .whenComplete((read, failure) -> {
+                    LOG.debug("Checked the snapshots of transaction buffers: namespace={}", namespace, failure);
+                    running.remove(namespace);
+                    answer.complete(
+                            Causes.unwrap(failure) instanceof LogLoss loss ? Optional.of(loss) : Optional.empty());
+                });
+        return answer;
+    }
+
+    private static CompletableFuture<List<Void>> readPartitions(BrokerService broker, TopicName topic) {
+        return broker.fetchPartitionedTopicMetadataAsync(topic)
+                .thenApply(metadata -> metadata.partitions == 0
+                        ? List.of(topic)
+                        : IntStream.range(0, metadata.partitions)
+                                .mapToObj(topic::getPartition)
+                                .toList())
+                .thenCompose(partitions -> Stages.forEach(partitions, 1, partition -> read(broker, partition)));
+    }
+
+    private static CompletableFuture<Void> read(BrokerService broker, TopicName topic) {
+        return broker.getManagedLedgerConfig(topic).thenCompose(config -> {
+            ManagedLedgerFactory storage = broker.getManagedLedgerFactoryForTopic(topic, config.getStorageClassName());
+            if (!(storage instanceof ManagedLedgerFactoryImpl factory)) {
+                return CompletableFuture.completedFuture(null);
+            }
+            return factory.getBookKeeper()
+                    .thenApply(
+                            client -> new BufferSnapshots(new StoredMetadata(factory.getMetaStore(), client, config)))
+                    .thenCompose(snapshots -> snapshots.checkReadable(
+                            topic.getPersistenceNamingEncoding(),
+                            broker.getPulsar().getBookKeeperClient()));
+        });
+    }
+}

@@ -1,0 +1,18 @@
+package io.ackrecovery.pulsar.compat;
+
+import io.ackrecovery.store.record.TxnId;
+import org.apache.pulsar.client.api.transaction.TxnID;
+
+/** Converts transaction ids between Pulsar's type and that of the core, which does not depend on Pulsar's client. */
+public final class TxnIds {
+
+    private TxnIds() {}
+
+    public static TxnId fromPulsar(TxnID transaction) {
+        return new TxnId(transaction.getMostSigBits(), transaction.getLeastSigBits());
+    }
+
+    public static TxnID toPulsar(TxnId transaction) {
+        return new TxnID(transaction.mostBits(), transaction.leastBits());
+    }
+}

@@ -1,0 +1,287 @@
+package io.ackrecovery.pulsar.coordinator;
+
+import io.ackrecovery.log.ApprovedGaps;
+import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.PendingAckLog;
+import io.ackrecovery.log.bookkeeper.LogParts;
+import io.ackrecovery.log.bookkeeper.ManagedLedgerLogs;
+import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.pulsar.compat.TxnIds;
+import io.ackrecovery.pulsar.logs.BrokerLog;
+import io.ackrecovery.pulsar.logs.BrokerLogs;
+import io.ackrecovery.pulsar.logs.LoadRequest;
+import io.ackrecovery.pulsar.logs.LoadRequest.LogOpener;
+import io.ackrecovery.pulsar.logs.LoadRequest.OpenLog;
+import io.ackrecovery.pulsar.runtime.BrokerSupervision;
+import io.ackrecovery.store.LogRecovery;
+import io.ackrecovery.store.TransactionRecovery;
+import io.ackrecovery.store.record.TxnId;
+import io.ackrecovery.supervisor.policy.Causes;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
+import org.apache.bookkeeper.mledger.ManagedLedgerFactory;
+import org.apache.bookkeeper.mledger.impl.ManagedLedgerFactoryImpl;
+import org.apache.pulsar.broker.PulsarService;
+import org.apache.pulsar.broker.TransactionMetadataStoreService;
+import org.apache.pulsar.broker.service.BrokerServiceException.ServiceUnitNotReadyException;
+import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.common.api.proto.TxnAction;
+import org.apache.pulsar.common.naming.SystemTopicNames;
+import org.apache.pulsar.transaction.coordinator.TransactionCoordinatorID;
+import org.apache.pulsar.transaction.coordinator.TransactionMetadataStore;
+import org.apache.pulsar.transaction.coordinator.TxnMeta;
+import org.apache.pulsar.transaction.coordinator.exceptions.CoordinatorException.CoordinatorNotFoundException;
+import org.apache.pulsar.transaction.coordinator.impl.MLTransactionLogImpl;
+import org.apache.pulsar.transaction.coordinator.proto.TxnStatus;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The {@link LoadRequest} of a transaction coordinator. The broker makes one when a client connects to a coordinator that is not loaded,
+ * and lets further clients wait until it is answered. Thread-safe.
+ */
+final class CoordinatorLoadRequest implements LoadRequest {
+    private static final Logger LOG = LoggerFactory.getLogger(CoordinatorLoadRequest.class);
+
+    private final PulsarService broker;
+    private final BrokerSupervision supervision;
+    private final TransactionCoordinatorID id;
+    private final ManagedLedgerFactory factory;
+    private final ManagedLedgerConfig config;
+    private final CoordinatorStore store;
+    private final Supplier<CompletableFuture<TransactionMetadataStore>> stock;
+    private final String log;
+    private final CompletableFuture<TransactionMetadataStore> answer = new CompletableFuture<>();
+    private volatile Exception notOwned;
+
+    /** @param stock creates the store with Pulsar's own provider, for logs that are not in BookKeeper */
+    CoordinatorLoadRequest(
+            PulsarService broker,
+            BrokerSupervision supervision,
+            TransactionCoordinatorID id,
+            ManagedLedgerFactory factory,
+            ManagedLedgerConfig config,
+            CoordinatorStore store,
+            Supplier<CompletableFuture<TransactionMetadataStore>> stock) {
+        this.broker = broker;
+        this.supervision = supervision;
+        this.id = id;
+        this.factory = factory;
+        this.config = config;
+        this.store = store;
+        this.stock = stock;
+        log = MLTransactionLogImpl.getMLTransactionLogName(id).getPersistenceNamingEncoding();
+    }
+
+    /** Asks the log's actor to load the log. Completes when the coordinator is ready. */
+    CompletableFuture<TransactionMetadataStore> start() {
+        supervision.failOnEnd(log, this, answer);
+        supervision.logs().tell(new BrokerLogs.Load(log, this));
+        return answer;
+    }
+
+    private void tell(BrokerLog.Command message) {
+        supervision.logs().tell(new BrokerLogs.ToLog(log, message));
+    }
+
+    /** Brokers can only ask asynchronously whether they own a coordinator, so this may return the result of the previous call. */
+    @Override
+    public Optional<Exception> closedReason() {
+        confirmOwner()
+                .whenComplete(
+                        (owned, failure) -> notOwned = Causes.unwrap(failure) instanceof ServiceUnitNotReadyException
+                                ? new CoordinatorNotFoundException(
+                                        "This broker does not own transaction coordinator " + id.getId())
+                                : null);
+        return Optional.ofNullable(notOwned);
+    }
+
+    @Override
+    public boolean isReplaced() {
+        return false;
+    }
+
+    @Override
+    public CompletableFuture<Void> confirmOwner() {
+        return Stages.call(() -> broker.getBrokerService()
+                .checkTopicNsOwnership(SystemTopicNames.TRANSACTION_COORDINATOR_ASSIGN
+                        .getPartition((int) id.getId())
+                        .toString()));
+    }
+
+    @Override
+    public CompletionStage<Optional<LogOpener>> prepare() {
+        return factory instanceof ManagedLedgerFactoryImpl storage
+                ? storage.getBookKeeper().thenApply(client -> {
+                    ManagedLedgerLogs logs = new ManagedLedgerLogs(
+                            storage,
+                            client,
+                            name -> config,
+                            supervision.batches(),
+                            () -> confirmOwner().thenApply(owned -> true));
+                    return Optional.of(
+                            abandoned -> logs.openParts(log, abandoned).thenApply(OpenCoordinatorLog::new));
+                })
+                : CompletableFuture.completedFuture(Optional.empty());
+    }
+
+    @Override
+    public LogRecovery recovery(ApprovedGaps approved) {
+        return new TransactionRecovery(log, store.transactions(), approved);
+    }
+
+    /** A coordinator is never loaded again with the same store. */
+    @Override
+    public boolean isUntouched() {
+        return false;
+    }
+
+    @Override
+    public void useStockStore() {
+        Stages.forward(Stages.call(stock), answer);
+    }
+
+    void replayRequested() {
+        tell(new BrokerLog.ReplayRequested(this));
+    }
+
+    @Override
+    public void recovered() {
+        Stages.call(store::publish).exceptionally(failure -> {
+            fail(failure);
+            return null;
+        });
+    }
+
+    private void fail(Throwable failure) {
+        failed(failure);
+        closeAsync();
+    }
+
+    /** Clients retry this exception until they time out, and then report its message. They connect once the coordinator is loaded. */
+    @Override
+    public void stopped(Throwable cause) {
+        failed(cause);
+    }
+
+    @Override
+    public void failed(Throwable failure) {
+        answer.completeExceptionally(new CoordinatorNotFoundException(
+                "Transaction coordinator " + id.getId() + " cannot be loaded: " + Causes.text(failure)));
+    }
+
+    @Override
+    public List<TxnId> doubtful() {
+        return store.doubtful();
+    }
+
+    @Override
+    public CompletionStage<Void> end(TxnId transaction, boolean commit) {
+        if (!store.doubtful().contains(transaction)) {
+            return LoadRequest.super.end(transaction, commit);
+        }
+        return end(TxnIds.toPulsar(transaction), commit);
+    }
+
+    private CompletableFuture<Void> end(TxnID transaction, boolean commit) {
+        return broker.getTransactionMetadataStoreService()
+                .endTransaction(transaction, commit ? TxnAction.COMMIT_VALUE : TxnAction.ABORT_VALUE, false);
+    }
+
+    /** The broker logs why an attempt fails. */
+    @Override
+    public void endGivenUp() {
+        for (TxnMeta transaction : store.givenUp(supervision.clock().millis())) {
+            LOG.info("Ending transaction {} again, which the broker had given up", transaction.id());
+            TxnStatus status = transaction.status();
+            if (status == TxnStatus.OPEN) {
+                broker.getTransactionMetadataStoreService().endTransactionForTimeout(transaction.id());
+            } else {
+                end(transaction.id(), status == TxnStatus.COMMITTING);
+            }
+        }
+    }
+
+    /** Unloads the coordinator if it is loaded, and loads it without waiting for a client. */
+    @Override
+    public void reload() {
+        TransactionMetadataStoreService coordinators = broker.getTransactionMetadataStoreService();
+        Stages.call(() -> coordinators.removeTransactionMetadataStore(id))
+                .thenCompose(removed -> coordinators.handleTcClientConnect(id))
+                .exceptionally(failure -> {
+                    LOG.warn("Failed to reload transaction coordinator {}: {}", id.getId(), Causes.text(failure));
+                    return null;
+                });
+    }
+
+    /** Ends the load and closes the log. Never fails. */
+    CompletableFuture<Void> closeAsync() {
+        CompletableFuture<Void> unloaded = new CompletableFuture<>();
+        if (supervision.hasEnded()) {
+            return store.release();
+        }
+        tell(new BrokerLog.Unload(this, unloaded));
+        return unloaded;
+    }
+
+    private final class OpenCoordinatorLog implements OpenLog {
+        private final LogParts parts;
+        private final CompletableFuture<LogPosition> firstBatch = new CompletableFuture<>();
+        private final AtomicReference<CompletableFuture<Void>> closed = new AtomicReference<>();
+
+        OpenCoordinatorLog(LogParts parts) {
+            this.parts = parts;
+        }
+
+        @Override
+        public void provideStore() {
+            store.open(parts, CoordinatorLoadRequest.this).whenComplete((ready, failure) -> {
+                if (failure == null) {
+                    answer.complete(ready);
+                } else {
+                    fail(failure);
+                }
+            });
+        }
+
+        @Override
+        public boolean isSameAs(OpenLog other) {
+            return other instanceof OpenCoordinatorLog log && log.parts.managedLedger() == parts.managedLedger();
+        }
+
+        @Override
+        public CompletionStage<PendingAckLog> read(Set<Long> abandoned) {
+            return CompletableFuture.completedFuture(new CoordinatorLog(parts, abandoned, firstBatch));
+        }
+
+        @Override
+        public boolean isFenced() {
+            return parts.closedReason().isPresent();
+        }
+
+        @Override
+        public CompletableFuture<Void> close() {
+            CompletableFuture<Void> done = new CompletableFuture<>();
+            if (closed.compareAndSet(null, done)) {
+                Stages.withTimeout(
+                                supervision.settings().store().closeTimeout(),
+                                Stages.call(store::release),
+                                TimeoutException::new)
+                        .whenComplete((none, failure) -> {
+                            if (failure != null) {
+                                LOG.warn("Failed to close log {}: {}", log, Causes.text(failure));
+                            }
+                            done.complete(null);
+                        });
+            }
+            return closed.get().copy();
+        }
+    }
+}

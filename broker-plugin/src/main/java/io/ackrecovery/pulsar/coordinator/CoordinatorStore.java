@@ -1,0 +1,314 @@
+package io.ackrecovery.pulsar.coordinator;
+
+import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.bookkeeper.LogParts;
+import io.ackrecovery.log.bookkeeper.Positions;
+import io.ackrecovery.pulsar.compat.StockInternals;
+import io.ackrecovery.pulsar.compat.TxnIds;
+import io.ackrecovery.pulsar.logs.LoadRequest;
+import io.ackrecovery.store.CoordinatorTransactions;
+import io.ackrecovery.store.CoordinatorTransactions.Unfinished;
+import io.ackrecovery.store.record.CoordinatorRecord;
+import io.ackrecovery.store.record.CoordinatorRecord.Operation;
+import io.ackrecovery.store.record.TxnId;
+import io.netty.buffer.Unpooled;
+import io.netty.util.Timer;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.apache.bookkeeper.mledger.AsyncCallbacks.MarkDeleteCallback;
+import org.apache.bookkeeper.mledger.AsyncCallbacks.UpdatePropertiesCallback;
+import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
+import org.apache.bookkeeper.mledger.ManagedLedgerException;
+import org.apache.bookkeeper.mledger.ManagedLedgerFactory;
+import org.apache.bookkeeper.mledger.Position;
+import org.apache.bookkeeper.mledger.PositionFactory;
+import org.apache.pulsar.broker.PulsarService;
+import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.transaction.coordinator.TransactionCoordinatorID;
+import org.apache.pulsar.transaction.coordinator.TransactionLogReplayCallback;
+import org.apache.pulsar.transaction.coordinator.TransactionMetadataStore;
+import org.apache.pulsar.transaction.coordinator.TransactionRecoverTracker;
+import org.apache.pulsar.transaction.coordinator.TransactionTimeoutTracker;
+import org.apache.pulsar.transaction.coordinator.TxnMeta;
+import org.apache.pulsar.transaction.coordinator.exceptions.CoordinatorException.InvalidTxnStatusException;
+import org.apache.pulsar.transaction.coordinator.impl.MLTransactionLogImpl;
+import org.apache.pulsar.transaction.coordinator.impl.MLTransactionMetadataStore;
+import org.apache.pulsar.transaction.coordinator.impl.MLTransactionSequenceIdGenerator;
+import org.apache.pulsar.transaction.coordinator.impl.TxnBatchedPositionImpl;
+import org.apache.pulsar.transaction.coordinator.impl.TxnLogBufferedWriterConfig;
+import org.apache.pulsar.transaction.coordinator.proto.TransactionMetadataEntry;
+import org.apache.pulsar.transaction.coordinator.proto.TransactionMetadataEntry.TransactionMetadataOp;
+import org.apache.pulsar.transaction.coordinator.proto.TxnStatus;
+
+/**
+ * Pulsar's own log and store of one transaction coordinator, except that the log is not replayed by itself: the store receives the {@link
+ * CoordinatorTransactions} of a supervised replay. Used by one {@link CoordinatorLoadRequest}.
+ */
+final class CoordinatorStore extends MLTransactionLogImpl implements CoordinatorTransactions.Owner {
+
+    /** More transaction numbers than a lost ledger can have used. */
+    private static final long NUMBERS_OF_A_GAP = 1L << 32;
+
+    private static final String HIGHEST_ID = MLTransactionSequenceIdGenerator.MAX_LOCAL_TXN_ID;
+
+    private static final MarkDeleteCallback IGNORED = new MarkDeleteCallback() {
+        @Override
+        public void markDeleteComplete(Object context) {}
+
+        @Override
+        public void markDeleteFailed(ManagedLedgerException failure, Object context) {}
+    };
+
+    private final MLTransactionSequenceIdGenerator ids;
+    private final TransactionStore store;
+    private final Tracker tracker;
+    private final TopicOwners topics;
+    private final CoordinatorTransactions transactions = new CoordinatorTransactions(this);
+    private volatile CoordinatorLoadRequest load;
+    private volatile LogParts parts;
+    private volatile TransactionLogReplayCallback replay;
+    private volatile boolean released;
+    private volatile Set<TxnId> inDoubt;
+
+    /** @param config the configuration with which the log must be opened */
+    CoordinatorStore(
+            PulsarService broker,
+            TransactionCoordinatorID id,
+            ManagedLedgerFactory factory,
+            ManagedLedgerConfig config,
+            TransactionTimeoutTracker timeouts,
+            TransactionRecoverTracker recovered,
+            long maxActive,
+            TxnLogBufferedWriterConfig writer,
+            Timer timer) {
+        super(id, factory, config, writer, timer, StockInternals.coordinatorWriterMetrics());
+        ids = new MLTransactionSequenceIdGenerator();
+        config.setManagedLedgerInterceptor(ids);
+        tracker = new Tracker(recovered);
+        store = new TransactionStore(id, this, timeouts, ids, maxActive);
+        topics = new TopicOwners(broker, store);
+    }
+
+    /** Receives the replayed records. */
+    CoordinatorTransactions transactions() {
+        return transactions;
+    }
+
+    /**
+     * The log is open. Completes when the store is ready, after {@link #publish}.
+     *
+     * @param request is told when the store asks for its replay, and when the broker closes the store
+     */
+    CompletableFuture<TransactionMetadataStore> open(LogParts opened, CoordinatorLoadRequest request) {
+        parts = opened;
+        load = request;
+        return initialize().thenCompose(none -> {
+            if (getManagedLedger() != opened.managedLedger()) {
+                throw new IllegalStateException("the log was closed while it was opened");
+            }
+            return store.init(tracker);
+        });
+    }
+
+    @Override
+    public void replayAsync(TransactionLogReplayCallback callback) {
+        replay = callback;
+        load.replayRequested();
+    }
+
+    /** The broker calls this before it sends the end-transaction requests to the topics, and again when they have succeeded. */
+    @Override
+    public CompletableFuture<Position> append(TransactionMetadataEntry record) {
+        if (record.getMetadataOp() != TransactionMetadataOp.UPDATE) {
+            return super.append(record);
+        }
+        TxnID transaction = new TxnID(record.getTxnidMostBits(), record.getTxnidLeastBits());
+        boolean commit = record.getNewStatus() == TxnStatus.COMMITTED;
+        if (commit || record.getNewStatus() == TxnStatus.ABORTED) {
+            return topics.confirm(transaction, commit).thenCompose(confirmed -> super.append(record));
+        }
+        topics.begin(transaction);
+        return super.append(record);
+    }
+
+    @Override
+    public boolean isDeleted(CoordinatorRecord record) {
+        Position entry = Positions.toManagedLedger(record.entry().position());
+        long[] remaining = parts.cursor().getDeletedBatchIndexesAsLongArray(entry);
+        return remaining != null && !BitSet.valueOf(remaining).get(record.index());
+    }
+
+    @Override
+    public boolean isEntryDeleted(LogPosition entry) {
+        return parts.cursor().isMessageDeleted(Positions.toManagedLedger(entry));
+    }
+
+    @Override
+    public void delete(List<CoordinatorRecord> records) {
+        deletePosition(records.stream().map(CoordinatorStore::position).toList());
+    }
+
+    /** If this fails, the entries are deleted after the next replay. */
+    @Override
+    public void deleteBefore(LogPosition entry) {
+        Position last = getManagedLedger().getPreviousPosition(Positions.toManagedLedger(entry));
+        if (last.compareTo(parts.cursor().getMarkDeletedPosition()) > 0) {
+            parts.cursor().asyncMarkDelete(last, IGNORED, null);
+        }
+    }
+
+    private static Position position(CoordinatorRecord record) {
+        long ledger = record.entry().position().ledgerId();
+        long entry = record.entry().position().entryId();
+        return record.count() == 1
+                ? PositionFactory.create(ledger, entry)
+                : new TxnBatchedPositionImpl(ledger, entry, record.count(), record.index());
+    }
+
+    /** See {@link LoadRequest#doubtful}. */
+    List<TxnId> doubtful() {
+        if (inDoubt == null) {
+            return transactions.open();
+        }
+        if (store.getState() != MLTransactionMetadataStore.State.Ready) {
+            return List.copyOf(inDoubt);
+        }
+        Set<Long> unfinished = store.unfinished().stream()
+                .map(transaction -> transaction.id().getLeastSigBits())
+                .collect(Collectors.toSet());
+        return inDoubt.stream()
+                .filter(transaction -> unfinished.contains(transaction.leastBits()))
+                .toList();
+    }
+
+    /** See {@link TransactionStore#givenUp}. */
+    List<TxnMeta> givenUp(long now) {
+        return store.givenUp(now, id -> inDoubt == null || inDoubt.contains(TxnIds.fromPulsar(id)));
+    }
+
+    /** Gives the replayed transactions to the store, which becomes ready. */
+    CompletableFuture<Void> publish() {
+        List<Unfinished> unfinished = transactions.finish();
+        inDoubt = unfinished.stream()
+                .filter(Unfinished::inDoubt)
+                .map(transaction -> transaction.records().get(0).txnId())
+                .collect(Collectors.toCollection(LinkedHashSet::new));
+        return reserveIds().thenRun(() -> {
+            unfinished.forEach(this::publish);
+            replay.replayComplete();
+        });
+    }
+
+    /**
+     * Makes sure that no transaction number is assigned twice. After a loss, the lost records may have had higher numbers than all that
+     * are left. The reserved numbers are durable before the first is assigned.
+     */
+    private CompletableFuture<Void> reserveIds() {
+        Map<String, String> current = new HashMap<>();
+        ids.onUpdateManagedLedgerInfo(current);
+        long last = Long.parseLong(current.get(HIGHEST_ID));
+        long highest = Math.max(last, transactions.highestId()) + (transactions.isIncomplete() ? NUMBERS_OF_A_GAP : 0);
+        if (highest == last) {
+            return CompletableFuture.completedFuture(null);
+        }
+        String reserved = String.valueOf(highest);
+        ids.onManagedLedgerPropertiesInitialize(Map.of(HIGHEST_ID, reserved));
+        CompletableFuture<Void> stored = new CompletableFuture<>();
+        getManagedLedger()
+                .asyncSetProperty(
+                        HIGHEST_ID,
+                        reserved,
+                        new UpdatePropertiesCallback() {
+                            @Override
+                            public void updatePropertiesComplete(Map<String, String> properties, Object context) {
+                                stored.complete(null);
+                            }
+
+                            @Override
+                            public void updatePropertiesFailed(ManagedLedgerException failure, Object context) {
+                                stored.completeExceptionally(failure);
+                            }
+                        },
+                        null);
+        return stored;
+    }
+
+    private void publish(Unfinished transaction) {
+        tracker.ignore = transaction.inDoubt();
+        List<CoordinatorRecord> records = transaction.records();
+        if (records.get(0).operation() != Operation.NEW) {
+            replay.handleMetadataEntry(
+                    position(records.get(0)), lostBeginning(records.get(0).txnId()));
+        }
+        for (CoordinatorRecord record : records) {
+            TransactionMetadataEntry entry = deserializeEntry(
+                            Unpooled.wrappedBuffer(record.entry().payload()))
+                    .get(record.index());
+            replay.handleMetadataEntry(position(record), entry);
+        }
+    }
+
+    /** When the transaction has begun is unknown, and does not matter without a time-out. */
+    private static TransactionMetadataEntry lostBeginning(TxnId transaction) {
+        return new TransactionMetadataEntry()
+                .setTxnidMostBits(transaction.mostBits())
+                .setTxnidLeastBits(transaction.leastBits())
+                .setMetadataOp(TransactionMetadataOp.NEW)
+                .setStartTime(0)
+                .setTimeoutMs(0);
+    }
+
+    /** Called when the broker closes the store, and by {@link #release}. */
+    @Override
+    public CompletableFuture<Void> closeAsync() {
+        return released ? super.closeAsync() : load.closeAsync();
+    }
+
+    /** Closes the store and the log. */
+    CompletableFuture<Void> release() {
+        released = true;
+        if (getManagedLedger() == null) {
+            return CompletableFuture.completedFuture(null);
+        }
+        boolean closing = store.getState() == MLTransactionMetadataStore.State.Closing;
+        return closing ? super.closeAsync() : store.closeAsync();
+    }
+
+    /** Keeps transactions in doubt from the broker, which would abort them when they time out. An operator ends them. */
+    private static final class Tracker implements TransactionRecoverTracker {
+        private final TransactionRecoverTracker broker;
+        private boolean ignore;
+
+        Tracker(TransactionRecoverTracker broker) {
+            this.broker = broker;
+        }
+
+        @Override
+        public void updateTransactionStatus(long id, TxnStatus status) throws InvalidTxnStatusException {
+            broker.updateTransactionStatus(id, status);
+        }
+
+        @Override
+        public void handleOpenStatusTransaction(long id, long timeout) {
+            if (!ignore) {
+                broker.handleOpenStatusTransaction(id, timeout);
+            }
+        }
+
+        @Override
+        public void appendOpenTransactionToTimeoutTracker() {
+            broker.appendOpenTransactionToTimeoutTracker();
+        }
+
+        @Override
+        public void handleCommittingAndAbortingTransaction() {
+            broker.handleCommittingAndAbortingTransaction();
+        }
+    }
+}

@@ -1,0 +1,138 @@
+package io.ackrecovery.pulsar.coordinator;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.apache.bookkeeper.mledger.ManagedLedgerException;
+import org.apache.pulsar.broker.PulsarService;
+import org.apache.pulsar.broker.loadbalance.extensions.ExtensibleLoadManagerImpl;
+import org.apache.pulsar.broker.namespace.NamespaceEphemeralData;
+import org.apache.pulsar.broker.namespace.NamespaceService;
+import org.apache.pulsar.client.api.transaction.TransactionBufferClient;
+import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.common.naming.TopicName;
+import org.apache.pulsar.transaction.coordinator.TransactionMetadataStore;
+import org.apache.pulsar.transaction.coordinator.TransactionSubscription;
+import org.apache.pulsar.transaction.coordinator.TxnMeta;
+
+/**
+ * Detects that a topic changed its owner while a transaction was ending, and then sends the end-transaction requests again. Pulsar treats a topic
+ * whose bundle is being unloaded as deleted and skips the request. The topic later aborts the transaction, although it was committed.
+ */
+final class TopicOwners {
+
+    private final PulsarService broker;
+    private final TransactionMetadataStore coordinator;
+    /** By transaction and topic: the owner before the requests were sent, or null if there was none. */
+    private final Map<TxnID, CompletableFuture<Map<String, NamespaceEphemeralData>>> ending = new ConcurrentHashMap<>();
+
+    TopicOwners(PulsarService broker, TransactionMetadataStore coordinator) {
+        this.broker = broker;
+        this.coordinator = coordinator;
+    }
+
+    /** Must be called before the first end-transaction request is sent. */
+    void begin(TxnID transaction) {
+        ending.put(transaction, coordinator.getTxnMeta(transaction).thenCompose(this::owners));
+    }
+
+    /** Must be called when all requests have succeeded. Fails if a topic cannot be reached; the broker then retries all of them after a second. */
+    CompletableFuture<Void> confirm(TxnID id, boolean commit) {
+        // Null after a restart of the coordinator, and after a confirmation has failed.
+        CompletableFuture<Map<String, NamespaceEphemeralData>> earlier = ending.remove(id);
+        return coordinator
+                .getTxnMeta(id)
+                .thenCompose(transaction -> earlier == null
+                        ? sendAgain(transaction, commit)
+                        : earlier.thenCombine(owners(transaction), this::isUnchanged)
+                                .thenCompose(unchanged -> unchanged
+                                        ? CompletableFuture.completedFuture(null)
+                                        : sendAgain(transaction, commit)));
+    }
+
+    private boolean isUnchanged(Map<String, NamespaceEphemeralData> before, Map<String, NamespaceEphemeralData> now) {
+        return now.keySet().stream().allMatch(topic -> isSameOwnership(before.get(topic), now.get(topic)));
+    }
+
+    /**
+     * The ownership cache creates a new object whenever a bundle is acquired, so identity also shows that the same broker has loaded it again. The
+     * extensible load manager creates one for each lookup, where this would double every request.
+     */
+    private boolean isSameOwnership(NamespaceEphemeralData before, NamespaceEphemeralData now) {
+        return now != null
+                && (ExtensibleLoadManagerImpl.isLoadManagerExtensionEnabled(broker)
+                        ? now.equals(before)
+                        : now == before);
+    }
+
+    private CompletableFuture<Void> sendAgain(TxnMeta transaction, boolean commit) {
+        TransactionBufferClient client = broker.getTransactionBufferClient();
+        long most = transaction.id().getMostSigBits();
+        long least = transaction.id().getLeastSigBits();
+        long lowWaterMark = coordinator.getLowWaterMark();
+        List<CompletableFuture<Void>> requests = new ArrayList<>();
+        for (String topic : transaction.producedPartitions()) {
+            requests.add(deliveredOrDeleted(
+                    topic,
+                    commit
+                            ? client.commitTxnOnTopic(topic, most, least, lowWaterMark)
+                            : client.abortTxnOnTopic(topic, most, least, lowWaterMark)));
+        }
+        for (TransactionSubscription acked : transaction.ackedPartitions()) {
+            String topic = acked.getTopic();
+            String name = acked.getSubscription();
+            requests.add(deliveredOrDeleted(
+                    topic,
+                    commit
+                            ? client.commitTxnOnSubscription(topic, name, most, least, lowWaterMark)
+                            : client.abortTxnOnSubscription(topic, name, most, least, lowWaterMark)));
+        }
+        return CompletableFuture.allOf(requests.toArray(CompletableFuture[]::new));
+    }
+
+    /** The result of a skipped request is null. An unload can take any time, so only the metadata store can show that the topic was deleted. */
+    private CompletableFuture<Void> deliveredOrDeleted(String topic, CompletableFuture<TxnID> request) {
+        CompletableFuture<Void> delivered = request.thenCompose(result -> result == null
+                ? CompletableFuture.failedFuture(new ManagedLedgerException("topic " + topic + " is being moved"))
+                : CompletableFuture.completedFuture(null));
+        return delivered.exceptionallyCompose(failure ->
+                mayExist(topic).thenCompose(exists -> exists ? delivered : CompletableFuture.completedFuture(null)));
+    }
+
+    private CompletableFuture<Boolean> mayExist(String topic) {
+        return broker.getPulsarResources()
+                .getTopicResources()
+                .persistentTopicExists(TopicName.get(topic))
+                .exceptionally(unknown -> true);
+    }
+
+    private CompletableFuture<Map<String, NamespaceEphemeralData>> owners(TxnMeta transaction) {
+        List<String> topics = Stream.concat(
+                        transaction.producedPartitions().stream(),
+                        transaction.ackedPartitions().stream().map(TransactionSubscription::getTopic))
+                .distinct()
+                .toList();
+        CompletableFuture<Map<String, NamespaceEphemeralData>> owners =
+                CompletableFuture.completedFuture(new TreeMap<>());
+        for (String topic : topics) {
+            owners = owners.thenCombine(owner(topic), (found, owner) -> {
+                found.put(topic, owner);
+                return found;
+            });
+        }
+        return owners;
+    }
+
+    private CompletableFuture<NamespaceEphemeralData> owner(String topic) {
+        NamespaceService namespaces = broker.getNamespaceService();
+        return CompletableFuture.completedFuture(topic)
+                .thenCompose(name -> namespaces.getBundleAsync(TopicName.get(name)))
+                .thenCompose(namespaces::getOwnerAsync)
+                .thenApply(owner -> owner.filter(data -> !data.isDisabled()).orElse(null))
+                .exceptionally(unknown -> null);
+    }
+}

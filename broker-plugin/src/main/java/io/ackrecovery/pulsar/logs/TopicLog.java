@@ -1,0 +1,143 @@
+package io.ackrecovery.pulsar.logs;
+
+import io.ackrecovery.log.LogEntry;
+import io.ackrecovery.log.LogRefused;
+import io.ackrecovery.log.PendingAckLogs;
+import io.ackrecovery.log.bookkeeper.BatchReads;
+import io.ackrecovery.log.bookkeeper.ManagedLedgerLogs;
+import io.ackrecovery.log.bookkeeper.ReadOnlyLogs;
+import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.store.RecoverySettings;
+import io.ackrecovery.store.record.MalformedRecord;
+import io.ackrecovery.store.record.PendingAckRecord;
+import io.ackrecovery.store.record.PendingAckRecordFormat;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import org.apache.bookkeeper.client.BookKeeper;
+import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
+import org.apache.bookkeeper.mledger.ManagedLedgerFactory;
+import org.apache.bookkeeper.mledger.impl.ManagedLedgerFactoryImpl;
+import org.apache.pulsar.broker.service.BrokerService;
+import org.apache.pulsar.broker.transaction.pendingack.impl.MLPendingAckStore;
+import org.apache.pulsar.common.naming.TopicName;
+
+/**
+ * Where the pending-ack log of one subscription is stored, and how to open it. Keeps no resources open.
+ *
+ * @param topic the topic of the subscription
+ * @param logTopic the log's name as a topic name, as Pulsar's policies see it
+ * @param name the name of the managed ledger
+ * @param known the configuration, if the log was found to exist
+ */
+public record TopicLog(
+        BrokerService broker, TopicName topic, TopicName logTopic, String name, Optional<ManagedLedgerConfig> known) {
+
+    public static TopicLog of(BrokerService broker, String topic, String subscription) {
+        String log = MLPendingAckStore.getTransactionPendingAckStoreSuffix(topic, subscription);
+        TopicName logTopic = TopicName.get(log);
+        return new TopicLog(
+                broker, TopicName.get(topic), logTopic, logTopic.getPersistenceNamingEncoding(), Optional.empty());
+    }
+
+    /** @param log the name of an existing managed ledger */
+    public static TopicLog of(BrokerService broker, String log) {
+        TopicName logTopic = TopicName.get(TopicName.fromPersistenceNamingEncoding(log));
+        return new TopicLog(broker, logTopic, logTopic, log, Optional.empty());
+    }
+
+    /** Opens the broker's pending-ack logs read-only: does not fence the owner or write anything. */
+    public static PendingAckLogs readOnly(BrokerService broker, RecoverySettings settings, BatchReads batches) {
+        return (name, abandoned) -> Stages.call(() -> of(broker, name).ledgers(settings))
+                .thenCompose(found -> found.map(
+                                ledgers -> ledgers.readOnly(batches).open(name, abandoned))
+                        .orElseGet(() -> CompletableFuture.failedFuture(new LogRefused(
+                                "log " + name + " cannot be read: it is not stored in BookKeeper", null))));
+    }
+
+    /**
+     * Looks up the log and its configuration; empty if the log does not exist yet. Do not repeat this for a log: on a JVM with one or two
+     * processors, each lookup makes the broker start two threads.
+     */
+    public CompletableFuture<Optional<TopicLog>> find() {
+        return broker.getManagedLedgerConfig(logTopic)
+                .thenCompose(config -> storage(logTopic, config)
+                        .asyncExists(name)
+                        .thenApply(exists -> exists ? Optional.of(openedWith(config)) : Optional.empty()));
+    }
+
+    /**
+     * Whether a replay would find no acknowledgement, as usual if the subscription has been idle. False in case of doubt.
+     *
+     * @param isNeeded false if the subscription has stored all acknowledgements in the log, so that they may be deleted
+     */
+    public CompletableFuture<Boolean> isIdle(RecoverySettings settings, BatchReads batches, boolean isNeeded) {
+        return Stages.withTimeout(
+                        settings.store().readTimeout(),
+                        logs(settings, batches)
+                                .thenCompose(found -> found.map(
+                                                logs -> logs.isIdle(name, isNeeded, TopicLog::acknowledgesNothing))
+                                        .orElseGet(() -> CompletableFuture.completedFuture(false))),
+                        TimeoutException::new)
+                .exceptionally(doubt -> false);
+    }
+
+    private static boolean acknowledgesNothing(LogEntry entry) {
+        try {
+            return PendingAckRecordFormat.decode(entry.payload()).stream()
+                    .allMatch(record ->
+                            record instanceof PendingAckRecord.Commit || record instanceof PendingAckRecord.Abort);
+        } catch (MalformedRecord unreadable) {
+            return false;
+        }
+    }
+
+    private TopicLog openedWith(ManagedLedgerConfig config) {
+        return new TopicLog(broker, topic, logTopic, name, Optional.of(config));
+    }
+
+    private ManagedLedgerFactory storage(TopicName name, ManagedLedgerConfig config) {
+        return broker.getManagedLedgerFactoryForTopic(name, config.getStorageClassName());
+    }
+
+    /** Returns the {@link ManagedLedgerLogs} that open this log; empty if it is not stored in BookKeeper. */
+    public CompletableFuture<Optional<ManagedLedgerLogs>> logs(RecoverySettings settings, BatchReads batches) {
+        return ledgers(settings)
+                .thenApply(found -> found.map(ledgers -> new ManagedLedgerLogs(
+                        ledgers.factory(),
+                        ledgers.client(),
+                        log -> ledgers.config(),
+                        batches,
+                        () -> broker.isTopicNsOwnedByBrokerAsync(topic))));
+    }
+
+    /** What is needed to open the log's ledgers. */
+    private record Ledgers(ManagedLedgerFactoryImpl factory, BookKeeper client, ManagedLedgerConfig config) {
+
+        ReadOnlyLogs readOnly(BatchReads batches) {
+            return new ReadOnlyLogs(factory.getMetaStore(), client, config, batches);
+        }
+    }
+
+    private CompletableFuture<Optional<Ledgers>> ledgers(RecoverySettings settings) {
+        CompletableFuture<Optional<TopicLog>> found =
+                known.isPresent() ? CompletableFuture.completedFuture(Optional.of(this)) : find();
+        return found.thenCompose(log -> log.flatMap(TopicLog::known)
+                .map(config -> ledgers(logTopic, config, settings))
+                .orElseGet(() -> newLedgers(settings)));
+    }
+
+    /** As in Pulsar, a new log gets the configuration of its topic. */
+    private CompletableFuture<Optional<Ledgers>> newLedgers(RecoverySettings settings) {
+        return broker.getManagedLedgerConfig(topic).thenCompose(config -> ledgers(topic, config, settings));
+    }
+
+    private CompletableFuture<Optional<Ledgers>> ledgers(
+            TopicName name, ManagedLedgerConfig config, RecoverySettings settings) {
+        config.setReadEntryTimeoutSeconds(
+                Math.max(1, settings.store().readTimeout().toSeconds()));
+        return storage(name, config) instanceof ManagedLedgerFactoryImpl factory
+                ? factory.getBookKeeper().thenApply(client -> Optional.of(new Ledgers(factory, client, config)))
+                : CompletableFuture.completedFuture(Optional.empty());
+    }
+}

@@ -1,0 +1,55 @@
+package io.ackrecovery.pulsar.pendingack;
+
+import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.supervisor.policy.Causes;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pulsar.broker.PulsarServerException;
+import org.apache.pulsar.broker.PulsarService;
+import org.apache.pulsar.client.admin.PulsarAdminException.NotFoundException;
+import org.apache.pulsar.client.admin.Transactions;
+import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.common.util.FutureUtil;
+import org.apache.pulsar.transaction.coordinator.exceptions.CoordinatorException.TransactionNotFoundException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Asks coordinators about their transactions, through the admin API of the brokers. */
+record CoordinatorQueries(PulsarService broker) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(CoordinatorQueries.class);
+
+    /** Whether the coordinator of a transaction no longer has it. False if the coordinator cannot be asked. */
+    CompletableFuture<Boolean> hasEnded(TxnID transaction) {
+        return Stages.call(this::transactions)
+                .thenCompose(admin -> admin.getTransactionMetadataAsync(transaction)
+                        .thenApply(open -> false)
+                        .exceptionallyCompose(failure -> isNotFound(transaction, failure)
+                                ? wasAssigned(admin, transaction)
+                                : CompletableFuture.failedFuture(failure)))
+                .exceptionally(failure -> {
+                    LOG.warn("Cannot check whether transaction {} has ended: {}", transaction, Causes.text(failure));
+                    return false;
+                });
+    }
+
+    /** A coordinator or topic that is not loaded has the same status code, so only the reason shows that the transaction itself is missing. */
+    private static boolean isNotFound(TxnID transaction, Throwable failure) {
+        return FutureUtil.unwrapCompletionException(failure) instanceof NotFoundException missing
+                && new TransactionNotFoundException(transaction).getMessage().equals(missing.getHttpError());
+    }
+
+    /** A coordinator that is closed has no transactions, and one that another broker has taken over lacks the newer ones. */
+    private static CompletableFuture<Boolean> wasAssigned(Transactions admin, TxnID transaction) {
+        return admin.getCoordinatorStatsByIdAsync(Math.toIntExact(transaction.getMostSigBits()))
+                .thenApply(coordinator ->
+                        coordinator.state.equals("Ready") && transaction.getLeastSigBits() <= coordinator.leastSigBits);
+    }
+
+    private CompletableFuture<Transactions> transactions() {
+        try {
+            return CompletableFuture.completedFuture(broker().getAdminClient().transactions());
+        } catch (PulsarServerException unavailable) {
+            return CompletableFuture.failedFuture(unavailable);
+        }
+    }
+}

@@ -1,0 +1,34 @@
+package io.ackrecovery.pulsar.pendingack;
+
+import io.ackrecovery.pulsar.logs.TopicLog;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+
+/**
+ * Caches the logs found by {@link PluginProvider#checkInitializedBefore}, since the handle opens its log next and the lookup is expensive.
+ * Thread-safe.
+ *
+ * @param <S> a subscription
+ */
+public final class FoundLogs<S> {
+
+    private final Map<S, TopicLog> found = new ConcurrentHashMap<>();
+
+    /** @return whether the log exists */
+    boolean keep(S subscription, Optional<TopicLog> log) {
+        log.ifPresentOrElse(exists -> found.put(subscription, exists), () -> found.remove(subscription));
+        return log.isPresent();
+    }
+
+    /** Returns the log and removes it. */
+    Optional<TopicLog> take(S subscription) {
+        return Optional.ofNullable(found.remove(subscription));
+    }
+
+    /** Removes the logs of the subscriptions that match, and that have not taken them. */
+    public void removeIf(Predicate<S> condition) {
+        found.keySet().removeIf(condition);
+    }
+}

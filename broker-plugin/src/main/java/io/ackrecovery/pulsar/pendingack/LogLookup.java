@@ -1,0 +1,86 @@
+package io.ackrecovery.pulsar.pendingack;
+
+import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.pulsar.logs.HandleExceptions;
+import io.ackrecovery.pulsar.logs.TopicLog;
+import io.ackrecovery.pulsar.pendingack.LogClaims.Claim;
+import io.ackrecovery.pulsar.runtime.BrokerSupervision;
+import io.ackrecovery.supervisor.policy.Causes;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
+import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl;
+import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleState.State;
+
+/** Finds out whether a subscription has a log to load, and whose log it is. Every lookup has a timeout. */
+public final class LogLookup {
+
+    private LogLookup() {}
+
+    static CompletableFuture<Boolean> mustLoad(LiveSubscription live, BrokerSupervision recovery) {
+        TopicLog log = live.log();
+        boolean mayStayClosed = recovery.brokerSettings().keepIdleLogsClosed() && live.isFirstLoad();
+        return Stages.withTimeout(
+                        recovery.settings().store().openTimeout(),
+                        Stages.call(log::find),
+                        () -> HandleExceptions.transientFailure(
+                                "Could not check whether log " + log.name() + " exists: timed out", null))
+                .thenCompose(found -> mayStayClosed
+                        ? withoutIdle(found, live, recovery, !live.hasStoredAll())
+                        : CompletableFuture.completedFuture(found))
+                .thenApply(found -> recovery.found().keep(live.subscription(), found))
+                .exceptionallyCompose(failure -> failUnlessLoading(live, Causes.unwrap(failure)));
+    }
+
+    /**
+     * The request of a transaction makes a handle load its log without waiting for the lookup. A failed lookup would then reset the handle, which would
+     * refuse the replay and stay failed, or replay its log twice. The state must be checked and the failure reported in one task of the handle, so the
+     * returned future, whose failure would arrive in a later one, is left incomplete.
+     */
+    private static CompletableFuture<Boolean> failUnlessLoading(LiveSubscription live, Throwable failure) {
+        PendingAckHandleImpl handle = live.handle();
+        if (handle == null) {
+            return CompletableFuture.failedFuture(failure);
+        }
+        handle.getInternalPinnedExecutor().execute(() -> {
+            if (!answerIfClosed(live.subscription()) && handle.getState() == State.None) {
+                handle.exceptionHandleFuture(failure);
+            }
+        });
+        return new CompletableFuture<>();
+    }
+
+    /**
+     * A handle without a log is ready at once, and asks for its store with the first request of a transaction. This also suits an
+     * idle log, and saves its opening, which creates a ledger.
+     */
+    private static CompletableFuture<Optional<TopicLog>> withoutIdle(
+            Optional<TopicLog> found, LiveSubscription live, BrokerSupervision recovery, boolean isNeeded) {
+        return found.map(log -> findClaim(live, log, recovery)
+                        .thenCompose(claim -> claim.isExclusive()
+                                ? log.isIdle(recovery.settings(), recovery.batches(), isNeeded)
+                                : CompletableFuture.completedFuture(false))
+                        .thenApply(idle -> idle ? Optional.<TopicLog>empty() : found))
+                .orElseGet(() -> CompletableFuture.completedFuture(found));
+    }
+
+    /** If the subscription was closed meanwhile, fails in a way that its handle does not retry. */
+    static CompletableFuture<Claim> findClaim(LiveSubscription live, TopicLog log, BrokerSupervision recovery) {
+        CompletableFuture<Claim> found = Stages.withTimeout(
+                recovery.settings().store().openTimeout(),
+                Stages.call(() -> recovery.claims().find(live.subscription())),
+                () -> HandleExceptions.transientFailure(
+                        "Could not check which subscription uses log " + log.name() + ": timed out", null));
+        return found.handle((claim, failure) -> live.closedReason())
+                .thenCompose(closed ->
+                        closed.map(CompletableFuture::<Claim>failedFuture).orElse(found));
+    }
+
+    /** A handle that is closed after its log was found does not ask for a store, and would not answer its clients. */
+    public static boolean answerIfClosed(PersistentSubscription subscription) {
+        LiveSubscription live = new LiveSubscription(subscription);
+        Optional<Exception> reason = live.closedReason();
+        reason.ifPresent(closed -> live.handle().pendingAckHandleFuture().completeExceptionally(closed));
+        return reason.isPresent();
+    }
+}

@@ -1,0 +1,55 @@
+package io.ackrecovery.pulsar.pendingack;
+
+import io.ackrecovery.pulsar.logs.HandleExceptions;
+import java.util.concurrent.Executor;
+import org.apache.pulsar.broker.service.BrokerServiceException.ServiceUnitNotReadyException;
+import org.apache.pulsar.broker.transaction.pendingack.impl.MLPendingAckReplyCallBack;
+import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl;
+
+/** A handle's request for a replay. Calls the handle back on the handle's executor, and always completes its future. */
+record ReplayCall(PendingAckHandleImpl handle, MLPendingAckReplyCallBack callBack, Executor executor) {
+
+    /**
+     * @param before runs before the handle becomes ready
+     * @param onClosed runs if the handle was closed during the replay
+     */
+    void complete(Runnable before, Runnable onClosed) {
+        onExecutor(() -> {
+            before.run();
+            ActorPendingAckStore.passAborts(handle);
+            try {
+                callBack.replayComplete();
+            } catch (RuntimeException closed) {
+                onClosed.run();
+            }
+            onExecutor(() -> handle.pendingAckHandleFuture()
+                    .completeExceptionally(new ServiceUnitNotReadyException("the handle did not become ready")));
+        });
+    }
+
+    void fail(Throwable failure) {
+        onExecutor(() -> replayFailed(failure));
+    }
+
+    /** Fails the handle for good. Its clients receive the cause. */
+    void stop(Throwable cause) {
+        onExecutor(() -> {
+            HandleExceptions.failHandle(handle, cause);
+            replayFailed(HandleExceptions.ofStop(cause));
+        });
+    }
+
+    private void replayFailed(Throwable failure) {
+        ActorPendingAckStore.passAborts(handle);
+        callBack.replayFailed(failure);
+    }
+
+    /** Uses the current thread if the broker's executor has been shut down. */
+    private void onExecutor(Runnable step) {
+        try {
+            executor.execute(step);
+        } catch (RuntimeException ended) {
+            step.run();
+        }
+    }
+}

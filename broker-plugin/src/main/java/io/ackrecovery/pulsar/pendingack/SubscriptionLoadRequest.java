@@ -1,0 +1,295 @@
+package io.ackrecovery.pulsar.pendingack;
+
+import io.ackrecovery.log.ApprovedGaps;
+import io.ackrecovery.log.PendingAckLog;
+import io.ackrecovery.log.bookkeeper.LogParts;
+import io.ackrecovery.log.bookkeeper.ManagedLedgerLog;
+import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.pulsar.checkpoint.CheckpointSchedule;
+import io.ackrecovery.pulsar.compat.StockInternals;
+import io.ackrecovery.pulsar.logs.BrokerLog;
+import io.ackrecovery.pulsar.logs.BrokerLogs;
+import io.ackrecovery.pulsar.logs.HandleExceptions;
+import io.ackrecovery.pulsar.logs.LoadRequest;
+import io.ackrecovery.pulsar.logs.LoadRequest.LogOpener;
+import io.ackrecovery.pulsar.logs.LoadRequest.OpenLog;
+import io.ackrecovery.pulsar.logs.TopicLog;
+import io.ackrecovery.pulsar.runtime.BrokerSettings;
+import io.ackrecovery.pulsar.runtime.BrokerSupervision;
+import io.ackrecovery.store.LogRecovery;
+import io.ackrecovery.store.PendingAckRecovery;
+import io.ackrecovery.supervisor.policy.Ticker;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.apache.bookkeeper.mledger.Position;
+import org.apache.commons.lang3.tuple.Pair;
+import org.apache.pulsar.broker.transaction.pendingack.PendingAckStore;
+import org.apache.pulsar.broker.transaction.pendingack.impl.MLPendingAckReplyCallBack;
+import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl;
+import org.apache.pulsar.broker.transaction.pendingack.proto.PendingAckMetadataEntry;
+import org.apache.pulsar.broker.transaction.pendingack.proto.PendingAckOp;
+import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.common.api.proto.CommandAck.AckType;
+
+/** The {@link LoadRequest} of a pending-ack handle in this broker. Holds the log once it is open. Thread-safe. */
+final class SubscriptionLoadRequest implements LoadRequest {
+    /** An unload takes at most this many steps of up to {@code close-timeout} each. */
+    private static final int UNLOAD_STEPS = 5;
+
+    private final LiveSubscription subscription;
+    private final TopicLog log;
+    private final BrokerSupervision recovery;
+    private final Supplier<CompletableFuture<PendingAckStore>> stock;
+    private final HandleTarget target = new HandleTarget(Ticker.system());
+    private final CompletableFuture<PendingAckStore> answer = new CompletableFuture<>();
+    private volatile OpenPendingAckLog opened;
+    private volatile ReplayCall replay;
+
+    /** @param stock creates the store with Pulsar's own provider, for logs that are not in BookKeeper */
+    SubscriptionLoadRequest(
+            LiveSubscription subscription,
+            TopicLog log,
+            BrokerSupervision recovery,
+            Supplier<CompletableFuture<PendingAckStore>> stock) {
+        this.subscription = subscription;
+        this.log = log;
+        this.recovery = recovery;
+        this.stock = stock;
+    }
+
+    String log() {
+        return log.name();
+    }
+
+    LiveSubscription subscription() {
+        return subscription;
+    }
+
+    /** Asks the log's actor to load the log, and returns {@link #answer}. */
+    CompletableFuture<PendingAckStore> start() {
+        recovery.failOnEnd(log(), this, answer);
+        recovery.logs().tell(new BrokerLogs.Load(log(), this));
+        return answer;
+    }
+
+    private void tell(BrokerLog.Command message) {
+        recovery.logs().tell(new BrokerLogs.ToLog(log(), message));
+    }
+
+    /** Completes with the handle's store when the log is open, or with the failure that the handle receives. */
+    CompletableFuture<PendingAckStore> answer() {
+        return answer;
+    }
+
+    @Override
+    public Optional<Exception> closedReason() {
+        return subscription.closedReason();
+    }
+
+    @Override
+    public boolean isReplaced() {
+        return subscription.isReplaced();
+    }
+
+    @Override
+    public boolean isAutoSkipEnabled() {
+        return subscription.broker().getConfiguration().isAutoSkipNonRecoverableData();
+    }
+
+    @Override
+    public CompletionStage<Optional<LogOpener>> prepare() {
+        return log.logs(recovery.settings(), recovery.batches())
+                .thenApply(found -> found.map(logs -> abandoned -> logs.openParts(log(), abandoned)
+                        .thenCompose(this::claim)
+                        .thenApply(OpenPendingAckLog::new)));
+    }
+
+    /** Never fails: the managed ledger keeps the claim and stores it with its next change. */
+    private CompletableFuture<LogParts> claim(LogParts parts) {
+        return Stages.withTimeout(
+                        recovery.settings().store().readTimeout(),
+                        Stages.call(() -> LogClaims.persist(subscription.subscription(), parts.managedLedger())),
+                        TimeoutException::new)
+                .handle((stored, failure) -> parts);
+    }
+
+    @Override
+    public CompletionStage<Void> confirmOwner() {
+        return subscription.confirmOwner();
+    }
+
+    /** Pulsar's callback drops the ack set of a cumulative acknowledgement, which would then acknowledge the whole batch. */
+    private static void restoreAckSet(PendingAckHandleImpl handle, PendingAckMetadataEntry record) {
+        Pair<TxnID, Position> cumulative = StockInternals.cumulativeAck(handle);
+        if (cumulative != null) {
+            cumulative.setValue(CumulativeAcks.position(record.getPendingAckMetadataAt(0)));
+        }
+    }
+
+    /** Called by the handle's store when the handle requests the replay. */
+    void replayInto(PendingAckHandleImpl handle, Executor executor, ActorPendingAckStore store) {
+        MLPendingAckReplyCallBack callBack = new MLPendingAckReplyCallBack(handle);
+        target.attach(
+                record -> {
+                    if (store.checkpointed().cannotReplay(record)) {
+                        return;
+                    }
+                    callBack.handleMetadataEntry(record);
+                    if (record.getAckType() == AckType.Cumulative && record.getPendingAckOp() == PendingAckOp.ACK) {
+                        restoreAckSet(handle, record);
+                    }
+                },
+                store.checkpointed()::acknowledge,
+                store.checkpointed().cursor()::getMarkDeletedPosition,
+                executor,
+                store::settled,
+                store::appended);
+        replay = new ReplayCall(handle, callBack, executor);
+        tell(new BrokerLog.ReplayRequested(this));
+    }
+
+    @Override
+    public LogRecovery recovery(ApprovedGaps approved) {
+        return new PendingAckRecovery(log(), target, approved);
+    }
+
+    @Override
+    public boolean isUntouched() {
+        return target.isUntouched();
+    }
+
+    @Override
+    public void useStockStore() {
+        Stages.forward(Stages.call(stock), answer);
+    }
+
+    @Override
+    public void recovered() {
+        replay.complete(
+                () -> {
+                    target.finish();
+                    opened.store.continueFrom(target);
+                    recovery.checkpoints().add(opened.store.checkpoints());
+                },
+                this::closeAsync);
+    }
+
+    @Override
+    public void stopped(Throwable cause) {
+        if (replay != null) {
+            replay.stop(cause);
+        } else {
+            HandleExceptions.failHandle(subscription.handle(), cause);
+            answer.completeExceptionally(HandleExceptions.notOpened(log(), cause));
+        }
+    }
+
+    @Override
+    public void failed(Throwable failure) {
+        if (replay != null) {
+            replay.fail(failure);
+        } else {
+            answer.completeExceptionally(failure);
+        }
+    }
+
+    @Override
+    public void reload() {
+        subscription.reloadTopic();
+    }
+
+    CheckpointSchedule checkpoints() {
+        return recovery.checkpoints();
+    }
+
+    BrokerSettings settings() {
+        return recovery.brokerSettings();
+    }
+
+    /** Checks whether the log was fenced. */
+    void checkLog() {
+        tell(new BrokerLog.Check());
+    }
+
+    /** Ends the load and closes the log, even if the log's actor has ended or does not answer. Never fails. */
+    CompletableFuture<Void> closeAsync() {
+        return replay == null
+                ? unload()
+                : recovery.checkpoints()
+                        .remove(opened.store.checkpoints(), closeTimeout())
+                        .thenCompose(removed -> unload());
+    }
+
+    private CompletableFuture<Void> unload() {
+        PendingAckHandleImpl handle = subscription.handle();
+        if (replay == null && handle != null) {
+            // Since Pulsar 5.0, a handle that is closed before it has its store never requests the replay, and never
+            // answers its clients.
+            handle.pendingAckHandleFuture().completeExceptionally(HandleExceptions.closedUnderReplay(log()));
+        }
+        CompletableFuture<Void> unloaded = new CompletableFuture<>();
+        if (recovery.hasEnded()) {
+            unloaded.complete(null);
+        } else {
+            tell(new BrokerLog.Unload(this, unloaded));
+        }
+        return Stages.withTimeout(closeTimeout().multipliedBy(UNLOAD_STEPS), unloaded, TimeoutException::new)
+                .exceptionally(late -> null)
+                .thenCompose(none -> opened == null ? CompletableFuture.completedFuture(null) : opened.close());
+    }
+
+    private Duration closeTimeout() {
+        return recovery.settings().store().closeTimeout();
+    }
+
+    /** The open log, and the handle's store that writes to it. */
+    private final class OpenPendingAckLog implements OpenLog {
+        private final LogParts parts;
+        private final AtomicReference<CompletableFuture<Void>> closed = new AtomicReference<>();
+        private volatile ActorPendingAckStore store;
+
+        OpenPendingAckLog(LogParts parts) {
+            this.parts = parts;
+        }
+
+        @Override
+        public void provideStore() {
+            store = new ActorPendingAckStore(parts, SubscriptionLoadRequest.this);
+            opened = this;
+            answer.complete(store);
+        }
+
+        @Override
+        public boolean isSameAs(OpenLog other) {
+            return other instanceof OpenPendingAckLog log && log.parts.managedLedger() == parts.managedLedger();
+        }
+
+        @Override
+        public CompletionStage<PendingAckLog> read(Set<Long> abandoned) {
+            return CompletableFuture.completedFuture(ManagedLedgerLog.over(parts, abandoned, store::beforeTrim));
+        }
+
+        @Override
+        public boolean isFenced() {
+            return parts.closedReason().isPresent();
+        }
+
+        @Override
+        public CompletableFuture<Void> close() {
+            CompletableFuture<Void> done = new CompletableFuture<>();
+            if (closed.compareAndSet(null, done)) {
+                new LogCloser(parts, closeTimeout())
+                        .close(() -> store == null ? CompletableFuture.completedFuture(null) : store.closeWriter())
+                        .thenRun(() -> done.complete(null));
+            }
+            return closed.get().copy();
+        }
+    }
+}

@@ -1,0 +1,116 @@
+package io.ackrecovery.pulsar.pendingack;
+
+import io.ackrecovery.store.PendingAckEntry;
+import io.ackrecovery.store.record.MalformedRecord;
+import io.ackrecovery.supervisor.policy.Ticker;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.apache.pulsar.broker.transaction.pendingack.proto.PendingAckMetadataEntry;
+
+/**
+ * Applies the records of one batch on a shared executor, and yields to its other tasks after 2 ms, or after one record if that takes longer.
+ * Between two slices the rest of the batch can be withdrawn.
+ */
+final class TimeSlices {
+
+    private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
+    private enum State {
+        QUEUED,
+        WORKING,
+        DONE,
+        WITHDRAWN
+    }
+
+    private final List<PendingAckEntry> entries;
+    private final Consumer<PendingAckMetadataEntry> handler;
+    private final Executor executor;
+    private final Ticker ticker;
+    private final CompletableFuture<Void> applied = new CompletableFuture<>();
+    private final AtomicReference<State> state = new AtomicReference<>(State.QUEUED);
+    private final EntryParser entry = new EntryParser();
+
+    /** This and the fields below are written by the running slice, and read by others only after {@link #state} has changed. */
+    private int parsed;
+
+    private int count;
+    private int done;
+    private int skip;
+
+    /** @param skip the number of records of the first entry that an earlier batch has applied */
+    TimeSlices(
+            List<PendingAckEntry> entries,
+            int skip,
+            Consumer<PendingAckMetadataEntry> handler,
+            Executor executor,
+            Ticker ticker) {
+        this.entries = entries;
+        this.skip = skip;
+        this.handler = handler;
+        this.executor = executor;
+        this.ticker = ticker;
+    }
+
+    /** Completes when all records are applied. */
+    CompletableFuture<Void> start() {
+        submit();
+        return applied;
+    }
+
+    /** See {@link io.ackrecovery.store.PendingAckTarget#withdraw}. */
+    OptionalInt withdraw() {
+        if (state.compareAndSet(State.QUEUED, State.WITHDRAWN) || state.get() == State.DONE) {
+            return OptionalInt.of(done == count ? parsed : parsed - 1);
+        }
+        return OptionalInt.empty();
+    }
+
+    /** After a withdrawal: the number of applied records of the first remaining entry. */
+    int appliedOfNext() {
+        return parsed == 0 ? skip : done == count ? 0 : done;
+    }
+
+    private void submit() {
+        try {
+            executor.execute(this::work);
+        } catch (Throwable refused) {
+            applied.completeExceptionally(refused);
+        }
+    }
+
+    private void work() {
+        if (!state.compareAndSet(State.QUEUED, State.WORKING)) {
+            return;
+        }
+        long start = ticker.nanos();
+        try {
+            while (hasNext()) {
+                handler.accept(entry.record(done++));
+                if (ticker.nanos() - start >= SLICE_NANOS && hasNext()) {
+                    state.set(State.QUEUED);
+                    submit();
+                    return;
+                }
+            }
+            state.set(State.DONE);
+            applied.complete(null);
+        } catch (Throwable thrown) {
+            applied.completeExceptionally(thrown);
+        }
+    }
+
+    private boolean hasNext() throws MalformedRecord {
+        while (done == count && parsed < entries.size()) {
+            entry.parse(entries.get(parsed++).payload());
+            count = entry.count();
+            done = skip;
+            skip = 0;
+        }
+        return done < count;
+    }
+}

@@ -1,0 +1,83 @@
+package io.ackrecovery.pulsar.runtime;
+
+import io.ackrecovery.pulsar.cluster.BrokerPeers;
+import io.ackrecovery.pulsar.logs.BrokerLogs;
+import io.ackrecovery.pulsar.logs.LogContext;
+import io.ackrecovery.store.PendingAckFailurePolicy;
+import io.ackrecovery.store.RecoveryService;
+import io.ackrecovery.store.RecoverySettings;
+import io.ackrecovery.supervisor.RecoverySupervisor.Command;
+import io.ackrecovery.supervisor.cluster.GovernorSettings;
+import io.ackrecovery.supervisor.cluster.OutcomeGauge;
+import io.ackrecovery.supervisor.permit.PermitShare;
+import io.ackrecovery.supervisor.policy.Ticker;
+import io.ackrecovery.supervisor.status.RecoveryObserver;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.SupervisorStrategy;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pulsar.broker.PulsarService;
+
+/**
+ * The actors of one broker.
+ *
+ * @param system its guardian is the supervisor
+ * @param logs the parent of the actors of all logs
+ * @param peers empty unless the brokers form a cluster
+ */
+record BrokerActors(ActorSystem<Command> system, ActorRef<BrokerLogs.Command> logs, Optional<BrokerPeers> peers) {
+
+    static BrokerActors start(BrokerSettings settings, PulsarService broker, RecoveryObserver observer) {
+        AtomicReference<ActorRef<BrokerLogs.Command>> logs = new AtomicReference<>();
+        ActorSystem<Command> system;
+        Optional<BrokerPeers> peers = Optional.empty();
+        if (settings.cluster().enabled()) {
+            GovernorSettings governor = settings.cluster().governor();
+            OutcomeGauge gauge = new OutcomeGauge(
+                    PendingAckFailurePolicy.standard(), governor.outage().window(), Ticker.system());
+            system = system(settings, logs, RecoveryObserver.all(observer, gauge), governor.fallback());
+            peers = Optional.of(BrokerPeers.start(
+                    broker, system, gauge, settings.cluster(), settings.discovery(), settings.config()));
+        } else {
+            system = system(settings, logs, observer, PermitShare.UNLIMITED);
+        }
+        logs.set(system.systemActorOf(logsBehavior(system, settings), "logs", Props.empty()));
+        return new BrokerActors(system, logs.get(), peers);
+    }
+
+    private static ActorSystem<Command> system(
+            BrokerSettings settings,
+            AtomicReference<ActorRef<BrokerLogs.Command>> logs,
+            RecoveryObserver observer,
+            PermitShare share) {
+        return RecoveryService.of(
+                        settings.supervisorConfig(), (log, abandoned) -> BrokerLogs.open(logs.get(), log, abandoned))
+                .observe(observer)
+                .withoutLease(share)
+                .start()
+                .system();
+    }
+
+    private static Behavior<BrokerLogs.Command> logsBehavior(ActorSystem<Command> system, BrokerSettings settings) {
+        RecoverySettings recovery = settings.recovery();
+        return Behaviors.supervise(BrokerLogs.create(
+                        (outcomes, closes, parent) -> new LogContext.Shared(
+                                system,
+                                outcomes,
+                                closes,
+                                parent,
+                                recovery.store(),
+                                recovery.skipLostData(),
+                                recovery.supervisor().pacing().backoff(),
+                                settings.watchInterval(),
+                                Ticker.system(),
+                                new SplittableRandom()),
+                        recovery.supervisor().housekeepingInterval()))
+                .onFailure(SupervisorStrategy.restart());
+    }
+}

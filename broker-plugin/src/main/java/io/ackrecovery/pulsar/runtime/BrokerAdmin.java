@@ -1,0 +1,74 @@
+package io.ackrecovery.pulsar.runtime;
+
+import io.ackrecovery.admin.AdminContext;
+import io.ackrecovery.admin.AdminSettings;
+import io.ackrecovery.admin.ClusterPeers;
+import io.ackrecovery.admin.RecoveryFeed;
+import io.ackrecovery.admin.RecoveryHistory;
+import io.ackrecovery.admin.http.AdminServlet;
+import io.ackrecovery.log.bookkeeper.BatchReads;
+import io.ackrecovery.pulsar.cluster.BrokerPeers;
+import io.ackrecovery.pulsar.logs.BrokerLogs;
+import io.ackrecovery.pulsar.logs.ReloadingRecoveries;
+import io.ackrecovery.pulsar.logs.TopicLog;
+import io.ackrecovery.pulsar.logs.TransactionDoubts;
+import io.ackrecovery.pulsar.pendingack.LogClaims;
+import io.ackrecovery.store.preview.GapPreviews;
+import io.ackrecovery.store.preview.LossBook;
+import io.ackrecovery.supervisor.Recoveries;
+import io.ackrecovery.supervisor.RecoverySupervisor.Command;
+import io.ackrecovery.supervisor.status.RecoveryObserver;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pulsar.broker.PulsarService;
+
+/** What the admin API of a broker remembers of its recoveries. Thread-safe. */
+record BrokerAdmin(RecoveryFeed feed, RecoveryHistory history, LossBook losses) {
+
+    /** Where {@code AckRecoveryServlet} serves the API. */
+    private static final String API_BASE = "/admin/v3/ack-recovery";
+
+    private static final String RELOADS = "The topic is closed and loaded again. Its clients reconnect automatically.";
+
+    BrokerAdmin(AdminSettings settings, InstantSource clock) {
+        this(new RecoveryFeed(), new RecoveryHistory(settings.maxHistory(), clock), new LossBook());
+    }
+
+    RecoveryObserver observer() {
+        return RecoveryObserver.all(losses, feed, history);
+    }
+
+    /** Also answers the other nodes of the cluster. */
+    AdminServlet servlet(
+            BrokerSettings settings,
+            PulsarService broker,
+            LogClaims claims,
+            BatchReads batches,
+            ActorSystem<Command> system,
+            ActorRef<BrokerLogs.Command> logs,
+            Optional<BrokerPeers> peers) {
+        Duration answerTimeout = settings.admin().answerTimeout();
+        Recoveries supervised = Recoveries.of(system, system.scheduler(), answerTimeout);
+        AdminContext operations = new AdminContext(
+                broker.getBrokerId(),
+                new ReloadingRecoveries(supervised, logs, answerTimeout),
+                feed,
+                history,
+                log -> LogOwners.name(broker.getBrokerService(), claims, log),
+                new TransactionDoubts(
+                        new GapPreviews(
+                                losses,
+                                TopicLog.readOnly(broker.getBrokerService(), settings.recovery(), batches),
+                                settings.previews(),
+                                RELOADS,
+                                system.executionContext()),
+                        logs,
+                        answerTimeout),
+                Optional.empty(),
+                peers.map(ClusterPeers.class::cast));
+        return new AdminServlet(settings.admin(), operations, API_BASE, request -> BrokerCaller.of(broker, request));
+    }
+}

@@ -1,0 +1,153 @@
+package io.ackrecovery.pulsar.runtime;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.ackrecovery.admin.AdminSettings;
+import io.ackrecovery.pulsar.checkpoint.CheckpointSettings;
+import io.ackrecovery.pulsar.cluster.DiscoverySettings;
+import io.ackrecovery.store.RecoverySettings;
+import io.ackrecovery.store.preview.PreviewSettings;
+import io.ackrecovery.supervisor.cluster.ClusterSettings;
+import io.ackrecovery.supervisor.settings.SettingsBinder;
+import io.ackrecovery.supervisor.settings.SettingsBinder.Bounds;
+import io.ackrecovery.supervisor.settings.SettingsBinder.Section;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Properties;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.apache.commons.lang3.StringUtils;
+
+/**
+ * The plug-in's settings. Properties of broker.conf that begin with {@code ackRecovery} override embedded.conf, which overrides the
+ * reference configuration. {@code ackRecoveryStoreOpenTimeout} in broker.conf is {@code ack-recovery.store.open-timeout} here: tools that
+ * pass settings as environment variables support only names of one word.
+ *
+ * @param config the merged configuration of all modules
+ * @param watchInterval how often to check whether a handle, or the broker, was closed
+ * @param markDeleteTimeout how long to wait until a subscription's mark-delete position is stored
+ * @param conflictCheckInterval how often to ask whether a transaction that keeps out others has ended
+ * @param keepIdleLogsClosed whether an idle log is opened only when a transaction needs it
+ */
+public record BrokerSettings(
+        Config config,
+        RecoverySettings recovery,
+        AdminSettings admin,
+        PreviewSettings previews,
+        ClusterSettings cluster,
+        DiscoverySettings discovery,
+        CheckpointSettings checkpoints,
+        Duration watchInterval,
+        Duration markDeleteTimeout,
+        Duration conflictCheckInterval,
+        boolean keepIdleLogsClosed) {
+
+    private static final String ROOT = "ack-recovery";
+    private static final String PREFIX = "ackRecovery";
+    private static final Pattern KEY = Pattern.compile("ack-recovery(\\.[a-z-]+)+");
+
+    /**
+     * @param brokerConf the broker's configuration; keys with another prefix are ignored
+     * @param batchReads whether the broker's BookKeeper client supports batch reads
+     * @throws IllegalArgumentException naming the key, if it is unknown or its value has the wrong type or is out of bounds
+     */
+    static BrokerSettings read(Properties brokerConf, boolean batchReads) {
+        ClassLoader own = BrokerSettings.class.getClassLoader();
+        Config defaults = ConfigFactory.defaultReferenceUnresolved(own);
+        Config config = ConfigFactory.parseMap(overrides(brokerConf, defaults), "broker.conf")
+                .withFallback(
+                        ConfigFactory.parseMap(batchReads ? Map.of() : Map.of("ack-recovery.log.batch-reads", false)))
+                .withFallback(ConfigFactory.parseResources(BrokerSettings.class, "embedded.conf"))
+                .withFallback(defaults)
+                .resolve();
+        try {
+            return create(config);
+        } catch (IllegalArgumentException wrong) {
+            throw inBrokerConf(wrong);
+        }
+    }
+
+    /** Replaces the keys in the message by the names of broker.conf. */
+    private static IllegalArgumentException inBrokerConf(IllegalArgumentException wrong) {
+        String message = KEY.matcher(wrong.getMessage()).replaceAll(key -> SettingsBinder.camelCase(key.group()));
+        return new IllegalArgumentException("broker.conf: " + message, wrong);
+    }
+
+    private static BrokerSettings create(Config config) {
+        PluginSettings plugin = SettingsBinder.read(config, PluginSettings.class);
+        return new BrokerSettings(
+                config,
+                RecoverySettings.create(config),
+                AdminSettings.create(config),
+                PreviewSettings.create(config),
+                ClusterSettings.create(config),
+                plugin.discovery,
+                SettingsBinder.read(config, CheckpointSettings.class),
+                plugin.watchInterval,
+                plugin.markDeleteTimeout,
+                plugin.conflictCheckInterval,
+                plugin.keepIdleLogsClosed);
+    }
+
+    @Section("ack-recovery.broker")
+    private record PluginSettings(
+            @Bounds(min = "10ms", max = "1m") Duration watchInterval,
+            @Bounds(min = "1s", max = "1h") Duration markDeleteTimeout,
+            @Bounds(min = "100ms", max = "1h") Duration conflictCheckInterval,
+            boolean keepIdleLogsClosed,
+            DiscoverySettings discovery) {
+        PluginSettings {
+            SettingsBinder.check(
+                    PluginSettings.class,
+                    watchInterval,
+                    markDeleteTimeout,
+                    conflictCheckInterval,
+                    keepIdleLogsClosed,
+                    discovery);
+        }
+    }
+
+    /** The configuration of the supervisor's actor system. */
+    Config supervisorConfig() {
+        return ConfigFactory.parseResources(BrokerSettings.class, "supervisor.conf")
+                .withFallback(config);
+    }
+
+    private static Map<String, String> overrides(Properties brokerConf, Config defaults) {
+        Map<String, String> keys = defaults.getConfig(ROOT).entrySet().stream()
+                .map(entry -> ROOT + "." + entry.getKey())
+                .collect(Collectors.toMap(SettingsBinder::camelCase, Function.identity()));
+        Map<String, String> overrides = new TreeMap<>();
+        for (String name : brokerConf.stringPropertyNames()) {
+            if (name.startsWith(PREFIX)) {
+                String key = keys.get(name);
+                if (key == null) {
+                    throw new IllegalArgumentException(
+                            "broker.conf: %s is not a setting of Ack Recovery; the most similar one is %s"
+                                    .formatted(name, mostSimilar(name, keys.keySet())));
+                }
+                overrides.put(key, brokerConf.getProperty(name).trim());
+            }
+        }
+        return overrides;
+    }
+
+    @SuppressWarnings("deprecation") // The replacement is in a library that the plug-in does not need otherwise.
+    private static String mostSimilar(String name, Set<String> names) {
+        return Collections.min(
+                names,
+                Comparator.comparingInt((String other) -> StringUtils.getLevenshteinDistance(name, other))
+                        .thenComparing(Comparator.naturalOrder()));
+    }
+
+    /** Omits {@link #config}, which contains the password of the key stores. */
+    @Override
+    public String toString() {
+        return "BrokerSettings[" + recovery + ", " + admin + ", " + cluster + "]";
+    }
+}

@@ -1,0 +1,196 @@
+package io.ackrecovery.pulsar.runtime;
+
+import io.ackrecovery.admin.PrometheusText;
+import io.ackrecovery.admin.RecoveryMetrics;
+import io.ackrecovery.admin.http.AdminServlet;
+import io.ackrecovery.log.bookkeeper.BatchReads;
+import io.ackrecovery.pulsar.checkpoint.CheckpointSchedule;
+import io.ackrecovery.pulsar.cluster.BrokerPeers;
+import io.ackrecovery.pulsar.logs.BrokerLogs;
+import io.ackrecovery.pulsar.logs.HandleExceptions;
+import io.ackrecovery.pulsar.logs.LoadRequest;
+import io.ackrecovery.pulsar.pendingack.FoundLogs;
+import io.ackrecovery.pulsar.pendingack.LogClaims;
+import io.ackrecovery.store.RecoverySettings;
+import io.ackrecovery.supervisor.RecoverySupervisor.Command;
+import io.ackrecovery.supervisor.policy.Causes;
+import io.ackrecovery.supervisor.policy.Ticker;
+import io.ackrecovery.supervisor.status.RecoveryObserver;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.bookkeeper.client.BookKeeper;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pulsar.broker.PulsarService;
+import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Supervises the recoveries of one broker, in an actor system with the supervisor and one actor per log. Thread-safe; no method blocks. */
+public final class BrokerSupervision {
+    private static final Logger LOG = LoggerFactory.getLogger(BrokerSupervision.class);
+
+    private final BrokerSettings settings;
+    private final InstantSource clock;
+    private final BatchReads batches;
+    private final ActorSystem<Command> system;
+    private final ActorRef<BrokerLogs.Command> logs;
+    private final CheckpointSchedule checkpoints;
+    private final Optional<BrokerPeers> peers;
+    private final AdminServlet api;
+    private final LogClaims claims;
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private final FoundLogs<PersistentSubscription> found = new FoundLogs<>();
+    private final Map<LoadRequest, String> unanswered = new ConcurrentHashMap<>();
+
+    /** Starts the actors. */
+    BrokerSupervision(BrokerSettings settings, PulsarService broker) {
+        this.settings = settings;
+        clock = InstantSource.system();
+        BrokerAdmin admin = new BrokerAdmin(settings.admin(), clock);
+        RecoveryMetrics telemetry =
+                RecoveryMetrics.create(broker.getOpenTelemetry().getMeter(), LogOwners::kind);
+        PrometheusText prometheus = new PrometheusText();
+        RecoveryObserver observer = RecoveryObserver.all(
+                telemetry, RecoveryMetrics.create(prometheus.meter(), LogOwners::kind), admin.observer());
+        BrokerActors actors = BrokerActors.start(settings, broker, observer);
+        system = actors.system();
+        logs = actors.logs();
+        peers = actors.peers();
+        broker.addPrometheusRawMetricsProvider(new BrokerMetrics(prometheus));
+        batches = new BatchReads(settings.recovery().log(), () -> batchClient(broker));
+        claims = new LogClaims(broker);
+        api = admin.servlet(settings, broker, claims, batches, system, logs, peers);
+        checkpoints = new CheckpointSchedule(
+                settings.checkpoints(),
+                (delay, task) -> system.scheduler().scheduleOnce(delay, task, system.executionContext()),
+                system.executionContext()::execute,
+                Ticker.system(),
+                admin.history(),
+                List.of(broker.getOpenTelemetry().getMeter(), prometheus.meter()));
+        watch(settings.checkpoints().interval(), checkpoints::check);
+
+        system.getWhenTerminated().thenRun(telemetry::close).thenRun(prometheus::close);
+        system.getWhenTerminated().thenRun(() -> {
+            failUnanswered();
+            api.destroy();
+            ended.complete(null);
+        });
+        // Closing a client blocks.
+        system.getWhenTerminated().thenRunAsync(batches::close);
+        LOG.info(
+                "Ack Recovery is active: maxPermits={} skipLostData={}",
+                settings().supervisor().maxPermits(),
+                settings().skipLostData());
+    }
+
+    /** Uses the broker's settings for TLS and authentication, and as few connections and threads as possible. */
+    private static CompletableFuture<BookKeeper> batchClient(PulsarService broker) {
+        return broker.getBookKeeperClientFactory()
+                .create(
+                        broker.getConfiguration(),
+                        broker.getLocalMetadataStore(),
+                        broker.getIoEventLoopGroup(),
+                        Optional.empty(),
+                        Map.of("numChannelsPerBookie", 1, "numWorkerThreads", 1));
+    }
+
+    public AdminServlet api() {
+        return api;
+    }
+
+    public RecoverySettings settings() {
+        return settings.recovery();
+    }
+
+    public BrokerSettings brokerSettings() {
+        return settings;
+    }
+
+    /** The clock from which the broker takes the times of transactions. */
+    public InstantSource clock() {
+        return clock;
+    }
+
+    public BatchReads batches() {
+        return batches;
+    }
+
+    /** The parent of the actors of all logs. */
+    public ActorRef<BrokerLogs.Command> logs() {
+        return logs;
+    }
+
+    public CheckpointSchedule checkpoints() {
+        return checkpoints;
+    }
+
+    /** The logs of subscriptions that have not opened them yet. */
+    public FoundLogs<PersistentSubscription> found() {
+        return found;
+    }
+
+    public LogClaims claims() {
+        return claims;
+    }
+
+    /** Fails the load of a log if the actor system has ended, or ends before the load is answered. */
+    public void failOnEnd(String log, LoadRequest load, CompletableFuture<?> answer) {
+        unanswered.put(load, log);
+        answer.whenComplete((store, failure) -> unanswered.remove(load));
+        if (hasEnded()) {
+            failUnanswered();
+        }
+    }
+
+    private void failUnanswered() {
+        unanswered.forEach((load, log) -> load.failed(HandleExceptions.supervisionEnded(log)));
+    }
+
+    public boolean hasEnded() {
+        return system.getWhenTerminated().toCompletableFuture().isDone();
+    }
+
+    /** Whether it has run for longer than the maximum backoff, so that it may be restarted immediately. */
+    boolean canRestartNow() {
+        return system.uptime()
+                > settings().supervisor().pacing().backoff().max().toSeconds();
+    }
+
+    /** Completes when the actor system and the admin API have ended. */
+    CompletionStage<Void> whenEnded() {
+        return ended.copy();
+    }
+
+    /** Leaves the cluster, if it is in one. Recoveries continue. Completes when the node has left. */
+    CompletionStage<Void> leave() {
+        return peers.map(BrokerPeers::leave).orElse(CompletableFuture.completedFuture(null));
+    }
+
+    /** Leaves the cluster, then terminates the actor system. Loads in progress fail. */
+    void end() {
+        leave().whenComplete((left, never) -> system.terminate());
+    }
+
+    /** Runs the check periodically until the actor system ends. */
+    void watch(Duration interval, Runnable check) {
+        system.scheduler().scheduleWithFixedDelay(interval, interval, logFailures(check), system.executionContext());
+    }
+
+    /** The scheduler cancels a task that throws. */
+    private static Runnable logFailures(Runnable check) {
+        return () -> {
+            try {
+                check.run();
+            } catch (RuntimeException | LinkageError failed) {
+                LOG.warn("Cannot check the state of the broker: {}", Causes.text(failed));
+            }
+        };
+    }
+}

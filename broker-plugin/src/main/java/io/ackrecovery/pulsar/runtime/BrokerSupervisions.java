@@ -1,0 +1,93 @@
+package io.ackrecovery.pulsar.runtime;
+
+import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.pulsar.pendingack.LogLookup;
+import io.ackrecovery.supervisor.policy.Causes;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.pulsar.broker.PulsarService;
+import org.apache.pulsar.broker.ServiceConfiguration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The {@link BrokerSupervision} of each broker in this JVM, which the providers of the broker share. Starts with the first log that the
+ * broker loads, and ends when the broker has closed. Brokers have no shutdown hook for plug-ins, so the broker's state is polled every
+ * {@code ack-recovery.broker.watch-interval}.
+ */
+public final class BrokerSupervisions {
+
+    private static final Logger LOG = LoggerFactory.getLogger(BrokerSupervisions.class);
+
+    private static final Map<PulsarService, BrokerSupervision> BROKERS = new ConcurrentHashMap<>();
+
+    /** Brokers with an invalid setting. */
+    private static final Set<PulsarService> INACTIVE =
+            Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
+    private BrokerSupervisions() {}
+
+    /** @throws IllegalArgumentException naming the key, if a setting is invalid */
+    public static BrokerSupervision of(PulsarService broker) {
+        return BROKERS.computeIfAbsent(broker, BrokerSupervisions::start);
+    }
+
+    /** Empty with an invalid setting: the broker then works as without the plug-in, so that its subscriptions remain available. */
+    public static Optional<BrokerSupervision> active(PulsarService broker) {
+        if (INACTIVE.contains(broker)) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(of(broker));
+        } catch (IllegalArgumentException invalid) {
+            if (INACTIVE.add(broker)) {
+                LOG.error("Invalid setting, Ack Recovery is not active: {}", invalid.getMessage());
+            }
+            return Optional.empty();
+        }
+    }
+
+    public static BrokerSettings settings(ServiceConfiguration conf) {
+        return BrokerSettings.read(conf.getProperties(), conf.isBookkeeperUseV2WireProtocol());
+    }
+
+    private static BrokerSupervision start(PulsarService broker) {
+        if (broker.getState() == PulsarService.State.Closed) {
+            throw new IllegalStateException("The broker is closed");
+        }
+        BrokerSettings settings = settings(broker.getConfiguration());
+        BrokerSupervision supervision = new BrokerSupervision(settings, broker);
+        supervision.watch(settings.watchInterval(), () -> {
+            PulsarService.State state = broker.getState();
+            if (state == PulsarService.State.Closing) {
+                supervision.leave();
+            } else if (state == PulsarService.State.Closed && BROKERS.remove(broker, supervision)) {
+                supervision.end();
+            }
+            supervision.found().removeIf(LogLookup::answerIfClosed);
+        });
+        supervision.whenEnded().thenRun(() -> onEnded(broker, supervision));
+        return supervision;
+    }
+
+    /** Only a fatal error ends the actor system while its broker is open. The next load would also start a new one. */
+    private static void onEnded(PulsarService broker, BrokerSupervision supervision) {
+        if (!BROKERS.remove(broker, supervision)) {
+            return;
+        }
+        LOG.error("Ack Recovery's actor system has ended after a fatal error; restarting it");
+        if (supervision.canRestartNow()) {
+            Stages.call(() -> CompletableFuture.completedFuture(of(broker))).exceptionally(failed -> {
+                LOG.error(
+                        "Ack Recovery's actor system could not be restarted; retrying when the next log is loaded: {}",
+                        Causes.text(failed));
+                return null;
+            });
+        }
+    }
+}

@@ -1,0 +1,154 @@
+package io.ackrecovery.pulsar.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.ackrecovery.supervisor.settings.SettingsBinder;
+import java.time.Duration;
+import java.util.Properties;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class BrokerSettingsTest {
+
+    private final Properties brokerConf = new Properties();
+
+    @Test
+    void usesDefaultsWithoutOwnKeysInBrokerConf() {
+        brokerConf.setProperty("clusterName", "c");
+
+        BrokerSettings settings = BrokerSettings.read(brokerConf, true);
+
+        assertThat(settings.recovery().store().openTimeout()).isEqualTo(Duration.ofSeconds(30));
+        assertThat(settings.recovery().log().batches()).isTrue();
+    }
+
+    /** Two settings with the same name in broker.conf would make this fail. */
+    @Test
+    void brokerConfHasANameForEverySetting() {
+        Config defaults = ConfigFactory.defaultReference().getConfig("ack-recovery");
+        defaults.entrySet()
+                .forEach(entry -> brokerConf.setProperty(
+                        SettingsBinder.camelCase("ack-recovery." + entry.getKey()),
+                        entry.getValue().unwrapped().toString()));
+
+        assertThat(brokerConf).hasSameSizeAs(defaults.entrySet()).hasSizeGreaterThan(60);
+        assertThat(brokerConf.stringPropertyNames()).allMatch(name -> name.matches("ackRecovery[A-Za-z]+"));
+        assertThat(BrokerSettings.read(brokerConf, true).recovery())
+                .isEqualTo(BrokerSettings.read(new Properties(), true).recovery());
+    }
+
+    @Test
+    void readsSettingsOfBrokerConf() {
+        brokerConf.setProperty("ackRecoveryStoreOpenTimeout", "7s");
+        brokerConf.setProperty("ackRecoverySkipLostData", "true");
+        brokerConf.setProperty("ackRecoverySupervisorOutageMinRecoveries", "9");
+
+        BrokerSettings settings = BrokerSettings.read(brokerConf, true);
+
+        assertThat(settings.recovery().store().openTimeout()).isEqualTo(Duration.ofSeconds(7));
+        assertThat(settings.recovery().skipLostData()).isTrue();
+        assertThat(settings.recovery().supervisor().outage().minRecoveries()).isEqualTo(9);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ackRecoveryStoreOpenTimout, ackRecoveryStoreOpenTimeout",
+        "ackRecovery.store.openTimeout, ackRecoveryStoreOpenTimeout",
+        "ackRecoverySkipLostdata, ackRecoverySkipLostData",
+    })
+    void rejectsAnUnknownNameAndProposesASimilarOne(String name, String similar) {
+        brokerConf.setProperty(name, "7s");
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> BrokerSettings.read(brokerConf, true))
+                .withMessage("broker.conf: " + name + " is not a setting of Ack Recovery; the most similar one is "
+                        + similar);
+    }
+
+    @Test
+    void rejectsAValueOutOfBounds() {
+        brokerConf.setProperty("ackRecoverySupervisorMaxPermits", "0");
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> BrokerSettings.read(brokerConf, true))
+                .withMessage("broker.conf: ackRecoverySupervisorMaxPermits must be from 1 to 100000: 0");
+    }
+
+    @Test
+    void disablesBatchReadsIfTheClientDoesNotSupportThem() {
+        assertThat(BrokerSettings.read(brokerConf, false).recovery().log().batches())
+                .isFalse();
+    }
+
+    @Test
+    void theClusterIsDisabledByDefault() {
+        assertThat(BrokerSettings.read(brokerConf, true).cluster().enabled()).isFalse();
+
+        brokerConf.setProperty("ackRecoveryClusterEnabled", "true");
+        brokerConf.setProperty("ackRecoveryClusterBindAddress", "10.0.0.1");
+        brokerConf.setProperty("ackRecoveryBrokerDiscoveryFoundAfter", "20s");
+
+        BrokerSettings settings = BrokerSettings.read(brokerConf, true);
+        assertThat(settings.cluster().enabled()).isTrue();
+        assertThat(settings.cluster().bindAddress()).isEqualTo("10.0.0.1");
+        assertThat(settings.discovery().foundAfter()).isEqualTo(Duration.ofSeconds(20));
+    }
+
+    @Test
+    void rejectsAClusterValueOutOfBounds() {
+        brokerConf.setProperty("ackRecoveryClusterPort", "70000");
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> BrokerSettings.read(brokerConf, true))
+                .withMessageContaining("ackRecoveryClusterPort must be from 0 to 65535");
+    }
+
+    @Test
+    void rejectsAFoundAfterBelowTimeoutPlusRetryMax() {
+        brokerConf.setProperty("ackRecoveryBrokerDiscoveryFoundAfter", "9s");
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> BrokerSettings.read(brokerConf, true))
+                .withMessageContaining("ackRecoveryBrokerDiscoveryFoundAfter must be from 10s");
+    }
+
+    @Test
+    void toStringHasNoPassword() {
+        brokerConf.setProperty("ackRecoveryClusterTlsKeyStore", "k.p12");
+        brokerConf.setProperty("ackRecoveryClusterTlsTrustStore", "t.p12");
+        brokerConf.setProperty("ackRecoveryClusterTlsPassword", "hush-hush");
+
+        assertThat(BrokerSettings.read(brokerConf, true).toString()).doesNotContain("hush-hush");
+    }
+
+    /** The default library extensions would load all serializers, including those of remoting. */
+    @Test
+    void theSupervisorsSystemLoadsNoClusterExtensions() {
+        Config config = BrokerSettings.read(brokerConf, true).supervisorConfig();
+        ActorSystem<Object> system = ActorSystem.create(Behaviors.empty(), "supervisor", config);
+
+        try {
+            assertThat(system.settings().config().getStringList("pekko.library-extensions"))
+                    .hasSize(1);
+            assertThat(config.getString("pekko.actor.provider")).isEqualTo("local");
+        } finally {
+            system.terminate();
+        }
+    }
+
+    @Test
+    void theActorSystemDoesNotAffectTheBrokersJvm() {
+        var pekko = BrokerSettings.read(brokerConf, true).config().getConfig("pekko");
+
+        assertThat(pekko.getBoolean("daemonic")).isTrue();
+        assertThat(pekko.getBoolean("jvm-exit-on-fatal-error")).isFalse();
+        assertThat(pekko.getBoolean("jvm-shutdown-hooks")).isFalse();
+        assertThat(pekko.getString("actor.default-dispatcher.executor")).isEqualTo("thread-pool-executor");
+    }
+}
