@@ -112,7 +112,6 @@ final class CheckpointBenchmark {
     private static RunningBroker run(BrokerCluster cluster, String provider, boolean checkpoints) throws Exception {
         return cluster.run(provider, conf -> {
             conf.setManagedLedgerMaxEntriesPerLedger(ENTRIES_PER_LEDGER);
-            conf.getProperties().setProperty("ackRecoveryCheckpointForSize", "true");
             conf.getProperties().setProperty("ackRecoveryCheckpointEnabled", Boolean.toString(checkpoints));
         });
     }

@@ -74,6 +74,9 @@ record Comparison(Sequence sequence, List<Answer> stock, List<Answer> ours) {
                         other.index() == finding.index() && other.deviation().equals(finding.deviation()))) {
             return false;
         }
+        if (isOffsetInBacklog(finding, ofStock)) {
+            return false;
+        }
         Messages wrong = Messages.union(ofStock.stream()
                 .filter(other -> other.index() <= finding.index())
                 .map(Finding::deviation)
@@ -81,6 +84,20 @@ record Comparison(Sequence sequence, List<Answer> stock, List<Answer> ours) {
                 .map(Deviation::messages));
         return !finding.deviation()
                 .followsFrom(sequence.topic().wholeEntries(wrong).plus(finding.cancelling()));
+    }
+
+    /** Whether the two backlogs differ by no more than the entries that stock got wrong in the opposite direction. */
+    private boolean isOffsetInBacklog(Finding finding, List<Finding> ofStock) {
+        Messages opposite = Messages.union(ofStock.stream()
+                .filter(other -> other.index() < finding.index())
+                .map(Finding::deviation)
+                .filter(other ->
+                        other.exact() && other.symptom() != finding.deviation().symptom())
+                .map(Deviation::messages));
+        return stock.get(finding.index()) instanceof Answer.Entries reference
+                && ours.get(finding.index()) instanceof Answer.Entries backlog
+                && Math.abs(backlog.count() - reference.count())
+                        <= sequence.topic().entriesOf(opposite).size();
     }
 
     /** The steps up to the failure, if there is one, with the answers. */

@@ -61,6 +61,18 @@ class ComparisonTest {
     }
 
     @Test
+    void aLostEntryOffsetsOnlyOneEntryInTheBacklogOfStock() {
+        Sequence counted = sequence(ACK, COMMIT, new Receive(), new Operation.Backlog());
+        List<Answer> stock = List.of(Answer.DONE, Answer.DONE, allBut(1, 2), new Answer.Entries(3));
+        Function<Integer, Verdict> withBacklog = entries -> new Comparison(
+                        counted, stock, List.of(Answer.DONE, Answer.DONE, allBut(1), new Answer.Entries(entries)))
+                .verdict();
+
+        assertFails(withBacklog.apply(4), Kind.UNNAMED_DEFECT);
+        assertFails(withBacklog.apply(5), Kind.WORSE_THAN_STOCK);
+    }
+
+    @Test
     void aDefectExplainsOnlyItsOwnMessages() {
         assertFails(verdict(UNDONE_COMMIT, allBut(1, 2), allBut(1, 2)), Kind.UNNAMED_DEFECT);
     }

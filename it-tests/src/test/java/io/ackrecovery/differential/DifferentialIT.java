@@ -19,15 +19,7 @@ class DifferentialIT {
     @Test
     void thePluginIsNotWorseThanStock() {
         // Three rounds: the defaults, and batch-index acknowledgement off and on.
-        Options options = Options.parse(
-                "--seed",
-                "0",
-                "--sequences",
-                "150",
-                "--shrink",
-                "0",
-                "--settings",
-                "ackRecoveryCheckpointForSize=true");
+        Options options = Options.parse("--seed", "0", "--sequences", "150", "--shrink", "0");
 
         Summary summary = new DifferentialRun(options, System.out).run();
 

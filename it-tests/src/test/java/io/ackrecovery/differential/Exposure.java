@@ -41,6 +41,8 @@ final class Exposure {
     /** Whether the cursor may have lost the reason for a refusal. */
     private boolean movedBack;
 
+    private boolean hasReturnedToStock;
+    private Messages refusedAfterReturn = Messages.NONE;
     private Messages contested = Messages.NONE;
     private Messages ordinary = Messages.NONE;
     private Messages partsInHandle = Messages.NONE;
@@ -131,6 +133,9 @@ final class Exposure {
         Messages covered = topic.upTo(ack.message());
         if (answer instanceof Refused) {
             refusedCumulatively = refusedCumulatively.plus(covered);
+            if (hasReturnedToStock) {
+                refusedAfterReturn = refusedAfterReturn.plus(covered);
+            }
             afterLoad(Defect.REPLAY_ACCEPTS_REFUSED_ACK, topic.wholeEntries(covered));
         } else {
             open.add(new Request(ack.transaction(), covered, true));
@@ -197,6 +202,11 @@ final class Exposure {
 
     private void onReload(Reload reload) {
         atNextLoad.forEach(this::now);
+        hasReturnedToStock |= reload instanceof Operation.ReturnToStock;
+        // Both brokers are stock now. The one whose log still undoes a seek restores the reason for the refusal.
+        Messages restored = refusedAfterReturn.within(to(Defect.REPLAY_UNDOES_SEEK));
+        contested = contested.plus(messagesOf(open.stream()
+                .filter(request -> request.cumulative() && request.messages().intersects(restored))));
         if (reload instanceof Kill kill && kill.cursor() == Cursor.AS_WRITTEN) {
             now(Defect.SEEK_STORES_OLD_ACKS, clearedBySeek);
         }

@@ -162,7 +162,6 @@ final class PulsarCluster implements AutoCloseable {
                 loadBalancerSheddingEnabled=false
                 additionalServletDirectory=brokerAdditionalServlet
                 additionalServlets=ack-recovery
-                ackRecoveryCheckpointForSize=true
                 ackRecoveryCheckpointMinEntries=200
                 ackRecoveryCheckpointInterval=2s
                 """.formatted(hosts.address(broker)).split("\n")));

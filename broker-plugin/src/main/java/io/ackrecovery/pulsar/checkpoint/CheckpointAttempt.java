@@ -14,6 +14,7 @@ import io.ackrecovery.pulsar.checkpoint.CheckpointResult.Shortened;
 import io.ackrecovery.pulsar.checkpoint.CheckpointResult.Unchanged;
 import io.ackrecovery.pulsar.checkpoint.LogSummary.SeekFilter;
 import io.ackrecovery.pulsar.checkpoint.SeekWatch.Seek;
+import io.ackrecovery.store.record.AckedPosition;
 import io.ackrecovery.store.record.MalformedRecord;
 import io.ackrecovery.store.record.TopicPosition;
 import io.ackrecovery.supervisor.policy.Causes;
@@ -56,6 +57,7 @@ final class CheckpointAttempt {
     private final LogPosition start;
     private LogPosition next;
     private TopicPosition durable = TopicPosition.EARLIEST;
+    private List<AckedPosition> heldAtStart = List.of();
     private long reservedBytes;
 
     CheckpointAttempt(
@@ -91,7 +93,7 @@ final class CheckpointAttempt {
             setup.timer().accept(timeout, () -> fail("not stored within " + timeout.toMillis() + " ms"));
             return awaitCommits().thenCompose(applied -> log.rewindPosition()).thenCompose(rewound -> {
                 durable = ObjectUtils.min(rewound, subscription.persisted());
-                return catchUp(new LogSummary(durable, subscription.topicEnd(), filter(), log.maxEntryBytes()), PAUSES);
+                return catchUp(newSummary(), PAUSES);
             });
         }));
         return result.whenComplete((ended, never) -> reserve(0));
@@ -101,11 +103,23 @@ final class CheckpointAttempt {
     private CompletableFuture<Void> awaitCommits() {
         return seek.isEmpty()
                 ? done()
-                : pause.run(CheckpointAttempt::done, () -> {}).thenAccept(quiet -> {
+                : pause.run(CheckpointAttempt::done, this::readHeld).thenAccept(quiet -> {
                     if (!quiet) {
                         postponeForAppends();
                     }
                 });
+    }
+
+    private void readHeld() {
+        heldAtStart = held.transactions().stream()
+                .flatMap(open -> held.of(open).stream())
+                .toList();
+    }
+
+    private LogSummary newSummary() {
+        LogSummary summary = new LogSummary(durable, subscription.topicEnd(), filter(), log.maxEntryBytes());
+        summary.dropAbortedPartsOf(heldAtStart.stream());
+        return summary;
     }
 
     private SeekFilter filter() {

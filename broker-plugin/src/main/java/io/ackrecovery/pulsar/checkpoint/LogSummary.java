@@ -21,6 +21,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Turns the entries of a log into those of its checkpoint. A replay of the checkpoint has the effect of a replay of the
@@ -51,6 +53,7 @@ final class LogSummary {
     /** The entries of which a repeated group acknowledges parts. */
     private final Set<TopicPosition> contestedBatches = new HashSet<>();
 
+    private Set<TopicPosition> heldWhole = Set.of();
     private long records;
     private long grownBytes;
     private boolean hasUndone;
@@ -66,6 +69,16 @@ final class LogSummary {
         this.topicEnd = topicEnd;
         this.seek = seek;
         this.checkpoint = new CheckpointEntries(maxEntryBytes);
+    }
+
+    /**
+     * Leaves out aborted parts of the entries that are held whole. The handle no longer has them, and they would prevent
+     * the repair of a seek: see {@link #finish}. Call this before the first entry.
+     */
+    void dropAbortedPartsOf(Stream<AckedPosition> held) {
+        heldWhole = held.filter(AckedPosition::isWholeEntry)
+                .map(AckedPosition::position)
+                .collect(Collectors.toSet());
     }
 
     /** Takes the next entry of the log. */
@@ -88,7 +101,7 @@ final class LogSummary {
                 List.copyOf(openCumulative).forEach(refused -> end(refused, transaction -> {}));
             }
         } else if (next.record() instanceof Abort abort) {
-            end(id, transaction -> transaction.abort(next, abort.ackType()));
+            end(id, transaction -> transaction.abort(next, abort.ackType(), this::onAborted));
         } else {
             groups.enter(next.record()).acknowledge(next);
             if (next.record() instanceof CumulativeAck) {
@@ -104,6 +117,16 @@ final class LogSummary {
         left.filter(IndividualAck.class::isInstance)
                 .ifPresent(kept -> AckSets.positionsOf(kept).forEach(groups::committed));
         return left;
+    }
+
+    private Optional<PendingAckRecord> onAborted(PendingAckRecord ack) {
+        if (!(ack instanceof IndividualAck individual) || heldWhole.isEmpty()) {
+            return Optional.of(ack);
+        }
+        List<AckedPosition> left = individual.positions().stream()
+                .filter(position -> position.isWholeEntry() || !heldWhole.contains(position.position()))
+                .toList();
+        return left.isEmpty() ? Optional.empty() : Optional.of(new IndividualAck(ack.txnId(), left));
     }
 
     private void end(TxnId id, Consumer<LoggedTransaction> outcome) {

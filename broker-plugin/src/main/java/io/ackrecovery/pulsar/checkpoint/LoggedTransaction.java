@@ -94,13 +94,17 @@ final class LoggedTransaction {
     }
 
     /** Without a batch size, the handle cannot release a part of a batch, and goes on refusing others because of it. */
-    void abort(Numbered abort, AckType type) {
+    void abort(Numbered abort, AckType type, Function<PendingAckRecord, Optional<PendingAckRecord>> remaining) {
         for (Numbered ack : take(type)) {
-            records.add(ack);
-            if (ack.record() instanceof IndividualAck individual) {
-                hasAbortedList |= !AckSets.isSingleMessage(individual.positions());
-                individual.positions().stream().filter(AckSets::lacksBatchSize).forEach(this::affects);
-            }
+            remaining.apply(ack.record()).ifPresent(left -> {
+                records.add(new Numbered(ack.number(), left));
+                if (left instanceof IndividualAck individual) {
+                    hasAbortedList |= !AckSets.isSingleMessage(individual.positions());
+                    individual.positions().stream()
+                            .filter(AckSets::lacksBatchSize)
+                            .forEach(this::affects);
+                }
+            });
         }
         records.add(abort);
         isAborted = true;

@@ -26,6 +26,9 @@ final class OvertakenAcks {
      */
     private final Set<TxnId> ended = ConcurrentHashMap.newKeySet();
 
+    /** Keeps the cost of an end constant, however many the handle still holds. */
+    private volatile int pruneAt;
+
     private final Map<TxnId, Set<AckedPosition>> written = new ConcurrentHashMap<>();
     private volatile Set<TxnId> openAtLastCheck = Set.of();
 
@@ -37,7 +40,10 @@ final class OvertakenAcks {
     /** The commit or abort is in the log. */
     void ended(TxnId transaction) {
         ended.add(transaction);
-        ended.removeIf(earlier -> !held.contains(earlier));
+        if (ended.size() >= pruneAt) {
+            ended.removeIf(earlier -> !held.contains(earlier));
+            pruneAt = 2 * ended.size();
+        }
     }
 
     /**

@@ -88,14 +88,22 @@ record SubscriptionCursor(ManagedCursor cursor) {
         List<AckedPosition> left = AckSets.positionsOf(record).stream()
                 .flatMap(position -> remaining(position).stream())
                 .toList();
+        if (!left.equals(AckSets.positionsOf(record))) {
+            // The seek has cleared all later entries, so the cursor has them from other acknowledgements. A replay of
+            // only those would undo the next seek, where it drops the original list because of its first entry.
+            left = left.stream().filter(this::hasNoGapBefore).toList();
+        }
         return left.isEmpty() ? Optional.empty() : Optional.of(new IndividualAck(record.txnId(), left));
     }
 
     /** Whether this is a part of the first unacknowledged entry, and the cursor has it. */
     private boolean isNext(AckedPosition part) {
-        Position previous = cursor.getManagedLedger().getPreviousPosition(TopicPositions.toPulsar(part.position()));
-        return progress(part.position()) >= progressOf(part)
-                && previous.compareTo(cursor.getMarkDeletedPosition()) <= 0;
+        return progress(part.position()) >= progressOf(part) && hasNoGapBefore(part);
+    }
+
+    private boolean hasNoGapBefore(AckedPosition entry) {
+        Position previous = cursor.getManagedLedger().getPreviousPosition(TopicPositions.toPulsar(entry.position()));
+        return previous.compareTo(cursor.getMarkDeletedPosition()) <= 0;
     }
 
     private Optional<AckedPosition> remaining(AckedPosition committed) {

@@ -15,6 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ackrecovery.log.LogEntry;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.pulsar.checkpoint.LogSummary.SeekFilter;
+import io.ackrecovery.store.record.AckedPosition;
 import io.ackrecovery.store.record.MalformedRecord;
 import io.ackrecovery.store.record.PendingAckRecord;
 import io.ackrecovery.store.record.PendingAckRecordFormat;
@@ -22,6 +23,7 @@ import io.ackrecovery.store.record.TopicPosition;
 import io.ackrecovery.store.record.TxnId;
 import java.util.BitSet;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class LogSummaryTest {
@@ -122,6 +124,14 @@ class LogSummaryTest {
     }
 
     @Test
+    void anAbortedPartOfAHeldBatchDoesNotPreventARepair() throws Exception {
+        summary.dropAbortedPartsOf(Stream.of(new AckedPosition(1, 1)));
+        add(part(A, 1, 0, 0b10), abort(A), ack(B, 1));
+
+        assertThat(checkpoint()).containsExactly(ack(B, 1), END);
+    }
+
+    @Test
     void aSeekRemovesCommittedPositionsFromItsTargetOn() throws Exception {
         FakeCursor cursor = new FakeCursor();
         cursor.markDelete = 3;
@@ -132,6 +142,18 @@ class LogSummaryTest {
         assertThat(summary.hasUndone()).isTrue();
         assertThat(checkpoint())
                 .containsExactly(ack(own(1), 2), commit(own(1)), upTo(B, 3), commitUpTo(B), ack(C, 9), END);
+    }
+
+    @Test
+    void anOrdinaryAcknowledgementAfterASeekDoesNotKeepTheRestOfAList() {
+        FakeCursor cursor = new FakeCursor();
+        cursor.markDelete = 1;
+        cursor.ackSets.put(5L, new long[0]);
+        SubscriptionCursor subscription = new SubscriptionCursor(cursor.cursor());
+
+        assertThat(subscription.remaining(ack(A, 3, 5))).isEmpty();
+        assertThat(subscription.remaining(ack(A, 1, 3, 5))).contains(ack(A, 1));
+        assertThat(subscription.remaining(ack(A, 1, 5))).contains(ack(A, 1, 5));
     }
 
     @Test
