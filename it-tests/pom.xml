@@ -10,12 +10,20 @@
   </parent>
 
   <artifactId>ack-recovery-it-tests</artifactId>
+  <packaging>pom</packaging>
   <name>Ack Recovery: it-tests</name>
-  <description>Tests on real bookies, boundaries, benchmarks.</description>
+  <description>Parent of the test modules that have the whole product on their class path.</description>
+
+  <!-- "lines" and "peer" have only the plug-in's jar, so their parent is the root. -->
+  <modules>
+    <module>support</module>
+    <module>differential</module>
+    <module>faults</module>
+    <module>benchmarks</module>
+    <module>integration</module>
+  </modules>
 
   <properties>
-    <!-- The last minor version whose bookies cannot decode batch reads. -->
-    <old.bookkeeper.version>4.16.6</old.bookkeeper.version>
     <test.jvm.compiler>-XX:TieredStopAtLevel=1</test.jvm.compiler>
   </properties>
 
@@ -95,139 +103,29 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
   <build>
+    <testResources>
+      <testResource>
+        <!-- The logging configuration, which must come before those in test jars. -->
+        <directory>../support/src/test/resources</directory>
+      </testResource>
+      <testResource>
+        <directory>src/test/resources</directory>
+      </testResource>
+    </testResources>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <!-- The tests wait for brokers and bookies half of the time. -->
-          <forkCount>2</forkCount>
-        </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
+        <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
-            <!-- Old libraries as other plug-ins may add them to a broker's lib folder. Not on the class path of the tests. -->
-            <id>old-libraries</id>
-            <phase>process-test-resources</phase>
             <goals>
-              <goal>copy</goal>
+              <goal>test-jar</goal>
             </goals>
-            <configuration>
-              <outputDirectory>${project.build.directory}/old-libraries</outputDirectory>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>org.scala-lang</groupId>
-                  <artifactId>scala-library</artifactId>
-                  <version>2.12.20</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>com.typesafe</groupId>
-                  <artifactId>config</artifactId>
-                  <version>1.2.1</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>com.fasterxml.jackson.core</groupId>
-                  <artifactId>jackson-core</artifactId>
-                  <version>2.9.10</version>
-                </artifactItem>
-              </artifactItems>
-            </configuration>
-          </execution>
-          <execution>
-            <!-- What an operator copies to a broker's additionalServletDirectory. -->
-            <id>servlet</id>
-            <phase>pre-integration-test</phase>
-            <goals>
-              <goal>copy</goal>
-            </goals>
-            <configuration>
-              <outputDirectory>${project.build.directory}/servlets</outputDirectory>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>io.ackrecovery</groupId>
-                  <artifactId>ack-recovery-broker-plugin</artifactId>
-                  <version>${project.version}</version>
-                  <type>nar</type>
-                </artifactItem>
-              </artifactItems>
-            </configuration>
-          </execution>
-          <execution>
-            <!-- A bookie without batch reads. It runs in a separate process, with all other libraries from the test class path. -->
-            <id>old-bookie</id>
-            <phase>process-test-resources</phase>
-            <goals>
-              <goal>copy</goal>
-            </goals>
-            <configuration>
-              <outputDirectory>${project.build.directory}/old-bookie</outputDirectory>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>org.apache.bookkeeper</groupId>
-                  <artifactId>bookkeeper-server</artifactId>
-                  <version>${old.bookkeeper.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.bookkeeper</groupId>
-                  <artifactId>bookkeeper-common</artifactId>
-                  <version>${old.bookkeeper.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.bookkeeper</groupId>
-                  <artifactId>bookkeeper-proto</artifactId>
-                  <version>${old.bookkeeper.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.bookkeeper.stats</groupId>
-                  <artifactId>bookkeeper-stats-api</artifactId>
-                  <version>${old.bookkeeper.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>commons-configuration</groupId>
-                  <artifactId>commons-configuration</artifactId>
-                  <version>1.10</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>commons-lang</groupId>
-                  <artifactId>commons-lang</artifactId>
-                  <version>2.6</version>
-                </artifactItem>
-              </artifactItems>
-            </configuration>
           </execution>
         </executions>
       </plugin>
     </plugins>
   </build>
-  <profiles>
-    <profile>
-      <!-- Copies the dependencies of the benchmarks. -->
-      <id>benchmark</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-dependency-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>lib</id>
-                <phase>package</phase>
-                <goals>
-                  <goal>copy-dependencies</goal>
-                </goals>
-                <configuration>
-                  <outputDirectory>${project.build.directory}/lib</outputDirectory>
-                  <includeScope>test</includeScope>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

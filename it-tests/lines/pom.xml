@@ -31,6 +31,48 @@
 
   <dependencies>
     <dependency>
+      <groupId>io.ackrecovery</groupId>
+      <artifactId>ack-recovery-it-support</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <!-- Only its fixtures. -->
+      <groupId>io.ackrecovery</groupId>
+      <artifactId>ack-recovery-bookkeeper-io</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.ackrecovery</groupId>
+      <artifactId>ack-recovery-it-faults</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.ackrecovery</groupId>
+      <artifactId>ack-recovery-it-differential</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.ackrecovery</groupId>
+      <artifactId>ack-recovery-it-benchmarks</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <!-- Only the jar that an operator installs, without transitive dependencies. -->
       <groupId>io.ackrecovery</groupId>
       <artifactId>ack-recovery-broker-plugin</artifactId>
@@ -135,7 +177,8 @@
     <testSourceDirectory>${it-tests}/lines/src/test/java</testSourceDirectory>
     <testResources>
       <testResource>
-        <directory>${it-tests}/src/test/resources</directory>
+        <!-- The logging configuration, which must come before those in test jars. -->
+        <directory>${it-tests}/support/src/test/resources</directory>
       </testResource>
     </testResources>
     <plugins>
@@ -152,27 +195,6 @@
         </configuration>
       </plugin>
       <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>build-helper-maven-plugin</artifactId>
-        <version>3.6.1</version>
-        <executions>
-          <execution>
-            <!-- Where the compiler finds the supporting classes that the tests use. It compiles no others. -->
-            <id>support</id>
-            <phase>generate-test-sources</phase>
-            <goals>
-              <goal>add-test-source</goal>
-            </goals>
-            <configuration>
-              <sources>
-                <source>${it-tests}/src/test/java</source>
-                <source>${it-tests}/../bookkeeper-io/src/test/java</source>
-              </sources>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
@@ -182,18 +204,6 @@
             <arg>-Xlint:all,-classfile,-path</arg>
             <arg>-Werror</arg>
           </compilerArgs>
-          <testIncludes>
-            <testInclude>io/ackrecovery/lines/**</testInclude>
-            <testInclude>io/ackrecovery/benchmark/LineBenchmark.java</testInclude>
-            <testInclude>io/ackrecovery/faults/**</testInclude>
-            <testInclude>io/ackrecovery/differential/**</testInclude>
-          </testIncludes>
-          <testExcludes>
-            <testExclude>io/ackrecovery/faults/*Test.java</testExclude>
-            <testExclude>io/ackrecovery/faults/*IT.java</testExclude>
-            <testExclude>io/ackrecovery/differential/*Test.java</testExclude>
-            <testExclude>io/ackrecovery/differential/*IT.java</testExclude>
-          </testExcludes>
         </configuration>
       </plugin>
       <plugin>

@@ -47,9 +47,9 @@
 
   <dependencies>
     <dependency>
-      <!-- Runs the tests of it-tests first. Next to each other, tests of both time out on two cores. -->
+      <!-- Runs the integration tests first. Next to each other, tests of both time out on two cores. -->
       <groupId>io.ackrecovery</groupId>
-      <artifactId>ack-recovery-it-tests</artifactId>
+      <artifactId>ack-recovery-it-integration</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <scope>test</scope>

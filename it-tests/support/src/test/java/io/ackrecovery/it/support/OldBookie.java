@@ -34,12 +34,7 @@ public final class OldBookie implements AutoCloseable {
 
     /** The folder to which the build copies the jars of BookKeeper 4.16. */
     private static Path libraries() {
-        return Path.of(OldBookie.class
-                        .getProtectionDomain()
-                        .getCodeSource()
-                        .getLocation()
-                        .getPath())
-                .resolveSibling("old-bookie");
+        return Path.of("target", "old-bookie").toAbsolutePath();
     }
 
     /** Number of connections that the bookie has closed because of an unknown request. */

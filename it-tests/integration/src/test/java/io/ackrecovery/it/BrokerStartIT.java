@@ -177,7 +177,7 @@ class BrokerStartIT {
 
     /** What the README adds to broker.conf. */
     private static List<String> linesOfTheReadme() throws IOException {
-        return Files.readAllLines(Path.of("..", "README.md")).stream()
+        return Files.readAllLines(Path.of("../..", "README.md")).stream()
                 .filter(line -> line.matches("\\w+=\\S+"))
                 .toList();
     }
@@ -185,7 +185,8 @@ class BrokerStartIT {
     /** The variables that the Helm chart sets with the values of the release. */
     private static Map<String, String> valuesForTheHelmChart() throws IOException {
         Map<String, Map<String, Map<String, String>>> values = new Yaml()
-                .load(Files.readString(Path.of("..", "distribution", "src", "main", "deploy", "pulsar-values.yaml")));
+                .load(Files.readString(
+                        Path.of("../..", "distribution", "src", "main", "deploy", "pulsar-values.yaml")));
         return values.get("broker").get("configData");
     }
 

@@ -58,7 +58,7 @@ class DocumentationTest {
         assertThat(Project.read(file))
                 .as(
                         file + " is generated from the reference.conf files. To regenerate it: "
-                                + "mvn -B test -pl it-tests -am -Dtest=DocumentationTest -Dsurefire.failIfNoSpecifiedTests=false -Dwrite.docs")
+                                + "mvn -B test -pl it-tests/integration -am -Dtest=DocumentationTest -Dsurefire.failIfNoSpecifiedTests=false -Dwrite.docs")
                 .isEqualTo(text);
     }
 

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 /** The source checkout. Maven runs the tests in this module's folder. */
 final class Project {
 
-    static final Path ROOT = Path.of("").toAbsolutePath().getParent();
+    static final Path ROOT = Path.of("").toAbsolutePath().getParent().getParent();
 
     private Project() {}
 

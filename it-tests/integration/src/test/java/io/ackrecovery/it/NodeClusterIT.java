@@ -154,8 +154,8 @@ class NodeClusterIT {
         Pause.until(() -> browser.text("#count").equals("5 recoveries"));
         browser.click("#all-nodes");
         Pause.until(() -> browser.text("#count").equals("17 recoveries"));
-        browser.screenshot(
-                Path.of("..", System.getProperty("screenshots", "it-tests/target/screenshots"), "nodes.png"));
+        browser.screenshot(Path.of(
+                "../..", System.getProperty("screenshots", "it-tests/integration/target/screenshots"), "nodes.png"));
         browser.script("const s = document.getElementById('search');"
                 + " s.value = 'b-0'; s.dispatchEvent(new Event('input'))");
         Pause.until(() -> browser.text("#count").equals("1 of 17 recoveries"));

@@ -40,7 +40,7 @@ class DashboardIT {
                     ack-recovery.store.open-timeout = 5s
                     """.formatted(TOKEN)).withFallback(ConfigFactory.load());
     private static final Path PICTURES =
-            Path.of("..", System.getProperty("screenshots", "it-tests/target/screenshots"));
+            Path.of("../..", System.getProperty("screenshots", "it-tests/integration/target/screenshots"));
 
     @Test
     void anOperatorWatchesAnOutageRetriesARecoveryAndSkipsALoss() throws Exception {

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The charts in the documentation show the results next to them, and the page names the command that produced these. */
 class ChartsTest {
 
-    private static final Path IMAGES = Path.of("../docs/images");
+    private static final Path IMAGES = Path.of("../../docs/images");
 
     @ParameterizedTest
     @ValueSource(strings = {Charts.SPEED, Charts.OUTAGE, Charts.FAULTS})
@@ -23,7 +23,7 @@ class ChartsTest {
                 .readTree(IMAGES.resolve(name + ".json").toFile())
                 .get("command")
                 .asText();
-        assertThat(Files.readString(Path.of("../docs/comparison.md")))
+        assertThat(Files.readString(Path.of("../../docs/comparison.md")))
                 .contains("images/" + name + ".svg", "\n" + command + "\n");
     }
 }

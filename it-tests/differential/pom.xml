@@ -1,0 +1,25 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.ackrecovery</groupId>
+    <artifactId>ack-recovery-it-tests</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+  </parent>
+
+  <artifactId>ack-recovery-it-differential</artifactId>
+  <name>Ack Recovery: it-tests/differential</name>
+  <description>The differential test. The module "integration" runs its ITs.</description>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.ackrecovery</groupId>
+      <artifactId>ack-recovery-it-support</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+</project>
