@@ -111,6 +111,18 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>org.mockito</groupId>
+      <artifactId>mockito-core</artifactId>
+      <version>5.19.0</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.tngtech.archunit</groupId>
+      <artifactId>archunit</artifactId>
+      <version>${archunit.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
       <scope>test</scope>
@@ -254,13 +266,16 @@
                 <include>io/ackrecovery/pulsar/*/*</include>
                 <include>reference.conf</include>
               </includes>
+              <excludes>
+                <exclude>io/ackrecovery/pulsar/compat/*</exclude>
+              </excludes>
             </configuration>
           </execution>
           <execution>
             <id>default-jar</id>
             <configuration>
               <excludes>
-                <exclude>io/ackrecovery/pulsar/*/*</exclude>
+                <exclude>%regex[io/ackrecovery/pulsar/(?!compat/)[^/]+/.+]</exclude>
                 <exclude>reference.conf</exclude>
               </excludes>
             </configuration>

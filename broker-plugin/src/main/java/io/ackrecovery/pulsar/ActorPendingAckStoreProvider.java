@@ -1,5 +1,6 @@
 package io.ackrecovery.pulsar;
 
+import io.ackrecovery.pulsar.compat.Feature;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -48,6 +49,7 @@ public final class ActorPendingAckStoreProvider extends MLPendingAckStoreProvide
     private synchronized TransactionPendingAckStoreProvider plugin() {
         if (plugin == null) {
             plugin = PluginClasses.create(
+                    Feature.PENDING_ACK_RECOVERY,
                     TransactionPendingAckStoreProvider.class,
                     PLUGIN,
                     PluginClasses.newInstance(

@@ -1,5 +1,6 @@
 package io.ackrecovery.pulsar;
 
+import io.ackrecovery.pulsar.compat.Feature;
 import org.apache.pulsar.broker.service.Topic;
 import org.apache.pulsar.broker.transaction.buffer.TransactionBuffer;
 import org.apache.pulsar.broker.transaction.buffer.TransactionBufferProvider;
@@ -17,6 +18,7 @@ public final class ActorTransactionBufferProvider implements TransactionBufferPr
             "org.apache.pulsar.broker.transaction.buffer.impl.DispatchingTransactionBufferProvider";
 
     private final TransactionBufferProvider plugin = PluginClasses.create(
+            Feature.BUFFER_RECOVERY,
             TransactionBufferProvider.class,
             PLUGIN,
             PluginClasses.newInstance(

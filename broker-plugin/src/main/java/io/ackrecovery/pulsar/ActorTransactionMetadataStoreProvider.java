@@ -1,5 +1,6 @@
 package io.ackrecovery.pulsar;
 
+import io.ackrecovery.pulsar.compat.Feature;
 import io.netty.util.Timer;
 import java.util.concurrent.CompletableFuture;
 import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
@@ -21,7 +22,10 @@ public final class ActorTransactionMetadataStoreProvider implements TransactionM
     private static final String PLUGIN = "io.ackrecovery.pulsar.coordinator.CoordinatorProvider";
 
     private final TransactionMetadataStoreProvider plugin = PluginClasses.create(
-            TransactionMetadataStoreProvider.class, PLUGIN, new MLTransactionMetadataStoreProvider());
+            Feature.COORDINATOR_RECOVERY,
+            TransactionMetadataStoreProvider.class,
+            PLUGIN,
+            new MLTransactionMetadataStoreProvider());
 
     @Override
     public CompletableFuture<TransactionMetadataStore> openStore(

@@ -22,7 +22,10 @@ import java.util.TreeSet;
  */
 final class LinkCheck {
 
-    private static final String OWN = "io/ackrecovery/";
+    private static final List<String> OWN = List.of(
+            "io/ackrecovery/",
+            "org/apache/pulsar/broker/transaction/buffer/impl/SupervisedTransactionBuffer",
+            "org/apache/pulsar/broker/transaction/buffer/impl/RecentAborts");
 
     /** Of these, a broker needs to fit one. */
     private static final List<String> ADAPTERS =
@@ -79,8 +82,8 @@ final class LinkCheck {
         return missing;
     }
 
-    private static boolean isOwn(String type) {
-        return type.startsWith(OWN);
+    static boolean isOwn(String type) {
+        return OWN.stream().anyMatch(type::startsWith);
     }
 
     private static boolean isShared(String type) {

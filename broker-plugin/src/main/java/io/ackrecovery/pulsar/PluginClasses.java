@@ -1,10 +1,11 @@
 package io.ackrecovery.pulsar;
 
+import io.ackrecovery.pulsar.compat.Compatibility;
+import io.ackrecovery.pulsar.compat.Feature;
+import io.ackrecovery.pulsar.compat.UnsupportedPulsar;
 import java.lang.ref.WeakReference;
 import java.lang.reflect.InvocationTargetException;
-import java.util.SortedSet;
 import java.util.function.Supplier;
-import org.apache.pulsar.PulsarVersion;
 import org.apache.pulsar.transaction.coordinator.impl.TxnLogBufferedWriter;
 
 /**
@@ -23,10 +24,11 @@ final class PluginClasses {
      * @param stock Pulsar's default provider
      * @throws IllegalStateException if this version of Pulsar lacks something that the plug-in needs, or if the plug-in's jar is damaged
      */
-    static <T> T create(Class<T> type, String name, T stock) {
+    static <T> T create(Feature recovery, Class<T> type, String name, T stock) {
         initialize(TxnLogBufferedWriter.class);
         PluginLoader loader = loader();
-        refuseUnsuitableBroker(type, new LinkCheck(loader, PluginLoader.class.getClassLoader()).missing(name));
+        UnsupportedPulsar.refuse(type, new LinkCheck(loader, PluginLoader.class.getClassLoader()).missing(name));
+        Compatibility.ofBroker().require(recovery, type);
         try {
             return loader.loadClass(name).asSubclass(type).getConstructor(type).newInstance(stock);
         } catch (InvocationTargetException thrown) {
@@ -54,25 +56,12 @@ final class PluginClasses {
         }
     }
 
-    private static synchronized PluginLoader loader() {
+    static synchronized PluginLoader loader() {
         PluginLoader loader = shared.get();
         if (loader == null) {
             loader = PluginLoader.create();
             shared = new WeakReference<>(loader);
         }
         return loader;
-    }
-
-    private static void refuseUnsuitableBroker(Class<?> provider, SortedSet<String> missing) {
-        if (!missing.isEmpty()) {
-            throw new IllegalStateException(
-                    ("Ack Recovery does not support Pulsar %s, which lacks %s%s: use Pulsar 4.0, 4.2 or 5.0, or remove"
-                                    + " the plug-in's %s from broker.conf")
-                            .formatted(
-                                    PulsarVersion.getVersion(),
-                                    missing.first(),
-                                    missing.size() == 1 ? "" : " and %d more".formatted(missing.size() - 1),
-                                    provider.getSimpleName()));
-        }
     }
 }

@@ -14,8 +14,9 @@ import java.util.List;
  */
 final class PluginLoader extends ClassLoader {
 
-    /** The types in the signatures of the broker's interfaces, and its logging, metrics and web server. */
+    /** The types in the broker's interfaces, its logging, metrics and web server, and our access to its internals. */
     private static final List<String> SHARED = List.of(
+            "io.ackrecovery.pulsar.compat.",
             "org.apache.pulsar.",
             "org.apache.bookkeeper.",
             "org.apache.commons.lang3.",

@@ -48,8 +48,7 @@ class LinkCheckTest {
         @Override
         public URL getResource(String name) {
             return name.matches("(org/apache/(pulsar|bookkeeper)|io/(netty|opentelemetry))/.*")
-                            // The plug-in's classes in a package of Pulsar.
-                            && !name.matches(".*/(SupervisedTransactionBuffer|RecentAborts).class")
+                            && !LinkCheck.isOwn(name)
                     ? findResource(name)
                     : super.getResource(name);
         }
@@ -61,6 +60,7 @@ class LinkCheckTest {
         try (Broker broker = new Broker(version)) {
             assertThat(new LinkCheck(TESTS, broker)
                             .missing(
+                                    InstallationCheck.class.getName(),
                                     ActorPendingAckStoreProvider.class.getName(),
                                     ActorTransactionMetadataStoreProvider.class.getName(),
                                     ActorTransactionBufferProvider.class.getName(),
@@ -93,6 +93,20 @@ class LinkCheckTest {
             assertThat(new LinkCheck(TESTS, broker).missing(UsesAMethodOfEarlierVersions.class.getName()))
                     .containsExactly("org.apache.bookkeeper.mledger.ManagedLedgerConfig.setMetadataEnsembleSize");
         }
+    }
+
+    @Test
+    void checksOurClassesInPulsarsPackage() {
+        String buffers = "org.apache.pulsar.broker.transaction.buffer.impl.";
+        ClassLoader broker = new ClassLoader(TESTS) {
+            @Override
+            public URL getResource(String name) {
+                return name.endsWith("/TopicTransactionBufferState.class") ? null : super.getResource(name);
+            }
+        };
+
+        assertThat(new LinkCheck(TESTS, broker).missing("io.ackrecovery.pulsar.buffer.BufferProvider"))
+                .contains(buffers + "SupervisedTransactionBuffer.checkIfInitializing");
     }
 
     @Test

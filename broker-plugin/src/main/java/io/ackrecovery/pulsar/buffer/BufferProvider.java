@@ -1,5 +1,6 @@
 package io.ackrecovery.pulsar.buffer;
 
+import io.ackrecovery.pulsar.runtime.BrokerSupervisions;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -53,8 +54,11 @@ public final class BufferProvider implements TransactionBufferProvider {
                 : new SingleSnapshotAbortedTxnProcessorImpl(persistent);
         BufferRecovery recovery =
                 new BufferRecovery(persistent, new BufferSnapshot(persistent, processors, snapshots, losses));
-        SupervisedTransactionBuffer buffer = new SupervisedTransactionBuffer(
-                persistent, recovery, segments ? SnapshotType.Segment : SnapshotType.Single);
+        SupervisedTransactionBuffer buffer = new GuardedBuffer(
+                persistent,
+                recovery,
+                segments ? SnapshotType.Segment : SnapshotType.Single,
+                BrokerSupervisions.guards(persistent.getBrokerService().getPulsar()));
         recovery.attach(buffer);
         return buffer;
     }
@@ -71,9 +75,7 @@ public final class BufferProvider implements TransactionBufferProvider {
     private boolean canRecover(PersistentTopic topic) {
         ServiceConfiguration conf = topic.getBrokerService().getPulsar().getConfiguration();
         String obstacle = null;
-        if (!SupervisedTransactionBuffer.isSupported()) {
-            obstacle = "this version of Pulsar has another implementation";
-        } else if (!conf.getBrokerEntryPayloadProcessors().isEmpty()) {
+        if (!conf.getBrokerEntryPayloadProcessors().isEmpty()) {
             obstacle = "brokerEntryPayloadProcessors changes how messages are stored";
         } else if (storage(topic).isEmpty()) {
             obstacle = "topics such as " + topic.getName() + " are not stored in BookKeeper";

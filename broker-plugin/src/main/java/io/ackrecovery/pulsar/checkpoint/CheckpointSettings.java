@@ -31,4 +31,9 @@ public record CheckpointSettings(
                 maxRate,
                 timeout);
     }
+
+    public CheckpointSettings disabled() {
+        return new CheckpointSettings(
+                false, forSize, afterSeek, minEntries, maxBytes, interval, maxHold, maxRate, timeout);
+    }
 }

@@ -58,14 +58,23 @@ public final class CheckpointedLog {
 
     /** Appends an acknowledgement. */
     public CompletableFuture<Void> append(Supplier<CompletionStage<Void>> append) {
+        if (!setup.settings().enabled()) {
+            return Stages.call(append);
+        }
         return gate.append(append, () -> {});
     }
 
     public CompletableFuture<Void> abort(TxnId transaction, Supplier<CompletionStage<Void>> append) {
+        if (!setup.settings().enabled()) {
+            return Stages.call(append);
+        }
         return gate.append(append, () -> overtaken.ended(transaction));
     }
 
     public CompletableFuture<Void> commit(TxnId transaction, Supplier<CompletionStage<Void>> append) {
+        if (!setup.settings().enabled()) {
+            return Stages.call(append);
+        }
         Optional<AckedPosition> highest = held.highestOf(transaction);
         return gate.append(
                 () -> {

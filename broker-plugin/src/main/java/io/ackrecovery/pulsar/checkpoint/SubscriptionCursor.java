@@ -1,6 +1,7 @@
 package io.ackrecovery.pulsar.checkpoint;
 
 import com.google.common.collect.Range;
+import io.ackrecovery.pulsar.compat.StockInternals;
 import io.ackrecovery.store.record.AckedPosition;
 import io.ackrecovery.store.record.PendingAckRecord;
 import io.ackrecovery.store.record.PendingAckRecord.CumulativeAck;
@@ -16,8 +17,8 @@ import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.bookkeeper.mledger.ManagedLedgerException;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.bookkeeper.mledger.PositionFactory;
+import org.apache.bookkeeper.mledger.impl.ManagedLedgerImpl;
 import org.apache.commons.lang3.ObjectUtils;
-import org.apache.commons.lang3.reflect.MethodUtils;
 import org.jspecify.annotations.Nullable;
 
 /** The cursor of a subscription, in the terms of its pending-ack log. Thread-safe. */
@@ -137,13 +138,11 @@ record SubscriptionCursor(ManagedCursor cursor) {
                 }));
     }
 
-    /** The method is public, but its return type differs between Pulsar's lines. Other storage may not have it. */
+    /** Empty for other storage. */
     private Optional<Executor> topicThread() {
-        try {
-            return Optional.of((Executor) MethodUtils.invokeMethod(cursor.getManagedLedger(), "getExecutor"));
-        } catch (ReflectiveOperationException unknownStorage) {
-            return Optional.empty();
-        }
+        return cursor.getManagedLedger() instanceof ManagedLedgerImpl topic
+                ? Optional.of(StockInternals.thread(topic))
+                : Optional.empty();
     }
 
     /** The cursor refuses to move back at once, but first checks whether a seek is running or it is closed. */

@@ -14,7 +14,7 @@ public final class TopicPositions {
         return new TopicPosition(position.getLedgerId(), position.getEntryId());
     }
 
-    static Position toPulsar(TopicPosition position) {
+    public static Position toPulsar(TopicPosition position) {
         return PositionFactory.create(position.ledgerId(), position.entryId());
     }
 

@@ -1,123 +1,127 @@
 package io.ackrecovery.pulsar.compat;
 
 import java.lang.reflect.Field;
-import java.util.Arrays;
-import java.util.HashMap;
+import java.lang.reflect.Method;
 import java.util.Map;
-import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Predicate;
 import org.apache.bookkeeper.mledger.Position;
+import org.apache.bookkeeper.mledger.impl.ManagedLedgerImpl;
 import org.apache.commons.lang3.tuple.Pair;
 import org.apache.pulsar.broker.PulsarService;
-import org.apache.pulsar.broker.TransactionMetadataStoreService;
+import org.apache.pulsar.broker.transaction.buffer.impl.TopicTransactionBuffer;
 import org.apache.pulsar.broker.transaction.pendingack.impl.MLPendingAckStore;
-import org.apache.pulsar.broker.transaction.pendingack.impl.MLPendingAckStoreProvider;
 import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl;
 import org.apache.pulsar.broker.transaction.recover.TransactionRecoverTrackerImpl;
 import org.apache.pulsar.client.api.transaction.TxnID;
-import org.apache.pulsar.transaction.coordinator.TransactionRecoverTracker;
 import org.apache.pulsar.transaction.coordinator.impl.DisabledTxnLogBufferedWriterMetricsStats;
-import org.apache.pulsar.transaction.coordinator.impl.MLTransactionMetadataStoreProvider;
 import org.apache.pulsar.transaction.coordinator.impl.TxnLogBufferedWriter;
 import org.apache.pulsar.transaction.coordinator.impl.TxnLogBufferedWriterMetricsStats;
+import org.jspecify.annotations.Nullable;
 
-/**
- * Reads private fields of Pulsar's stores by reflection. Fields are found by type, so that a renamed field does not break this
- * class.
- */
+/** Accesses each {@link Member} that needs reflection. Throws {@link IllegalStateException} if Pulsar lacks it. */
+@SuppressWarnings("unchecked") // Compatibility has compared the type arguments.
 public final class StockInternals {
 
-    /** Read for each commit and abort. */
-    private static final Field CUMULATIVE_ACK = field(PendingAckHandleImpl.class, Pair.class::equals);
-
-    /** Read for each commit. */
-    private static final Field INDIVIDUAL_ACKS = field(
-            PendingAckHandleImpl.class, declared -> declared.getSimpleName().equals("LinkedMap"));
+    private static final Compatibility PULSAR = Compatibility.ofBroker();
 
     private StockInternals() {}
 
-    /** The broker's metrics for batched writes to pending-ack logs; disabled ones if it has none. */
+    /** The broker's metrics for batched writes to pending-ack logs; disabled ones if that feature is off. */
     public static TxnLogBufferedWriterMetricsStats writerMetrics() {
-        return writerMetrics(MLPendingAckStoreProvider.class);
+        return metrics(Member.WRITER_METRICS);
     }
 
     /** Like {@link #writerMetrics()}, for the logs of transaction coordinators. */
     public static TxnLogBufferedWriterMetricsStats coordinatorWriterMetrics() {
-        return writerMetrics(MLTransactionMetadataStoreProvider.class);
+        return metrics(Member.COORDINATOR_WRITER_METRICS);
     }
 
-    private static TxnLogBufferedWriterMetricsStats writerMetrics(Class<?> provider) {
-        TxnLogBufferedWriterMetricsStats metrics = get(provider, TxnLogBufferedWriterMetricsStats.class, null);
-        return metrics == null ? DisabledTxnLogBufferedWriterMetricsStats.DISABLED_BUFFERED_WRITER_METRICS : metrics;
+    private static TxnLogBufferedWriterMetricsStats metrics(Member field) {
+        return PULSAR.supports(field.feature)
+                ? (TxnLogBufferedWriterMetricsStats) read(field, null)
+                : DisabledTxnLogBufferedWriterMetricsStats.DISABLED_BUFFERED_WRITER_METRICS;
     }
 
-    /** The store's batched writer; null if there is none. Pulsar closes it only if the cursor and the managed ledger close without a failure. */
+    /** Pulsar closes it only if the cursor and the managed ledger close without a failure. */
     public static TxnLogBufferedWriter<?> writer(MLPendingAckStore store) {
-        return get(MLPendingAckStore.class, TxnLogBufferedWriter.class, store);
+        return (TxnLogBufferedWriter<?>) read(Member.WRITER, store);
     }
 
-    /** The number of records since the last entry in the store's trim index; null if it does not count them. */
+    /** The number of records since the last entry in the store's trim index. */
     public static AtomicLong indexLag(MLPendingAckStore store) {
-        return get(MLPendingAckStore.class, AtomicLong.class, store);
+        return (AtomicLong) read(Member.INDEX_LAG, store);
     }
 
-    /**
-     * The store's trim index. Maps a topic position to the log position up to which the store trims once the topic position is
-     * mark-deleted.
-     */
-    @SuppressWarnings("unchecked")
+    /** Maps a topic position to the log position up to which the store trims once the former is mark-deleted. */
     public static Map<Position, Position> trimIndex(MLPendingAckStore store) {
-        Map<Position, Position> index = get(MLPendingAckStore.class, ConcurrentSkipListMap.class, store);
-        return index == null ? new HashMap<>() : index;
+        return (Map<Position, Position>) read(Member.TRIM_INDEX, store);
+    }
+
+    /** Sets the key of the next entry in the trim index. Call this before the first append. */
+    public static void setMaxAckPosition(MLPendingAckStore store, Position highest) {
+        try {
+            ((Field) PULSAR.get(Member.MAX_ACK_POSITION)).set(store, highest);
+        } catch (IllegalAccessException impossible) {
+            throw new IllegalStateException("Cannot set " + Member.MAX_ACK_POSITION, impossible);
+        }
     }
 
     /** The individual acknowledgements of the open transactions. The caller must hold the lock of the handle. */
-    @SuppressWarnings("unchecked")
     public static Map<TxnID, Map<Position, Position>> individualAcks(PendingAckHandleImpl handle) {
-        Map<TxnID, Map<Position, Position>> acks = read(INDIVIDUAL_ACKS, Map.class, handle);
-        return acks == null ? Map.of() : acks;
+        // The handle creates the map with the first one.
+        Object acks = readNullable(Member.INDIVIDUAL_ACKS, handle);
+        return acks == null ? Map.of() : (Map<TxnID, Map<Position, Position>>) acks;
     }
 
-    /** Whether any transaction has acknowledged single messages since the handle was created. */
-    public static boolean hadIndividualAcks(PendingAckHandleImpl handle) {
-        return read(INDIVIDUAL_ACKS, Map.class, handle) != null;
+    /** The transaction that has acknowledged cumulatively, and up to where. */
+    public static @Nullable Pair<TxnID, Position> cumulativeAck(PendingAckHandleImpl handle) {
+        return (Pair<TxnID, Position>) readNullable(Member.CUMULATIVE_ACK, handle);
     }
 
-    /** The transaction that has acknowledged cumulatively, and up to where; null if there is none. */
-    @SuppressWarnings("unchecked")
-    public static Pair<TxnID, Position> cumulativeAck(PendingAckHandleImpl handle) {
-        return read(CUMULATIVE_ACK, Pair.class, handle);
+    public static Executor thread(ManagedLedgerImpl topic) {
+        return (Executor) call(Member.TOPIC_THREAD, topic);
     }
 
-    /** The broker whose coordinator is recovered; null if it cannot be found. */
-    public static PulsarService broker(TransactionRecoverTracker tracker) {
-        TransactionMetadataStoreService coordinators = tracker instanceof TransactionRecoverTrackerImpl
-                ? get(TransactionRecoverTrackerImpl.class, TransactionMetadataStoreService.class, tracker)
-                : null;
-        return coordinators == null
-                ? null
-                : get(TransactionMetadataStoreService.class, PulsarService.class, coordinators);
+    /** The broker whose coordinator is recovered. */
+    public static PulsarService broker(TransactionRecoverTrackerImpl tracker) {
+        return (PulsarService) read(Member.BROKER, read(Member.COORDINATORS, tracker));
     }
 
-    private static <T> T get(Class<?> owner, Class<T> type, Object from) {
-        return read(field(owner, type::equals), type, from);
+    /** The first message of each open transaction, in the order of insertion. Needs the lock of the buffer. */
+    public static Map<TxnID, Position> ongoingTransactions(TopicTransactionBuffer buffer) {
+        return (Map<TxnID, Position>) read(Member.ONGOING_TRANSACTIONS, buffer);
     }
 
-    /** The first field of such a type; null if there is none, or it is not accessible. */
-    private static Field field(Class<?> owner, Predicate<Class<?>> isType) {
-        return Arrays.stream(owner.getDeclaredFields())
-                .filter(declared -> isType.test(declared.getType()))
-                .findFirst()
-                .filter(Field::trySetAccessible)
-                .orElse(null);
+    /** The messages that wait for the recovery. The queue is its own lock. */
+    public static Queue<?> waitingMessages(TopicTransactionBuffer buffer) {
+        return (Queue<?>) read(Member.WAITING_MESSAGES, buffer);
     }
 
-    private static <T> T read(Field field, Class<T> type, Object from) {
+    /** Fails and releases one of {@link #waitingMessages}. */
+    public static void fail(Object waitingMessage, Throwable failure) {
+        call(Member.FAIL_WAITING_MESSAGE, waitingMessage, failure);
+    }
+
+    private static Object read(Member field, @Nullable Object owner) {
+        return Objects.requireNonNull(readNullable(field, owner), field.declaration);
+    }
+
+    private static @Nullable Object readNullable(Member field, @Nullable Object owner) {
         try {
-            return field == null ? null : type.cast(field.get(from));
+            return ((Field) PULSAR.get(field)).get(owner);
         } catch (IllegalAccessException impossible) {
-            throw new LinkageError("Cannot read " + field, impossible);
+            throw new IllegalStateException("Cannot read " + field, impossible);
+        }
+    }
+
+    private static Object call(Member method, Object owner, Object... arguments) {
+        try {
+            return ((Method) PULSAR.get(method)).invoke(owner, arguments);
+        } catch (ReflectiveOperationException failed) {
+            throw new IllegalStateException("Cannot call " + method, failed);
         }
     }
 }

@@ -13,6 +13,7 @@ import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
 import org.apache.bookkeeper.mledger.ManagedLedgerFactory;
 import org.apache.bookkeeper.mledger.impl.ManagedLedgerFactoryImpl;
 import org.apache.pulsar.broker.PulsarService;
+import org.apache.pulsar.broker.transaction.recover.TransactionRecoverTrackerImpl;
 import org.apache.pulsar.transaction.coordinator.TransactionCoordinatorID;
 import org.apache.pulsar.transaction.coordinator.TransactionMetadataStore;
 import org.apache.pulsar.transaction.coordinator.TransactionMetadataStoreProvider;
@@ -48,7 +49,8 @@ public final class CoordinatorProvider implements TransactionMetadataStoreProvid
         return Stages.call(() -> {
             Supplier<CompletableFuture<TransactionMetadataStore>> stockStore =
                     () -> stock.openStore(id, factory, config, timeouts, recovered, maxActive, writer, timer);
-            PulsarService broker = StockInternals.broker(recovered);
+            PulsarService broker =
+                    recovered instanceof TransactionRecoverTrackerImpl tracker ? StockInternals.broker(tracker) : null;
             if (broker == null && !reported.getAndSet(true)) {
                 LOG.warn(
                         "Transaction coordinators are not supervised: Ack Recovery cannot find the broker of a coordinator"

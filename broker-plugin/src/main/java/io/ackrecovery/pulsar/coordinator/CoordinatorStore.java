@@ -4,8 +4,12 @@ import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.bookkeeper.LogParts;
 import io.ackrecovery.log.bookkeeper.Positions;
 import io.ackrecovery.pulsar.compat.StockInternals;
-import io.ackrecovery.pulsar.compat.TxnIds;
+import io.ackrecovery.pulsar.guard.GivenUpEnd;
+import io.ackrecovery.pulsar.guard.Guard;
+import io.ackrecovery.pulsar.guard.SkippedTopic;
 import io.ackrecovery.pulsar.logs.LoadRequest;
+import io.ackrecovery.pulsar.logs.TxnIds;
+import io.ackrecovery.pulsar.runtime.BrokerSupervisions;
 import io.ackrecovery.store.CoordinatorTransactions;
 import io.ackrecovery.store.CoordinatorTransactions.Unfinished;
 import io.ackrecovery.store.record.CoordinatorRecord;
@@ -18,8 +22,10 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.bookkeeper.mledger.AsyncCallbacks.MarkDeleteCallback;
 import org.apache.bookkeeper.mledger.AsyncCallbacks.UpdatePropertiesCallback;
@@ -68,7 +74,8 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
     private final MLTransactionSequenceIdGenerator ids;
     private final TransactionStore store;
     private final Tracker tracker;
-    private final TopicOwners topics;
+    private final Optional<SkippedTopic> topics;
+    private final Optional<GivenUpEnd> givenUp;
     private final CoordinatorTransactions transactions = new CoordinatorTransactions(this);
     private volatile CoordinatorLoadRequest load;
     private volatile LogParts parts;
@@ -91,8 +98,11 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
         ids = new MLTransactionSequenceIdGenerator();
         config.setManagedLedgerInterceptor(ids);
         tracker = new Tracker(recovered);
-        store = new TransactionStore(id, this, timeouts, ids, maxActive);
-        topics = new TopicOwners(broker, store);
+        Set<Guard> guards = BrokerSupervisions.guards(broker);
+        givenUp = guards.contains(Guard.GIVEN_UP_END) ? Optional.of(new GivenUpEnd()) : Optional.empty();
+        store = new TransactionStore(
+                id, this, timeouts, ids, maxActive, read -> givenUp.ifPresent(guard -> guard.onRead(read)));
+        topics = guards.contains(Guard.SKIPPED_TOPIC) ? Optional.of(new SkippedTopic(broker, store)) : Optional.empty();
     }
 
     /** Receives the replayed records. */
@@ -125,15 +135,15 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
     /** The broker calls this before it sends the end-transaction requests to the topics, and again when they have succeeded. */
     @Override
     public CompletableFuture<Position> append(TransactionMetadataEntry record) {
-        if (record.getMetadataOp() != TransactionMetadataOp.UPDATE) {
+        if (topics.isEmpty() || record.getMetadataOp() != TransactionMetadataOp.UPDATE) {
             return super.append(record);
         }
         TxnID transaction = new TxnID(record.getTxnidMostBits(), record.getTxnidLeastBits());
         boolean commit = record.getNewStatus() == TxnStatus.COMMITTED;
         if (commit || record.getNewStatus() == TxnStatus.ABORTED) {
-            return topics.confirm(transaction, commit).thenCompose(confirmed -> super.append(record));
+            return topics.get().confirm(transaction, commit).thenCompose(confirmed -> super.append(record));
         }
-        topics.begin(transaction);
+        topics.get().begin(transaction);
         return super.append(record);
     }
 
@@ -187,9 +197,11 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
                 .toList();
     }
 
-    /** See {@link TransactionStore#givenUp}. */
+    /** See {@link GivenUpEnd#check}. */
     List<TxnMeta> givenUp(long now) {
-        return store.givenUp(now, id -> inDoubt == null || inDoubt.contains(TxnIds.fromPulsar(id)));
+        Predicate<TxnID> isInDoubt = id -> inDoubt == null || inDoubt.contains(TxnIds.fromPulsar(id));
+        return givenUp.map(guard -> guard.check(store.unfinished(), now, isInDoubt))
+                .orElse(List.of());
     }
 
     /** Gives the replayed transactions to the store, which becomes ready. */

@@ -66,7 +66,7 @@ public final class PluginProvider
             PendingAckHandleImpl handle = failure == null ? null : live.handle();
             if (handle != null) {
                 // The handle receives the failure in a later task.
-                handle.getInternalPinnedExecutor().execute(() -> ActorPendingAckStore.passAborts(handle));
+                handle.getInternalPinnedExecutor().execute(() -> ReplayedHandle.passAborts(handle));
             }
         });
     }

@@ -16,7 +16,6 @@ record ReplayCall(PendingAckHandleImpl handle, MLPendingAckReplyCallBack callBac
     void complete(Runnable before, Runnable onClosed) {
         onExecutor(() -> {
             before.run();
-            ActorPendingAckStore.passAborts(handle);
             try {
                 callBack.replayComplete();
             } catch (RuntimeException closed) {
@@ -40,7 +39,7 @@ record ReplayCall(PendingAckHandleImpl handle, MLPendingAckReplyCallBack callBac
     }
 
     private void replayFailed(Throwable failure) {
-        ActorPendingAckStore.passAborts(handle);
+        ReplayedHandle.passAborts(handle);
         callBack.replayFailed(failure);
     }
 

@@ -6,7 +6,7 @@ import io.ackrecovery.log.bookkeeper.LogParts;
 import io.ackrecovery.log.bookkeeper.ManagedLedgerLog;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.checkpoint.CheckpointSchedule;
-import io.ackrecovery.pulsar.compat.StockInternals;
+import io.ackrecovery.pulsar.guard.Guard;
 import io.ackrecovery.pulsar.logs.BrokerLog;
 import io.ackrecovery.pulsar.logs.BrokerLogs;
 import io.ackrecovery.pulsar.logs.HandleExceptions;
@@ -28,15 +28,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
-import org.apache.bookkeeper.mledger.Position;
-import org.apache.commons.lang3.tuple.Pair;
 import org.apache.pulsar.broker.transaction.pendingack.PendingAckStore;
 import org.apache.pulsar.broker.transaction.pendingack.impl.MLPendingAckReplyCallBack;
 import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl;
-import org.apache.pulsar.broker.transaction.pendingack.proto.PendingAckMetadataEntry;
-import org.apache.pulsar.broker.transaction.pendingack.proto.PendingAckOp;
-import org.apache.pulsar.client.api.transaction.TxnID;
-import org.apache.pulsar.common.api.proto.CommandAck.AckType;
 
 /** The {@link LoadRequest} of a pending-ack handle in this broker. Holds the log once it is open. Thread-safe. */
 final class SubscriptionLoadRequest implements LoadRequest {
@@ -125,32 +119,18 @@ final class SubscriptionLoadRequest implements LoadRequest {
         return subscription.confirmOwner();
     }
 
-    /** Pulsar's callback drops the ack set of a cumulative acknowledgement, which would then acknowledge the whole batch. */
-    private static void restoreAckSet(PendingAckHandleImpl handle, PendingAckMetadataEntry record) {
-        Pair<TxnID, Position> cumulative = StockInternals.cumulativeAck(handle);
-        if (cumulative != null) {
-            cumulative.setValue(CumulativeAcks.position(record.getPendingAckMetadataAt(0)));
-        }
-    }
-
     /** Called by the handle's store when the handle requests the replay. */
     void replayInto(PendingAckHandleImpl handle, Executor executor, ActorPendingAckStore store) {
         MLPendingAckReplyCallBack callBack = new MLPendingAckReplyCallBack(handle);
+        ReplayedHandle replayed =
+                new ReplayedHandle(handle, callBack, subscription.subscription().getCursor());
         target.attach(
-                record -> {
-                    if (store.checkpointed().cannotReplay(record)) {
-                        return;
-                    }
-                    callBack.handleMetadataEntry(record);
-                    if (record.getAckType() == AckType.Cumulative && record.getPendingAckOp() == PendingAckOp.ACK) {
-                        restoreAckSet(handle, record);
-                    }
-                },
-                store.checkpointed()::acknowledge,
-                store.checkpointed().cursor()::getMarkDeletedPosition,
+                replayed::apply,
+                replayed::acknowledge,
+                replayed.cursor()::getMarkDeletedPosition,
                 executor,
-                store::settled,
-                store::appended);
+                store.trimming()::settled,
+                store.trimming()::appended);
         replay = new ReplayCall(handle, callBack, executor);
         tell(new BrokerLog.ReplayRequested(this));
     }
@@ -175,6 +155,9 @@ final class SubscriptionLoadRequest implements LoadRequest {
         replay.complete(
                 () -> {
                     target.finish();
+                    if (settings().guards().isOn(Guard.LATE_ACK)) {
+                        ReplayedHandle.passAborts(replay.handle());
+                    }
                     opened.store.continueFrom(target);
                     recovery.checkpoints().add(opened.store.checkpoints());
                 },
@@ -273,7 +256,8 @@ final class SubscriptionLoadRequest implements LoadRequest {
 
         @Override
         public CompletionStage<PendingAckLog> read(Set<Long> abandoned) {
-            return CompletableFuture.completedFuture(ManagedLedgerLog.over(parts, abandoned, store::beforeTrim));
+            return CompletableFuture.completedFuture(
+                    ManagedLedgerLog.over(parts, abandoned, store.trimming()::beforeTrim));
         }
 
         @Override

@@ -5,6 +5,10 @@ import com.typesafe.config.ConfigFactory;
 import io.ackrecovery.admin.AdminSettings;
 import io.ackrecovery.pulsar.checkpoint.CheckpointSettings;
 import io.ackrecovery.pulsar.cluster.DiscoverySettings;
+import io.ackrecovery.pulsar.compat.Compatibility;
+import io.ackrecovery.pulsar.compat.Feature;
+import io.ackrecovery.pulsar.guard.Guard;
+import io.ackrecovery.pulsar.guard.GuardSettings;
 import io.ackrecovery.store.RecoverySettings;
 import io.ackrecovery.store.preview.PreviewSettings;
 import io.ackrecovery.supervisor.cluster.ClusterSettings;
@@ -14,6 +18,7 @@ import io.ackrecovery.supervisor.settings.SettingsBinder.Section;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
@@ -30,8 +35,6 @@ import org.apache.commons.lang3.StringUtils;
  *
  * @param config the merged configuration of all modules
  * @param watchInterval how often to check whether a handle, or the broker, was closed
- * @param markDeleteTimeout how long to wait until a subscription's mark-delete position is stored
- * @param conflictCheckInterval how often to ask whether a transaction that keeps out others has ended
  * @param keepIdleLogsClosed whether an idle log is opened only when a transaction needs it
  */
 public record BrokerSettings(
@@ -43,8 +46,8 @@ public record BrokerSettings(
         DiscoverySettings discovery,
         CheckpointSettings checkpoints,
         Duration watchInterval,
-        Duration markDeleteTimeout,
-        Duration conflictCheckInterval,
+        GuardSettings guards,
+        boolean replayOnly,
         boolean keepIdleLogsClosed) {
 
     private static final String ROOT = "ack-recovery";
@@ -80,6 +83,9 @@ public record BrokerSettings(
 
     private static BrokerSettings create(Config config) {
         PluginSettings plugin = SettingsBinder.read(config, PluginSettings.class);
+        Set<Guard> guards = Guard.allExcept(plugin.disabledGuards);
+        CheckpointSettings checkpoints = SettingsBinder.read(config, CheckpointSettings.class);
+        boolean mayCheckpoint = !plugin.replayOnly && Compatibility.ofBroker().supports(Feature.CHECKPOINTS);
         return new BrokerSettings(
                 config,
                 RecoverySettings.create(config),
@@ -87,11 +93,12 @@ public record BrokerSettings(
                 PreviewSettings.create(config),
                 ClusterSettings.create(config),
                 plugin.discovery,
-                SettingsBinder.read(config, CheckpointSettings.class),
+                mayCheckpoint ? checkpoints : checkpoints.disabled(),
                 plugin.watchInterval,
-                plugin.markDeleteTimeout,
-                plugin.conflictCheckInterval,
-                plugin.keepIdleLogsClosed);
+                new GuardSettings(
+                        plugin.replayOnly ? Set.of() : guards, plugin.markDeleteTimeout, plugin.conflictCheckInterval),
+                plugin.replayOnly,
+                plugin.keepIdleLogsClosed && !plugin.replayOnly);
     }
 
     @Section("ack-recovery.broker")
@@ -100,6 +107,8 @@ public record BrokerSettings(
             @Bounds(min = "1s", max = "1h") Duration markDeleteTimeout,
             @Bounds(min = "100ms", max = "1h") Duration conflictCheckInterval,
             boolean keepIdleLogsClosed,
+            boolean replayOnly,
+            List<String> disabledGuards,
             DiscoverySettings discovery) {
         PluginSettings {
             SettingsBinder.check(
@@ -108,6 +117,8 @@ public record BrokerSettings(
                     markDeleteTimeout,
                     conflictCheckInterval,
                     keepIdleLogsClosed,
+                    replayOnly,
+                    disabledGuards,
                     discovery);
         }
     }

@@ -84,10 +84,7 @@ public final class BrokerSupervision {
         });
         // Closing a client blocks.
         system.getWhenTerminated().thenRunAsync(batches::close);
-        LOG.info(
-                "Ack Recovery is active: maxPermits={} skipLostData={}",
-                settings().supervisor().maxPermits(),
-                settings().skipLostData());
+        LOG.info("Ack Recovery is active: {}", ActiveFeatures.describe(settings, broker.getConfiguration()));
     }
 
     /** Uses the broker's settings for TLS and authentication, and as few connections and threads as possible. */

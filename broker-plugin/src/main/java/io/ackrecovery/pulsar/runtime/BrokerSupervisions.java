@@ -1,6 +1,7 @@
 package io.ackrecovery.pulsar.runtime;
 
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.pulsar.guard.Guard;
 import io.ackrecovery.pulsar.pendingack.LogLookup;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.util.Collections;
@@ -26,6 +27,8 @@ public final class BrokerSupervisions {
 
     private static final Map<PulsarService, BrokerSupervision> BROKERS = new ConcurrentHashMap<>();
 
+    private static final Map<PulsarService, Set<Guard>> GUARDS = Collections.synchronizedMap(new WeakHashMap<>());
+
     /** Brokers with an invalid setting. */
     private static final Set<PulsarService> INACTIVE =
             Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
@@ -50,6 +53,17 @@ public final class BrokerSupervisions {
             }
             return Optional.empty();
         }
+    }
+
+    /** Does not start the supervision, which takes too long for the constructor of a topic. */
+    public static Set<Guard> guards(PulsarService broker) {
+        return GUARDS.computeIfAbsent(broker, first -> {
+            try {
+                return settings(broker.getConfiguration()).guards().active();
+            } catch (IllegalArgumentException reportedByActive) {
+                return Set.of();
+            }
+        });
     }
 
     public static BrokerSettings settings(ServiceConfiguration conf) {

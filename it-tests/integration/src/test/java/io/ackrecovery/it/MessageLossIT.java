@@ -2,34 +2,27 @@ package io.ackrecovery.it;
 
 import static io.ackrecovery.it.support.SubscriptionRequests.acknowledge;
 import static io.ackrecovery.it.support.SubscriptionRequests.end;
-import static io.ackrecovery.it.support.SubscriptionRequests.interceptStore;
 import static io.ackrecovery.it.support.SubscriptionRequests.position;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
+import io.ackrecovery.it.support.AbortLocks;
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.HeldAppends;
-import io.ackrecovery.it.support.Interception;
 import io.ackrecovery.it.support.LogLines;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.TransactionClient;
 import io.netty.buffer.Unpooled;
-import java.lang.management.ManagementFactory;
-import java.lang.management.ThreadInfo;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.commons.lang3.tuple.MutablePair;
 import org.apache.pulsar.broker.service.BrokerServiceException.ServiceUnitNotReadyException;
-import org.apache.pulsar.broker.service.Dispatcher;
 import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
 import org.apache.pulsar.broker.transaction.buffer.TransactionBuffer;
 import org.apache.pulsar.client.api.Consumer;
@@ -77,7 +70,7 @@ class MessageLossIT {
                     .isEqualTo(numbers(10));
             assertThat(failureOfRepeatedAbort(broker, "aborted-ours", false))
                     .isInstanceOf(ServiceUnitNotReadyException.class);
-            assertThat(locksOfAbort(broker, "locked-ours", false)).containsExactly("PersistentSubscription");
+            assertThat(AbortLocks.of(broker, "locked-ours", false)).containsExactly("PersistentSubscription");
             assertThat(deliveredAfterLateAcknowledgement(broker, "late-ours")).isEqualTo(numbers(0));
             assertThat(failureAfterLateCumulativeAcknowledgement(broker, "blocked-ours", false))
                     .isNull();
@@ -102,7 +95,7 @@ class MessageLossIT {
             softly.assertThat(failureOfRepeatedAbort(broker, "aborted-slow", true))
                     .isInstanceOf(ServiceUnitNotReadyException.class);
             softly.assertThat(failureAfterSlowAbort(broker, "written-slow")).isNull();
-            softly.assertThat(locksOfAbort(broker, "locked-slow", true)).containsExactly("PersistentSubscription");
+            softly.assertThat(AbortLocks.of(broker, "locked-slow", true)).containsExactly("PersistentSubscription");
         }
     }
 
@@ -152,7 +145,7 @@ class MessageLossIT {
             assertThat(deliveredAfterRepeatedCommit(broker, "repeated-stock", false))
                     .isEqualTo(numbers(20));
             assertThat(failureOfRepeatedAbort(broker, "aborted-stock", false)).isInstanceOf(NullPointerException.class);
-            assertThat(locksOfAbort(broker, "locked-stock", false)).containsExactly("PendingAckHandleImpl");
+            assertThat(AbortLocks.of(broker, "locked-stock", false)).containsExactly("PendingAckHandleImpl");
             assertThat(deliveredAfterLateAcknowledgement(broker, "late-stock")).isEqualTo(numbers(1));
             assertThat(failureAfterLateCumulativeAcknowledgement(broker, "blocked-stock", false))
                     .isInstanceOf(TransactionConflictException.class);
@@ -403,60 +396,6 @@ class MessageLossIT {
         String topic = "persistent://public/default/" + name;
         broker.client().produce(topic, transaction, 0, 1);
         return broker.loaded(topic).getTransactionBuffer();
-    }
-
-    /**
-     * What an abort has locked when it waits for the dispatcher. Consumers are added, and topics are closed, with the subscription locked
-     * before the dispatcher, and the pending-ack handle after it. Any other order can lead to a deadlock.
-     */
-    private static List<String> locksOfAbort(RunningBroker broker, String name, boolean isSlow) throws Exception {
-        String topic = "persistent://public/default/" + name;
-        try (Consumer<Integer> consumer = broker.client().subscribe(topic)) {
-            broker.client().produce(topic, 1);
-            Transaction transaction = broker.client().begin();
-            TransactionClient.ack(consumer, transaction, 1);
-            PersistentSubscription subscription = broker.subscription(topic);
-            Dispatcher dispatcher = subscription.getDispatcher();
-            Runnable abort = () -> end(subscription, transaction.getTxnID(), TxnAction.ABORT);
-            Runnable next = isSlow ? pauseAfterAppend(subscription, abort) : abort;
-            synchronized (dispatcher) {
-                next.run();
-                Pause.until(() -> waitingAbort(dispatcher).isPresent());
-                return Arrays.stream(waitingAbort(dispatcher).orElseThrow().getLockedMonitors())
-                        .map(lock -> lock.getClassName().replaceAll(".*\\.", ""))
-                        .filter(Set.of("PersistentSubscription", "PendingAckHandleImpl")::contains)
-                        .toList();
-            }
-        }
-    }
-
-    /** Makes the request, and stops the handle before it has the store's result, which is already complete. Returns what lets it continue. */
-    private static Runnable pauseAfterAppend(PersistentSubscription subscription, Runnable request) throws Exception {
-        CompletableFuture<Void> paused = new CompletableFuture<>();
-        CompletableFuture<Void> resumed = new CompletableFuture<>();
-        interceptStore(subscription, (store, method, arguments) -> {
-            if (!method.getName().startsWith("append")) {
-                return Interception.proceed(store, method, arguments);
-            }
-            CompletableFuture<?> appended = (CompletableFuture<?>) Interception.proceed(store, method, arguments);
-            appended.get(15, TimeUnit.SECONDS);
-            paused.complete(null);
-            resumed.get(15, TimeUnit.SECONDS);
-            return appended;
-        });
-        request.run();
-        paused.get(15, TimeUnit.SECONDS);
-        return () -> resumed.complete(null);
-    }
-
-    /** The thread that ends a transaction and waits for this lock. */
-    private static Optional<ThreadInfo> waitingAbort(Object lock) {
-        return Arrays.stream(ManagementFactory.getThreadMXBean().dumpAllThreads(true, false))
-                .filter(thread -> thread.getLockInfo() != null
-                        && thread.getLockInfo().getIdentityHashCode() == System.identityHashCode(lock))
-                .filter(thread -> Arrays.stream(thread.getStackTrace())
-                        .anyMatch(frame -> frame.getClassName().contains("PendingAck")))
-                .findFirst();
     }
 
     /** Null if there is none. */

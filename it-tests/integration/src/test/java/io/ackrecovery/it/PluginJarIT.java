@@ -46,7 +46,7 @@ class PluginJarIT {
     void exposesOnlyTheProviders() throws IOException {
         try (JarFile open = new JarFile(jar.toFile())) {
             assertThat(open.stream().map(JarEntry::getName).filter(name -> name.endsWith(".class")))
-                    .allMatch(name -> name.matches("io/ackrecovery/pulsar/[^/]+") || name.matches(BUFFER));
+                    .allMatch(name -> name.matches("io/ackrecovery/pulsar/(compat/)?[^/]+") || name.matches(BUFFER));
         }
     }
 
@@ -94,7 +94,8 @@ class PluginJarIT {
                     .hasMessage(
                             "Ack Recovery does not support Pulsar " + PulsarVersion.getVersion() + ", which lacks "
                                     + lacking
-                                    + ": use Pulsar 4.0, 4.2 or 5.0, or remove the plug-in's TransactionPendingAckStoreProvider from broker.conf");
+                                    + ": use Pulsar 4.0.8, 4.2.4 or 5.0.1 (older patch releases are not supported), upgrade"
+                                    + " Ack Recovery, or remove the plug-in's TransactionPendingAckStoreProvider from broker.conf");
         }
     }
 

@@ -1,6 +1,7 @@
 package io.ackrecovery.cli;
 
 import io.ackrecovery.cli.audit.AuditCommand;
+import io.ackrecovery.cli.check.CheckCommand;
 import io.ackrecovery.cli.demo.DemoCommand;
 import io.ackrecovery.cli.inspect.InspectCommand;
 import io.ackrecovery.cli.node.NodeCommand;
@@ -34,6 +35,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
         },
         subcommands = {
             DemoCommand.class,
+            CheckCommand.class,
             AuditCommand.class,
             InspectCommand.class,
             NodeCommand.class,

@@ -20,7 +20,7 @@ class AckRecoveryTest {
         return Stream.of(
                 invalid("missing command"),
                 invalid(
-                        "unknown command 'bogus'; commands: demo, audit, inspect, node, simulate, generate-completion, help",
+                        "unknown command 'bogus'; commands: demo, check, audit, inspect, node, simulate, generate-completion, help",
                         "bogus"),
                 invalid("'--bogus'", "--bogus"),
                 invalid("unexpected argument 'extra'", "demo", "extra"),

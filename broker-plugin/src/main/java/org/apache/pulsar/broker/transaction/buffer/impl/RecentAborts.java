@@ -56,7 +56,7 @@ public final class RecentAborts {
         aborted.put(transaction, now);
     }
 
-    synchronized boolean remove(TxnID transaction) {
+    public synchronized boolean remove(TxnID transaction) {
         return aborted.remove(transaction) != null;
     }
 

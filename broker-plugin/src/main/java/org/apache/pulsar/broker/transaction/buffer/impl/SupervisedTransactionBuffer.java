@@ -1,17 +1,17 @@
 package org.apache.pulsar.broker.transaction.buffer.impl;
 
+import io.ackrecovery.pulsar.compat.Compatibility;
+import io.ackrecovery.pulsar.compat.Feature;
+import io.ackrecovery.pulsar.compat.StockInternals;
 import io.netty.buffer.ByteBuf;
-import java.lang.reflect.Field;
-import java.lang.reflect.Method;
-import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
-import java.util.LinkedList;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.bookkeeper.mledger.Position;
-import org.apache.commons.collections4.map.LinkedMap;
 import org.apache.pulsar.broker.service.BrokerServiceException.ServiceUnitNotReadyException;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
 import org.apache.pulsar.broker.transaction.buffer.AbortedTxnProcessor;
@@ -24,10 +24,7 @@ import org.apache.pulsar.client.api.transaction.TxnID;
  * <p>It refuses no message. A refusal overtakes the receipts of earlier messages, so that the producer sends them
  * again, and deduplication then confirms the refused one without storing it.
  */
-public final class SupervisedTransactionBuffer extends TopicTransactionBuffer {
-
-    private static final Field ONGOING = field(LinkedMap.class);
-    private static final Field PENDING = field(LinkedList.class);
+public class SupervisedTransactionBuffer extends TopicTransactionBuffer {
 
     /** A low-water mark that ends no other transaction. */
     private static final long KEEP_OTHERS = Long.MIN_VALUE;
@@ -36,9 +33,6 @@ public final class SupervisedTransactionBuffer extends TopicTransactionBuffer {
     private static final Exception DEQUEUED = new Exception("dequeued");
 
     private final PersistentTopic topic;
-    /** Aborts for which Pulsar wrote no marker, because the topic had no transactional message yet. */
-    private final RecentAborts unrecorded;
-
     private final Set<TxnID> inDoubt = ConcurrentHashMap.newKeySet();
     private final CompletableFuture<Void> decided = new CompletableFuture<>();
     private volatile String stopped;
@@ -48,19 +42,11 @@ public final class SupervisedTransactionBuffer extends TopicTransactionBuffer {
             PersistentTopic topic, AbortedTxnProcessor processor, AbortedTxnProcessor.SnapshotType type) {
         super(topic, processor, type);
         this.topic = topic;
-        unrecorded = RecentAborts.of(topic.getBrokerService().getPulsar());
     }
 
     /** Whether this version of Pulsar has the private members that this class needs. */
     public static boolean isSupported() {
-        return ONGOING != null && PENDING != null;
-    }
-
-    private static Field field(Class<?> type) {
-        return Arrays.stream(TopicTransactionBuffer.class.getDeclaredFields())
-                .filter(field -> field.getType() == type && field.trySetAccessible())
-                .findFirst()
-                .orElse(null);
+        return Compatibility.ofBroker().supports(Feature.BUFFER_RECOVERY);
     }
 
     /**
@@ -69,11 +55,10 @@ public final class SupervisedTransactionBuffer extends TopicTransactionBuffer {
      * @param open the first message of each transaction, in the order of the topic
      * @param doubtful those that may have ended in a lost part of the topic; only {@link #decide} and the coordinator end them
      */
-    @SuppressWarnings("unchecked") // The type of a private field.
     public synchronized void recovered(Map<TxnID, Position> open, Set<TxnID> doubtful) {
         resume();
         inDoubt.addAll(doubtful);
-        LinkedMap<TxnID, Position> ongoing = (LinkedMap<TxnID, Position>) read(ONGOING);
+        Map<TxnID, Position> ongoing = StockInternals.ongoingTransactions(this);
         // Messages that were stored during a stop may lie after the end of the replay.
         Map<TxnID, Position> all = new HashMap<>(ongoing);
         all.keySet().removeIf(transaction -> isTxnAborted(transaction, null));
@@ -83,7 +68,7 @@ public final class SupervisedTransactionBuffer extends TopicTransactionBuffer {
                 .sorted(Map.Entry.comparingByValue())
                 .forEach(first -> ongoing.put(first.getKey(), first.getValue()));
         if (!ongoing.isEmpty()) {
-            updateMaxReadPosition(topic.getManagedLedger().getPreviousPosition(ongoing.getValue(0)), false);
+            updateMaxReadPosition(topic.getManagedLedger().getPreviousPosition(Collections.min(all.values())), false);
         }
     }
 
@@ -97,11 +82,11 @@ public final class SupervisedTransactionBuffer extends TopicTransactionBuffer {
      * transactions overtake them, and an unload drops them. Call this only if every later load will replay the topic.
      */
     public void storeWhileStopped() {
-        LinkedList<?> pending = (LinkedList<?>) read(PENDING);
+        Queue<?> pending = StockInternals.waitingMessages(this);
         synchronized (pending) {
             storesWhileStopped = true;
             while (!pending.isEmpty()) {
-                dequeue(pending.poll());
+                StockInternals.fail(pending.remove(), DEQUEUED);
             }
         }
     }
@@ -112,35 +97,15 @@ public final class SupervisedTransactionBuffer extends TopicTransactionBuffer {
         storesWhileStopped = false;
     }
 
-    private Object read(Field field) {
-        try {
-            return field.get(this);
-        } catch (IllegalAccessException impossible) {
-            throw new LinkageError("Cannot read " + field, impossible);
-        }
-    }
-
-    private static void dequeue(Object message) {
-        try {
-            Method fail = message.getClass().getDeclaredMethod("fail", Throwable.class);
-            fail.setAccessible(true);
-            fail.invoke(message, DEQUEUED);
-        } catch (ReflectiveOperationException impossible) {
-            throw new LinkageError("Cannot dequeue a message that waits for the transaction buffer", impossible);
-        }
-    }
-
     @Override
     public CompletableFuture<Position> appendBufferToTxn(TxnID transaction, long sequenceId, ByteBuf message) {
-        CompletableFuture<Position> stored = checkIfInitializing()
+        return checkIfInitializing()
                 ? appendDuringRecovery(transaction, sequenceId, message)
                 : super.appendBufferToTxn(transaction, sequenceId, message);
-        stored.thenRun(() -> abortIfLate(transaction));
-        return stored;
     }
 
     private CompletableFuture<Position> appendDuringRecovery(TxnID transaction, long sequenceId, ByteBuf message) {
-        synchronized (read(PENDING)) {
+        synchronized (StockInternals.waitingMessages(this)) {
             if (storesWhileStopped) {
                 return internalAppendBufferToTxn(transaction, message, sequenceId);
             }
@@ -149,13 +114,6 @@ public final class SupervisedTransactionBuffer extends TopicTransactionBuffer {
             return queued.exceptionallyCompose(failure ->
                             failure == DEQUEUED ? internalAppendBufferToTxn(transaction, message, sequenceId) : queued)
                     .whenComplete((position, failure) -> message.release());
-        }
-    }
-
-    /** The message has opened its transaction again. If this abort fails, the low-water mark ends it, as in Pulsar. */
-    private void abortIfLate(TxnID transaction) {
-        if (unrecorded.remove(transaction)) {
-            abort(transaction, KEEP_OTHERS);
         }
     }
 
@@ -193,19 +151,9 @@ public final class SupervisedTransactionBuffer extends TopicTransactionBuffer {
         return abort(transaction, lowWaterMark).thenRun(() -> decided(transaction));
     }
 
-    /**
-     * Pulsar's buffer ignores an abort, and reports success, while its topic is being closed or it writes its first snapshot. The transaction would stay
-     * open, and hold back all later messages. The coordinator repeats an abort that fails.
-     */
-    private CompletableFuture<Void> abort(TxnID transaction, long lowWaterMark) {
-        return getTransactionBufferFuture()
-                .thenCompose(ready -> {
-                    if (checkIfNoSnapshot()) {
-                        return unrecorded.add(transaction, () -> super.abortTxn(transaction, lowWaterMark));
-                    }
-                    return checkIfReady() ? super.abortTxn(transaction, lowWaterMark) : notReady();
-                })
-                .thenCompose(aborted -> checkIfClosed() ? notReady() : CompletableFuture.completedFuture(null));
+    /** Pulsar's own abort, which guards may surround. */
+    protected CompletableFuture<Void> abort(TxnID transaction, long lowWaterMark) {
+        return super.abortTxn(transaction, lowWaterMark);
     }
 
     private void decided(TxnID transaction) {

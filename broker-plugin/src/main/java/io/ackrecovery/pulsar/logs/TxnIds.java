@@ -1,4 +1,4 @@
-package io.ackrecovery.pulsar.compat;
+package io.ackrecovery.pulsar.logs;
 
 import io.ackrecovery.store.record.TxnId;
 import org.apache.pulsar.client.api.transaction.TxnID;

@@ -1,4 +1,4 @@
-package io.ackrecovery.pulsar.coordinator;
+package io.ackrecovery.pulsar.guard;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -20,28 +20,28 @@ import org.apache.pulsar.transaction.coordinator.TransactionSubscription;
 import org.apache.pulsar.transaction.coordinator.TxnMeta;
 
 /**
- * Detects that a topic changed its owner while a transaction was ending, and then sends the end-transaction requests again. Pulsar treats a topic
- * whose bundle is being unloaded as deleted and skips the request. The topic later aborts the transaction, although it was committed.
+ * A coordinator treats a topic whose bundle is being unloaded as deleted, and skips its end-transaction request. The
+ * topic later aborts the transaction, although it was committed. This sends the requests again if an owner has changed.
  */
-final class TopicOwners {
+public final class SkippedTopic {
 
     private final PulsarService broker;
     private final TransactionMetadataStore coordinator;
     /** By transaction and topic: the owner before the requests were sent, or null if there was none. */
     private final Map<TxnID, CompletableFuture<Map<String, NamespaceEphemeralData>>> ending = new ConcurrentHashMap<>();
 
-    TopicOwners(PulsarService broker, TransactionMetadataStore coordinator) {
+    public SkippedTopic(PulsarService broker, TransactionMetadataStore coordinator) {
         this.broker = broker;
         this.coordinator = coordinator;
     }
 
     /** Must be called before the first end-transaction request is sent. */
-    void begin(TxnID transaction) {
+    public void begin(TxnID transaction) {
         ending.put(transaction, coordinator.getTxnMeta(transaction).thenCompose(this::owners));
     }
 
     /** Must be called when all requests have succeeded. Fails if a topic cannot be reached; the broker then retries all of them after a second. */
-    CompletableFuture<Void> confirm(TxnID id, boolean commit) {
+    public CompletableFuture<Void> confirm(TxnID id, boolean commit) {
         // Null after a restart of the coordinator, and after a confirmation has failed.
         CompletableFuture<Map<String, NamespaceEphemeralData>> earlier = ending.remove(id);
         return coordinator

@@ -1,4 +1,4 @@
-package io.ackrecovery.pulsar.coordinator;
+package io.ackrecovery.pulsar.guard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,27 +6,18 @@ import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.pulsar.client.api.transaction.TxnID;
-import org.apache.pulsar.transaction.coordinator.TransactionCoordinatorID;
 import org.apache.pulsar.transaction.coordinator.TxnMeta;
-import org.apache.pulsar.transaction.coordinator.impl.MLTransactionSequenceIdGenerator;
 import org.apache.pulsar.transaction.coordinator.proto.TxnStatus;
 import org.junit.jupiter.api.Test;
 
-class TransactionStoreTest {
+class GivenUpEndTest {
 
     /** All transactions begin at 0. */
     private static final long TIMEOUT = 1_000;
 
     private final List<TxnID> inDoubt = new ArrayList<>();
     private final List<TxnMeta> unfinished = new ArrayList<>();
-    private final TransactionStore store =
-            new TransactionStore(
-                    TransactionCoordinatorID.get(0), null, null, new MLTransactionSequenceIdGenerator(), 0) {
-                @Override
-                public List<TxnMeta> getSlowTransactions(long timeout) {
-                    return List.copyOf(unfinished);
-                }
-            };
+    private final GivenUpEnd guard = new GivenUpEnd();
 
     @Test
     void aTransactionThatTheBrokerHasGivenUpIsReturnedAfterPausesThatDouble() {
@@ -45,7 +36,7 @@ class TransactionStoreTest {
         add(TxnStatus.OPEN);
         TxnID ending = add(TxnStatus.COMMITTING);
         for (int i = 0; i < 5; i++) {
-            store.getTxnMeta(ending);
+            guard.onRead(ending);
             assertThat(givenUp(TIMEOUT)).isEmpty();
         }
         assertThat(givenUp(TIMEOUT)).extracting(TxnMeta::id).containsExactly(ending);
@@ -60,7 +51,7 @@ class TransactionStoreTest {
     }
 
     private List<TxnMeta> givenUp(long now) {
-        return store.givenUp(now, inDoubt::contains);
+        return guard.check(unfinished, now, inDoubt::contains);
     }
 
     /** Pulsar's own class for the state of a transaction is not public. */

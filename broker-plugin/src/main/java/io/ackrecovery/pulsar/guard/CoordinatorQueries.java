@@ -1,4 +1,4 @@
-package io.ackrecovery.pulsar.pendingack;
+package io.ackrecovery.pulsar.guard;
 
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.supervisor.policy.Causes;

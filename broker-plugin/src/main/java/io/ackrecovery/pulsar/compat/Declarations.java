@@ -1,0 +1,70 @@
+package io.ackrecovery.pulsar.compat;
+
+import java.lang.reflect.AccessibleObject;
+import java.lang.reflect.Executable;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Finds members by name and full type. A similar one may have another meaning, and does not count. */
+final class Declarations {
+
+    private static final Pattern QUALIFIER = Pattern.compile("\\w+[.$]");
+
+    private Declarations() {}
+
+    /** Empty if it is missing, ambiguous or not accessible. Initializes no class. */
+    static Optional<AccessibleObject> find(Member member, ClassLoader pulsar) {
+        try {
+            Class<?> owner = Class.forName(member.owner, false, pulsar);
+            List<AccessibleObject> found = member.declaration.endsWith(")")
+                    ? Stream.<Executable>concat(
+                                    Stream.of(owner.getDeclaredMethods()), Stream.of(owner.getDeclaredConstructors()))
+                            .filter(code -> matches(member, code))
+                            .map(AccessibleObject.class::cast)
+                            .toList()
+                    : Stream.of(owner.getDeclaredFields())
+                            .filter(field -> matches(member, field))
+                            .map(AccessibleObject.class::cast)
+                            .toList();
+            return found.size() == 1
+                    ? Optional.of(found.get(0)).filter(AccessibleObject::trySetAccessible)
+                    : Optional.empty();
+        } catch (ClassNotFoundException | TypeNotPresentException | LinkageError missing) {
+            return Optional.empty();
+        }
+    }
+
+    private static boolean matches(Member member, Field field) {
+        return member.type.isAssignableFrom(field.getType()) && member.declaration.equals(declaration(field));
+    }
+
+    private static boolean matches(Member member, Executable code) {
+        return !code.isSynthetic()
+                && !(member.isLinked() && Modifier.isPrivate(code.getModifiers()))
+                && member.type.isAssignableFrom(code instanceof Method method ? method.getReturnType() : void.class)
+                && member.declaration.equals(declaration(code));
+    }
+
+    private static String declaration(Field field) {
+        return declaration(field.getModifiers(), field.getGenericType().getTypeName() + " " + field.getName());
+    }
+
+    private static String declaration(Executable code) {
+        return declaration(
+                code.getModifiers(),
+                Stream.of(code.getParameterTypes())
+                        .map(Class::getTypeName)
+                        .collect(Collectors.joining(", ", code.getName() + "(", ")")));
+    }
+
+    private static String declaration(int modifiers, String qualified) {
+        return (Modifier.isStatic(modifiers) ? "static " : "")
+                + QUALIFIER.matcher(qualified).replaceAll("");
+    }
+}

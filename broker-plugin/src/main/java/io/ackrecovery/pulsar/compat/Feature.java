@@ -1,0 +1,31 @@
+package io.ackrecovery.pulsar.compat;
+
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** What needs a {@link Member}: a recovery, or an optional part of one. */
+public enum Feature {
+    PENDING_ACK_RECOVERY("recovery of subscriptions", null),
+    CHECKPOINTS("checkpoints", PENDING_ACK_RECOVERY),
+    PENDING_ACK_METRICS("metrics of batched pending-ack writes", PENDING_ACK_RECOVERY),
+    COORDINATOR_RECOVERY("recovery of coordinators", null),
+    COORDINATOR_METRICS("metrics of batched coordinator writes", COORDINATOR_RECOVERY),
+    BUFFER_RECOVERY("recovery of transaction buffers", null);
+
+    private final String text;
+    private final @Nullable Feature partOf;
+
+    Feature(String text, @Nullable Feature partOf) {
+        this.text = text;
+        this.partOf = partOf;
+    }
+
+    Stream<Feature> optionalParts() {
+        return Stream.of(values()).filter(feature -> feature.partOf == this);
+    }
+
+    @Override
+    public String toString() {
+        return text;
+    }
+}

@@ -1,0 +1,24 @@
+package io.ackrecovery.pulsar.compat;
+
+import java.util.Collection;
+import org.apache.pulsar.PulsarVersion;
+
+/** The error with which a broker refuses to start. Links with any release of Pulsar. */
+public final class UnsupportedPulsar {
+
+    /** The oldest supported patch release of each line. */
+    static final String OLDEST = "4.0.8, 4.2.4 or 5.0.1";
+
+    private UnsupportedPulsar() {}
+
+    /** Throws {@link IllegalStateException} unless nothing is missing. */
+    public static void refuse(Class<?> provider, Collection<String> missing) {
+        if (!missing.isEmpty()) {
+            String more = missing.size() == 1 ? "" : " and " + (missing.size() - 1) + " more";
+            throw new IllegalStateException("Ack Recovery does not support Pulsar " + PulsarVersion.getVersion()
+                    + ", which lacks " + missing.iterator().next() + more + ": use Pulsar " + OLDEST
+                    + " (older patch releases are not supported), upgrade Ack Recovery, or remove the plug-in's "
+                    + provider.getSimpleName() + " from broker.conf");
+        }
+    }
+}

@@ -1,0 +1,39 @@
+package io.ackrecovery.pulsar.guard;
+
+import io.ackrecovery.pulsar.logs.Cursors;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.bookkeeper.mledger.ManagedCursor;
+import org.apache.bookkeeper.mledger.Position;
+import org.apache.commons.lang3.tuple.Pair;
+import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.common.api.proto.CommandAck.AckType;
+
+/**
+ * Since Pulsar 5.0, the commit of a cumulative acknowledgement fails if the mark-delete position is already further, as
+ * after an expiry. The transaction never ends, and keeps out all others. This moves its acknowledgement there.
+ */
+final class CommitBehindCursor extends AppendGuard {
+
+    CommitBehindCursor(Appends next, GuardedSubscription subscription) {
+        super(next, subscription);
+    }
+
+    @Override
+    public CompletableFuture<Void> commit(TxnID txn, AckType type) {
+        return type == AckType.Cumulative ? next.commit(txn, type).thenRun(() -> catchUp(txn)) : next.commit(txn, type);
+    }
+
+    private void catchUp(TxnID txn) {
+        Pair<TxnID, Position> held = subscription.cumulativeAck();
+        ManagedCursor cursor = subscription.owner().getCursor();
+        Position current = cursor.getMarkDeletedPosition();
+        if (held != null
+                && held.getKey().equals(txn)
+                && Cursors.markDeleteOf(cursor, held.getValue()).compareTo(current) < 0) {
+            // Only a part of the first batch in a ledger can be left.
+            Cursors.delete(cursor, List.of(held.getValue()));
+            held.setValue(current);
+        }
+    }
+}

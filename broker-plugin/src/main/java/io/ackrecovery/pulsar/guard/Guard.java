@@ -1,0 +1,59 @@
+package io.ackrecovery.pulsar.guard;
+
+import io.ackrecovery.pulsar.compat.Feature;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** The guards, each of which is the class of the same name. Settings have the names, so they never change. */
+public enum Guard {
+    ABORT_DEADLOCK,
+    REPEATED_END,
+    LATE_ACK,
+    ENDED_HOLDER,
+    LOGGED_REFUSAL,
+    COMMIT_BEHIND_CURSOR,
+    IGNORED_ABORT,
+    LATE_MESSAGE,
+    SKIPPED_TOPIC,
+    GIVEN_UP_END;
+
+    /**
+     * All guards except those with these names, in any letter case.
+     *
+     * @throws IllegalArgumentException if a name is unknown
+     */
+    public static Set<Guard> allExcept(List<String> names) {
+        Set<Guard> guards = EnumSet.allOf(Guard.class);
+        names.forEach(name -> guards.remove(named(name)));
+        return Collections.unmodifiableSet(guards);
+    }
+
+    private static Guard named(String name) {
+        return Stream.of(values())
+                .filter(guard -> guard.toString().equalsIgnoreCase(name))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "ack-recovery.broker.disabled-guards has the unknown guard '%s'; use any of %s"
+                                .formatted(name, List.of(values()))));
+    }
+
+    /** The recovery whose provider has this guard. */
+    public Feature recovery() {
+        return switch (this) {
+            case ABORT_DEADLOCK, REPEATED_END, LATE_ACK, ENDED_HOLDER, LOGGED_REFUSAL, COMMIT_BEHIND_CURSOR ->
+                Feature.PENDING_ACK_RECOVERY;
+            case IGNORED_ABORT, LATE_MESSAGE -> Feature.BUFFER_RECOVERY;
+            case SKIPPED_TOPIC, GIVEN_UP_END -> Feature.COORDINATOR_RECOVERY;
+        };
+    }
+
+    /** The name in settings and logs. */
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}

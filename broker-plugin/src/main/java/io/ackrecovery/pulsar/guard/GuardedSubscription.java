@@ -1,0 +1,69 @@
+package io.ackrecovery.pulsar.guard;
+
+import io.ackrecovery.pulsar.compat.StockInternals;
+import io.ackrecovery.supervisor.policy.Ticker;
+import java.util.concurrent.Executor;
+import org.apache.bookkeeper.mledger.Position;
+import org.apache.commons.lang3.tuple.Pair;
+import org.apache.pulsar.broker.PulsarService;
+import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
+import org.apache.pulsar.broker.transaction.buffer.impl.RecentAborts;
+import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl;
+import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.common.api.proto.TxnAction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A subscription as its guards see it.
+ *
+ * @param thread the handle's
+ * @param log the name of its pending-ack log
+ */
+public record GuardedSubscription(
+        PersistentSubscription owner, PendingAckHandleImpl handle, Executor thread, String log) {
+
+    /** A low-water mark that ends no other transaction. */
+    static final long KEEP_OTHERS = Long.MIN_VALUE;
+
+    /** Puts the active guards in front of the log. The last one here sees a request first. */
+    public Appends guard(Appends unguarded, GuardSettings settings, Ticker ticker) {
+        PulsarService broker = owner.getTopic().getBrokerService().getPulsar();
+        Appends appends = unguarded;
+        if (settings.isOn(Guard.COMMIT_BEHIND_CURSOR)) {
+            appends = new CommitBehindCursor(appends, this);
+        }
+        if (settings.isOn(Guard.LOGGED_REFUSAL)) {
+            appends = new LoggedRefusal(appends, this);
+        }
+        if (settings.isOn(Guard.ENDED_HOLDER)) {
+            appends = new EndedHolder(
+                    appends, this, new CoordinatorQueries(broker)::hasEnded, settings.conflictCheckInterval(), ticker);
+        }
+        if (settings.isOn(Guard.LATE_ACK)) {
+            appends = new LateAck(appends, this, RecentAborts.of(broker));
+        }
+        if (settings.isOn(Guard.REPEATED_END)) {
+            appends = new RepeatedEnd(appends, this, settings.markDeleteTimeout(), ticker);
+        }
+        // Must be last: the handle has to add its callback to this guard's future.
+        return settings.isOn(Guard.ABORT_DEADLOCK) ? new AbortDeadlock(appends, this) : appends;
+    }
+
+    /** The handle's own object, which a callback on BookKeeper's thread can replace at any moment. */
+    @Nullable
+    Pair<TxnID, Position> cumulativeAck() {
+        return StockInternals.cumulativeAck(handle);
+    }
+
+    /** The transaction of {@link #cumulativeAck}. */
+    @Nullable
+    TxnID holder() {
+        Pair<TxnID, Position> held = cumulativeAck();
+        return held == null ? null : held.getKey();
+    }
+
+    /** Releases what a transaction holds, after the handle's current task. */
+    void abortAgain(TxnID txn) {
+        owner.endTxn(txn.getMostSigBits(), txn.getLeastSigBits(), TxnAction.ABORT_VALUE, KEEP_OTHERS);
+    }
+}

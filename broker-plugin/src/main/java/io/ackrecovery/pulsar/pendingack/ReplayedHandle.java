@@ -1,0 +1,88 @@
+package io.ackrecovery.pulsar.pendingack;
+
+import io.ackrecovery.pulsar.compat.StockInternals;
+import io.ackrecovery.pulsar.logs.Cursors;
+import io.ackrecovery.store.checkpoint.Checkpoint;
+import java.util.List;
+import java.util.Map;
+import org.apache.bookkeeper.mledger.ManagedCursor;
+import org.apache.bookkeeper.mledger.Position;
+import org.apache.bookkeeper.mledger.PositionFactory;
+import org.apache.bookkeeper.mledger.impl.AckSetStateUtil;
+import org.apache.commons.lang3.tuple.Pair;
+import org.apache.pulsar.broker.transaction.pendingack.impl.MLPendingAckReplyCallBack;
+import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl;
+import org.apache.pulsar.broker.transaction.pendingack.proto.PendingAckMetadata;
+import org.apache.pulsar.broker.transaction.pendingack.proto.PendingAckMetadataEntry;
+import org.apache.pulsar.broker.transaction.pendingack.proto.PendingAckOp;
+import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.common.api.proto.CommandAck.AckType;
+
+/** A handle that receives replayed records. Use it on the handle's thread, before it learns how its load has ended. */
+record ReplayedHandle(PendingAckHandleImpl handle, MLPendingAckReplyCallBack callBack, ManagedCursor cursor) {
+
+    void apply(PendingAckMetadataEntry record) {
+        if (cannotReplay(record)) {
+            return;
+        }
+        callBack.handleMetadataEntry(record);
+        if (record.getAckType() == AckType.Cumulative && record.getPendingAckOp() == PendingAckOp.ACK) {
+            restoreAckSet(record);
+        }
+    }
+
+    /** Pulsar's callback drops it from a cumulative acknowledgement, which would then acknowledge the whole batch. */
+    private void restoreAckSet(PendingAckMetadataEntry record) {
+        Pair<TxnID, Position> cumulative = StockInternals.cumulativeAck(handle);
+        if (cumulative != null) {
+            cumulative.setValue(CumulativeAcks.position(record.getPendingAckMetadataAt(0)));
+        }
+    }
+
+    /** Whether the record has a part of an entry that is held whole. The handle would throw instead of refusing it. */
+    private boolean cannotReplay(PendingAckMetadataEntry record) {
+        for (int i = 0; record.getAckType() == AckType.Individual && i < record.getPendingAckMetadatasCount(); i++) {
+            PendingAckMetadata part = record.getPendingAckMetadataAt(i);
+            if (part.getAckSetsCount() > 0) {
+                Position held =
+                        handle.getPositionInPendingAck(PositionFactory.create(part.getLedgerId(), part.getEntryId()));
+                if (held != null && !AckSetStateUtil.hasAckSet(held)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** Acknowledges entries as the commit of a transaction does, except those that an open transaction holds. */
+    void acknowledge(List<Position> entries) {
+        Map<Position, ?> held = handle.getIndividualAckPositions();
+        Cursors.delete(
+                cursor,
+                held == null || held.isEmpty()
+                        ? entries
+                        : entries.stream()
+                                .filter(entry -> !held.containsKey(entry))
+                                .toList());
+    }
+
+    /**
+     * Until a transaction has acknowledged single messages, the handle reports aborts as done without its store. But
+     * they must fail if the log was not replayed, and the guard {@code LateAck} must see them. So this acknowledges a
+     * message that does not exist, and aborts that.
+     */
+    static void passAborts(PendingAckHandleImpl handle) {
+
+        PendingAckMetadataEntry record = new PendingAckMetadataEntry()
+                .setTxnidMostBits(Checkpoint.TRANSACTION.mostBits())
+                .setTxnidLeastBits(Checkpoint.TRANSACTION.leastBits())
+                .setAckType(AckType.Individual);
+        record.addPendingAckMetadata()
+                .setLedgerId(PositionFactory.LATEST.getLedgerId())
+                .setEntryId(PositionFactory.LATEST.getEntryId())
+                .setBatchSize(0);
+        MLPendingAckReplyCallBack replayed = new MLPendingAckReplyCallBack(handle);
+        replayed.handleMetadataEntry(record.setPendingAckOp(PendingAckOp.ACK));
+        replayed.handleMetadataEntry(record.setPendingAckOp(PendingAckOp.ABORT));
+    }
+}

@@ -1,0 +1,49 @@
+package io.ackrecovery.pulsar.runtime;
+
+import io.ackrecovery.pulsar.checkpoint.CheckpointSettings;
+import io.ackrecovery.pulsar.compat.Feature;
+import io.ackrecovery.pulsar.compat.Provider;
+import io.ackrecovery.pulsar.guard.Guard;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.apache.pulsar.broker.ServiceConfiguration;
+
+/** Says what a configuration turns on, for the start-up line and for {@code ack-recovery check}. */
+public final class ActiveFeatures implements Function<ServiceConfiguration, String> {
+
+    /** Throws {@link IllegalArgumentException} with the key if a setting is invalid. */
+    @Override
+    public String apply(ServiceConfiguration conf) {
+        return describe(BrokerSupervisions.settings(conf), conf);
+    }
+
+    static String describe(BrokerSettings settings, ServiceConfiguration conf) {
+        List<Provider> providers = Stream.of(Provider.values())
+                .filter(provider -> provider.isOurs(conf))
+                .toList();
+        List<Feature> recoveries = providers.stream().map(Provider::recovery).toList();
+        boolean hasStores = providers.contains(Provider.SUBSCRIPTIONS);
+        return "maxPermits=" + settings.recovery().supervisor().maxPermits()
+                + " skipLostData=" + settings.recovery().skipLostData()
+                + " recovers="
+                + list(providers.stream().map(provider -> provider.name().toLowerCase(Locale.ROOT)))
+                + " replayOnly=" + settings.replayOnly()
+                + " guards="
+                + list(settings.guards().active().stream()
+                        .filter(guard -> recoveries.contains(guard.recovery()))
+                        .map(Guard::toString))
+                + " checkpoints=" + list(hasStores ? kinds(settings.checkpoints()) : Stream.empty())
+                + " keepIdleLogsClosed=" + (hasStores && settings.keepIdleLogsClosed());
+    }
+
+    private static Stream<String> kinds(CheckpointSettings settings) {
+        return Stream.of(settings.forSize() ? "for-size" : "", settings.afterSeek() ? "after-seek" : "", "open-acks")
+                .filter(kind -> settings.enabled() && !kind.isEmpty());
+    }
+
+    private static String list(Stream<String> names) {
+        return names.reduce((first, next) -> first + "," + next).orElse("none");
+    }
+}

@@ -1,0 +1,103 @@
+package io.ackrecovery.pulsar.compat;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.slf4j.LoggerFactory;
+
+class CompatibilityTest {
+
+    private final Logger logger = (Logger) LoggerFactory.getLogger(Compatibility.class);
+    private final ListAppender<ILoggingEvent> warnings = new ListAppender<>();
+
+    @BeforeEach
+    void listen() {
+        warnings.start();
+        logger.setLevel(Level.WARN);
+        logger.addAppender(warnings);
+    }
+
+    @AfterEach
+    void stopListening() {
+        logger.detachAppender(warnings);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aRemovedOrRetypedMemberHasTheReactionThatTheManualStates(Member member) throws IOException {
+        String row = Files.readAllLines(Path.of("../docs/changes-to-pulsar.md")).stream()
+                .filter(line -> line.startsWith("| " + member + " | " + member.feature + " |"))
+                .findFirst()
+                .orElseThrow();
+        String stated = row.endsWith("| no start |")
+                ? "Ack Recovery does not support Pulsar"
+                : "A feature of Ack Recovery is off: " + member.feature;
+
+        assertThat(start(new ChangedPulsar(member))).isEmpty();
+        for (ChangedPulsar changed : List.of(new ChangedPulsar(member).remove(), new ChangedPulsar(member).retype())) {
+            assertThat(start(changed))
+                    .singleElement()
+                    .asString()
+                    .startsWith(stated)
+                    .contains(member.toString());
+            assertThat(new Compatibility(changed).supports(member.feature)).isFalse();
+            assertThatThrownBy(() -> new Compatibility(changed).get(member)).hasMessage("Pulsar lacks " + member);
+        }
+    }
+
+    @Test
+    void aLinkedMemberMustNotBePrivate() throws IOException {
+        assertThat(start(new ChangedPulsar(Member.UPDATE_MAX_READ_POSITION).makePrivate()))
+                .hasSize(1);
+        assertThat(start(new ChangedPulsar(Member.FAIL_WAITING_MESSAGE).makePrivate()))
+                .isEmpty();
+    }
+
+    @Test
+    void anAmbiguousMethodCountsAsMissing() throws IOException {
+        assertThat(start(new ChangedPulsar(Member.TOPIC_THREAD).addTwin())).hasSize(1);
+    }
+
+    @Test
+    void anotherFieldOfTheSameTypeIsNotTaken() throws IOException {
+        assertThat(start(new ChangedPulsar(Member.INDEX_LAG).addTwin())).isEmpty();
+        assertThat(start(new ChangedPulsar(Member.INDEX_LAG).addTwin().remove()))
+                .hasSize(1);
+    }
+
+    @Test
+    void theErrorAndTheManualNameTheOldestReleases() throws IOException {
+        assertThat(start(new ChangedPulsar(Member.WRITER).remove()).get(0)).contains(UnsupportedPulsar.OLDEST);
+        assertThat(Path.of("../docs/changes-to-pulsar.md")).content().contains(UnsupportedPulsar.OLDEST);
+    }
+
+    /** The refusals and warnings of all providers. */
+    private List<String> start(ClassLoader pulsar) {
+        warnings.list.clear();
+        Compatibility compatibility = new Compatibility(pulsar);
+        List<String> reactions = new ArrayList<>();
+        for (Provider provider : Provider.values()) {
+            try {
+                compatibility.require(provider.recovery(), Object.class);
+            } catch (IllegalStateException refused) {
+                reactions.add(refused.getMessage());
+            }
+        }
+        warnings.list.forEach(warning -> reactions.add(warning.getFormattedMessage()));
+        return reactions;
+    }
+}

@@ -1,0 +1,58 @@
+package io.ackrecovery.pulsar.guard;
+
+import static io.ackrecovery.pulsar.guard.FakeSubscription.FIRST;
+import static io.ackrecovery.pulsar.guard.FakeSubscription.SECOND;
+import static io.ackrecovery.pulsar.guard.FakeSubscription.entry;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.pulsar.broker.service.BrokerServiceException.ServiceUnitNotReadyException;
+import org.apache.pulsar.common.api.proto.CommandAck.AckType;
+import org.junit.jupiter.api.Test;
+
+class RepeatedEndTest {
+
+    private final AtomicLong nanos = new AtomicLong();
+    private final FakeSubscription log = new FakeSubscription();
+    private final Appends guard = new RepeatedEnd(log, log.guarded, Duration.ofNanos(10), nanos::get);
+
+    @Test
+    void aSecondEndIsRefusedWhileTheFirstIsWritten() {
+        log.hold(FIRST, 7);
+        guard.abort(FIRST, AckType.Cumulative);
+
+        assertThat(guard.abort(FIRST, AckType.Cumulative))
+                .failsWithin(Duration.ZERO)
+                .withThrowableThat()
+                .withCauseInstanceOf(ServiceUnitNotReadyException.class);
+        assertThat(log.written).containsExactly("abort 1");
+    }
+
+    @Test
+    void aStaleCommitDoesNotEndTheNextHolder() {
+        log.hold(SECOND, 7);
+
+        assertThat(guard.commit(FIRST, AckType.Cumulative))
+                .failsWithin(Duration.ZERO)
+                .withThrowableThat()
+                .withCauseInstanceOf(ServiceUnitNotReadyException.class);
+        assertThat(log.written).isEmpty();
+    }
+
+    @Test
+    void requestsWaitForTheMarkDeletePositionUntilTheTimeout() {
+        log.hold(FIRST, 7);
+        log.stored.complete(null);
+        guard.commit(FIRST, AckType.Cumulative);
+
+        CompletableFuture<Void> next = guard.cumulativeAck(SECOND, entry(9));
+        assertThat(guard.commit(FIRST, AckType.Cumulative)).isCompletedExceptionally();
+        assertThat(log.written).containsExactly("commit 1");
+
+        nanos.set(10);
+        assertThat(next).succeedsWithin(Duration.ofMinutes(1));
+        assertThat(guard.commit(FIRST, AckType.Cumulative)).isCompleted();
+    }
+}

@@ -1,0 +1,78 @@
+package io.ackrecovery.pulsar.guard;
+
+import static io.ackrecovery.pulsar.guard.FakeSubscription.FIRST;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.Mockito.RETURNS_DEEP_STUBS;
+import static org.mockito.Mockito.any;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.verifyNoInteractions;
+import static org.mockito.Mockito.when;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.pulsar.broker.PulsarService;
+import org.apache.pulsar.broker.namespace.NamespaceEphemeralData;
+import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.transaction.coordinator.TransactionMetadataStore;
+import org.apache.pulsar.transaction.coordinator.TxnMeta;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class SkippedTopicTest {
+
+    private static final String TOPIC = "persistent://public/default/orders";
+
+    private final PulsarService broker = mock(RETURNS_DEEP_STUBS);
+    private final TransactionMetadataStore coordinator = mock();
+    private final SkippedTopic guard = new SkippedTopic(broker, coordinator);
+
+    @BeforeEach
+    void beginACommit() {
+        TxnMeta transaction = mock();
+        when(transaction.id()).thenReturn(FIRST);
+        when(transaction.producedPartitions()).thenReturn(List.of(TOPIC));
+        when(coordinator.getTxnMeta(FIRST)).thenReturn(completedFuture(transaction));
+        when(broker.getLoadManager()).thenReturn(new AtomicReference<>());
+        when(broker.getNamespaceService().getBundleAsync(any())).thenReturn(completedFuture(null));
+        acquireBundle();
+        guard.begin(FIRST);
+    }
+
+    @Test
+    void sendsNothingIfTheOwnerIsUnchanged() {
+        assertThat(guard.confirm(FIRST, true)).isCompleted();
+        verifyNoInteractions(broker.getTransactionBufferClient());
+    }
+
+    @Test
+    void failsUntilAMovedTopicHasAnswered() {
+        acquireBundle();
+
+        assertThat(confirm(null, true)).isCompletedExceptionally();
+        assertThat(confirm(FIRST, true)).isCompleted();
+    }
+
+    @Test
+    void doesNotWaitForADeletedTopic() {
+        acquireBundle();
+
+        assertThat(confirm(null, false)).isCompleted();
+    }
+
+    private void acquireBundle() {
+        when(broker.getNamespaceService().getOwnerAsync(any()))
+                .thenReturn(completedFuture(Optional.of(new NamespaceEphemeralData())));
+    }
+
+    /** The result of a skipped request is null. */
+    private CompletableFuture<Void> confirm(TxnID result, boolean topicExists) {
+        when(broker.getTransactionBufferClient().commitTxnOnTopic(TOPIC, 0, 1, 0))
+                .thenReturn(completedFuture(result));
+        when(broker.getPulsarResources().getTopicResources().persistentTopicExists(any()))
+                .thenReturn(completedFuture(topicExists));
+        return guard.confirm(FIRST, true);
+    }
+}

@@ -1,0 +1,148 @@
+package io.ackrecovery.lines;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ackrecovery.it.support.BrokerCluster;
+import io.ackrecovery.it.support.BrokerHome;
+import io.ackrecovery.it.support.FreePort;
+import io.ackrecovery.it.support.JavaProcess;
+import io.ackrecovery.it.support.Pause;
+import io.ackrecovery.it.support.TransactionClient;
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl;
+import org.apache.pulsar.client.api.Consumer;
+import org.apache.pulsar.client.api.transaction.Transaction;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code ack-recovery check} on an installation of this line, and a broker whose internals have changed. */
+@Tag("long")
+@Timeout(value = 5, unit = TimeUnit.MINUTES)
+class InstallationIT {
+
+    private static final String UNUSED_METADATA = "memory:unused";
+    private static final String PROVIDER = "transactionPendingAckStoreProviderClassName=" + BrokerCluster.OURS;
+
+    private final int port = FreePort.take();
+
+    @TempDir
+    private Path home;
+
+    @Test
+    void checkPassesAnIntactInstallation() throws Exception {
+        install(
+                UNUSED_METADATA,
+                PROVIDER,
+                "transactionBufferProviderClassName=io.ackrecovery.pulsar.ActorTransactionBufferProvider",
+                "additionalServletDirectory=./brokerAdditionalServlet",
+                "additionalServlets=ack-recovery");
+
+        assertThat(check(0))
+                .contains(
+                        "recovers=subscriptions,buffers ",
+                        "No supervised recovery of coordinators",
+                        "The admin API is installed")
+                .doesNotContain("warning");
+    }
+
+    @Test
+    void checkNamesEachError() throws Exception {
+        install(
+                UNUSED_METADATA,
+                PROVIDER,
+                "transactionCoordinatorEnabled=false",
+                "transactionBufferProviderClassName=io.ackrecovery.Typo",
+                "ackRecoveryBrokerReplayOnli=true",
+                "additionalServlets=ack-recovery");
+        renameFieldOfHandle("cumulativeAckOfTransaction");
+
+        assertThat(check(2))
+                .contains(
+                        "cumulativeAckOfTransaction",
+                        "set transactionCoordinatorEnabled=true",
+                        "io.ackrecovery.Typo",
+                        "ackRecoveryBrokerReplayOnly",
+                        "has no ack-recovery.nar");
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "ackrecovery.pulsar", matches = "4\\.2\\..*")
+    void aBrokerRunsWithoutAnOptionalMemberButNotWithoutARequiredOne() throws Exception {
+        try (BrokerCluster cluster = new BrokerCluster()) {
+            cluster.run(BrokerCluster.STOCK).close();
+            install(cluster.metadataUrl(), PROVIDER);
+            renameFieldOfHandle("individualAckOfTransaction");
+            assertThat(check(0)).contains("warning  No checkpoints");
+            try (JavaProcess broker = JavaProcess.broker(home)) {
+                broker.awaitReady();
+                assertThat(deliveredAfterACommit()).containsExactly(2);
+                assertThat(broker.out())
+                        .anyMatch(line -> line.contains("checkpoints=none"))
+                        .filteredOn(line -> line.contains("A feature of Ack Recovery is off"))
+                        .hasSize(1);
+                broker.signal("TERM");
+                broker.awaitExit();
+            }
+
+            renameFieldOfHandle("cumulativeAckOfTransaction");
+            try (JavaProcess broker = JavaProcess.broker(home)) {
+                assertThat(broker.awaitExit()).isNotZero();
+                assertThat(broker.newOut()).contains("Ack Recovery does not support Pulsar");
+            }
+        }
+    }
+
+    private List<Integer> deliveredAfterACommit() throws Exception {
+        String topic = "persistent://public/default/orders";
+        try (TransactionClient client = new TransactionClient("pulsar://127.0.0.1:" + port, Pause.TIMEOUT)) {
+            try (Consumer<Integer> consumer = client.subscribe(topic)) {
+                client.produce(topic, 3);
+                Transaction transaction = client.begin();
+                TransactionClient.ack(consumer, transaction, 2);
+                TransactionClient.commit(transaction);
+            }
+            return client.deliveredBeforeNext(client.subscribe(topic));
+        }
+    }
+
+    private void install(String metadataUrl, String... lines) throws Exception {
+        BrokerHome.install(home, metadataUrl, port, FreePort.take(), List.of(lines));
+        int number = 0;
+        for (String part : System.getProperty("java.class.path").split(File.pathSeparator)) {
+            String name = Path.of(part).getFileName().toString();
+            if (name.matches("pulsar-broker-\\d.*")) {
+                Files.copy(Path.of(part), home.resolve("lib/broker.jar"));
+            } else if (name.endsWith(".jar") && !name.startsWith("ack-recovery-")) {
+                Files.createSymbolicLink(home.resolve("lib/" + number++ + "-" + name), Path.of(part));
+            }
+        }
+    }
+
+    /** The name is one constant of the class file, so the class still works. */
+    private void renameFieldOfHandle(String field) throws IOException {
+        try (FileSystem jar = FileSystems.newFileSystem(home.resolve("lib/broker.jar"))) {
+            Path handle = jar.getPath(PendingAckHandleImpl.class.getName().replace('.', '/') + ".class");
+            String code = Files.readString(handle, StandardCharsets.ISO_8859_1);
+            Files.writeString(handle, code.replace(field, field.toUpperCase(Locale.ROOT)), StandardCharsets.ISO_8859_1);
+        }
+    }
+
+    private String check(int exitCode) throws Exception {
+        try (JavaProcess check = JavaProcess.ackRecovery(home.resolve("check"), "check", home.toString())) {
+            assertThat(check.awaitExit()).as("%s %s", check.out(), check.err()).isEqualTo(exitCode);
+            return check.newOut();
+        }
+    }
+}

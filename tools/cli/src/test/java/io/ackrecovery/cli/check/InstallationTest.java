@@ -1,0 +1,47 @@
+package io.ackrecovery.cli.check;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ackrecovery.cli.check.CheckReport.Finding;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class InstallationTest {
+
+    @TempDir
+    private Path home;
+
+    @Test
+    void namesWhatAnInstallationLacks() throws IOException {
+        Installation installation = new Installation(home, home.resolve("broker.conf"), home.resolve("no-java"));
+
+        assertThatThrownBy(installation::check).hasMessageContaining("has no folder lib");
+        Files.createDirectory(home.resolve("lib"));
+        assertThatThrownBy(installation::check).hasMessageContaining("--broker-conf");
+        Files.createFile(home.resolve("broker.conf"));
+        assertThat(installation.check()).asString().contains("has 0 jars");
+        Files.createFile(home.resolve("lib/ack-recovery-broker-plugin-1.jar"));
+        assertThatThrownBy(installation::check).hasMessageContaining("--java-home");
+        Files.createFile(home.resolve("lib/ack-recovery-broker-plugin-2.jar"));
+        assertThat(installation.check()).asString().contains("has 2 jars");
+    }
+
+    @Test
+    void onlyACompleteResultPasses() {
+        String begun = "INFO a log line\r\nack-recovery-check ok fits\r\n";
+
+        assertThat(Installation.read(begun + "ack-recovery-check end \n")).containsExactly(new Finding("ok", "fits"));
+        assertThat(CheckReport.of(Installation.read(begun)).passed()).isFalse();
+    }
+
+    @Test
+    void explainsAJavaThatIsTooOld() {
+        assertThat(Installation.read("Caused by: java.lang.UnsupportedClassVersionError: 65.0"))
+                .asString()
+                .contains("--java-home");
+    }
+}
