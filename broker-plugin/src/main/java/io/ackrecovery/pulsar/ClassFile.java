@@ -1,5 +1,6 @@
 package io.ackrecovery.pulsar;
 
+import java.lang.reflect.Modifier;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -34,6 +35,7 @@ final class ClassFile {
 
     private final List<String> parents = new ArrayList<>();
     private final Set<String> members = new HashSet<>();
+    private final Set<String> publicMembers = new HashSet<>();
     private final Set<String> declaredTypes = new HashSet<>();
 
     /** The format is defined in chapter 4 of the Java Virtual Machine Specification. */
@@ -77,10 +79,13 @@ final class ClassFile {
 
     private void readMembers() {
         for (int count = readShort(); count > 0; count--) {
-            skip(2);
+            int access = readShort();
             String name = text(readShort());
             String descriptor = text(readShort());
             members.add(name + ' ' + descriptor);
+            if (Modifier.isPublic(access)) {
+                publicMembers.add(name + ' ' + descriptor);
+            }
             addTypes(descriptor, declaredTypes);
             for (int attributes = readShort(); attributes > 0; attributes--) {
                 skip(2);
@@ -117,6 +122,10 @@ final class ClassFile {
     /** Whether the class declares this {@link Reference#member}. */
     boolean declares(String member) {
         return members.contains(member);
+    }
+
+    Set<String> publicMembers() {
+        return publicMembers;
     }
 
     /** The classes that the code and the declarations refer to. */

@@ -2,6 +2,7 @@ package io.ackrecovery.pulsar;
 
 import io.ackrecovery.pulsar.compat.Compatibility;
 import io.ackrecovery.pulsar.compat.Provider;
+import io.ackrecovery.pulsar.compat.UnsupportedPulsar;
 import java.io.File;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -38,12 +39,13 @@ final class InstallationCheck {
     /** Takes the path of broker.conf. Relative paths in it start at the working directory. */
     public static void main(String[] arguments) {
         PrintStream out = new PrintStream(System.out, true, StandardCharsets.UTF_8);
+        ServiceConfiguration conf;
         try {
-            new InstallationCheck(PulsarConfigurationLoader.create(arguments[0], ServiceConfiguration.class), out)
-                    .run();
+            conf = PulsarConfigurationLoader.create(arguments[0], ServiceConfiguration.class);
         } catch (IOException | RuntimeException unreadable) {
-            print(out, "error", "Cannot load " + arguments[0] + ": " + unreadable.getMessage());
+            throw new IllegalArgumentException("Cannot load " + arguments[0] + ": " + unreadable.getMessage());
         }
+        new InstallationCheck(conf, out).run();
         print(out, "end", "");
         System.exit(0);
     }
@@ -55,6 +57,9 @@ final class InstallationCheck {
         Stream.of(Provider.values()).forEach(this::checkProvider);
         if (Stream.of(Provider.values()).noneMatch(provider -> provider.isOurs(conf))) {
             print(out, "error", "No provider is the plug-in's: set at least one");
+        }
+        if (!UnsupportedPulsar.isSupported(PulsarVersion.getVersion())) {
+            print(out, "warning", "Pulsar " + PulsarVersion.getVersion() + " is not a supported release");
         }
         checkSettings();
         checkServlet();
@@ -74,7 +79,13 @@ final class InstallationCheck {
                 return;
             }
             type.getConstructor().newInstance();
-            print(out, "ok", "Pulsar " + PulsarVersion.getVersion() + " supports the " + provider.recovery());
+            print(
+                    out,
+                    "ok",
+                    "Pulsar " + PulsarVersion.getVersion() + " has all members for the " + provider.recovery());
+            if (!provider.isActive(conf)) {
+                print(out, "warning", "No supervised " + provider.recovery() + " with brokerEntryPayloadProcessors");
+            }
             Compatibility.ofBroker()
                     .unsupportedParts(provider.recovery())
                     .forEach(part -> print(out, "warning", "No " + part));
@@ -101,9 +112,14 @@ final class InstallationCheck {
         Properties properties = conf.getProperties();
         String folder = properties.getProperty("additionalServletDirectory", "");
         String[] archives = new File(folder).list((parent, name) -> name.matches("ack-recovery.*\\.nar"));
-        if (!List.of(properties.getProperty("additionalServlets", "").split(","))
-                .contains("ack-recovery")) {
+        List<String> servlets =
+                List.of(properties.getProperty("additionalServlets", "").split(","));
+        if (servlets.stream().map(String::strip).noneMatch("ack-recovery"::equals)) {
             print(out, "off", "No admin API or dashboard: add ack-recovery to additionalServlets");
+        } else if (!servlets.contains("ack-recovery")) {
+            print(out, "error", "Pulsar takes spaces in additionalServlets as part of a name: remove them");
+        } else if (!Provider.SUBSCRIPTIONS.isOurs(conf)) {
+            print(out, "error", "The admin API needs the plug-in as " + Provider.SUBSCRIPTIONS.key());
         } else if (archives == null || archives.length == 0) {
             print(out, "error", "additionalServletDirectory=" + folder + " has no ack-recovery.nar: copy it there");
         } else {

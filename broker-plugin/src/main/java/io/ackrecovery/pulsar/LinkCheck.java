@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Finds what the plug-in needs and a broker does not have: a class, method or field that the plug-in's classes refer to. Reads class files and
@@ -26,6 +27,11 @@ final class LinkCheck {
             "io/ackrecovery/",
             "org/apache/pulsar/broker/transaction/buffer/impl/SupervisedTransactionBuffer",
             "org/apache/pulsar/broker/transaction/buffer/impl/RecentAborts");
+
+    private static final String PULSAR = "org/apache/pulsar/";
+
+    /** Methods that our subclasses override without calling them, so that no reference shows a change. */
+    private static final List<String> REPLACED = List.of("replayAsync ", "closeAsync ");
 
     /** Of these, a broker needs to fit one. */
     private static final List<String> ADAPTERS =
@@ -74,8 +80,8 @@ final class LinkCheck {
                 types.stream()
                         .filter(type -> isShared(type) && file(type).isEmpty())
                         .forEach(type -> missing.add(type.replace('/', '.')));
-                file.references().stream()
-                        .filter(this::isMissing)
+                Stream.concat(file.references().stream(), replaced(file))
+                        .filter(reference -> isMissing(reference, !name.startsWith(PULSAR)))
                         .forEach(reference -> missing.add(reference.toString()));
             }
         }
@@ -90,16 +96,29 @@ final class LinkCheck {
         return PluginLoader.isShared(type.replace('/', '.'));
     }
 
-    /** False if the class itself is missing. */
-    private boolean isMissing(Reference reference) {
-        String owner = reference.owner();
-        return (isOwn(owner) || isShared(owner)) && file(owner).isPresent() && !declares(owner, reference.member());
+    private static Stream<Reference> replaced(ClassFile file) {
+        String parent = file.parents().get(0);
+        return file.publicMembers().stream()
+                .filter(member -> parent.startsWith(PULSAR) && REPLACED.stream().anyMatch(member::startsWith))
+                .map(member -> new Reference(parent, member));
     }
 
-    private boolean declares(String type, String member) {
+    /** False if the class itself is missing. */
+    private boolean isMissing(Reference reference, boolean fromOutside) {
+        String owner = reference.owner();
+        return (isOwn(owner) || isShared(owner))
+                && file(owner).isPresent()
+                && !declares(owner, reference.member(), fromOutside);
+    }
+
+    /** Outside Pulsar's package, the plug-in links only to public members of Pulsar and BookKeeper. */
+    private boolean declares(String type, String member, boolean fromOutside) {
+        boolean mustBePublic =
+                fromOutside && !isOwn(type) && (type.startsWith(PULSAR) || type.startsWith("org/apache/bookkeeper/"));
         return file(type)
-                .filter(file ->
-                        file.declares(member) || file.parents().stream().anyMatch(parent -> declares(parent, member)))
+                .filter(file -> file.declares(member)
+                        ? !mustBePublic || file.publicMembers().contains(member)
+                        : file.parents().stream().anyMatch(parent -> declares(parent, member, fromOutside)))
                 .isPresent();
     }
 

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
 import org.apache.bookkeeper.mledger.proto.ManagedLedgerInfo;
+import org.apache.pulsar.broker.transaction.pendingack.impl.MLPendingAckStore;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -93,6 +94,14 @@ class LinkCheckTest {
             assertThat(new LinkCheck(TESTS, broker).missing(UsesAMethodOfEarlierVersions.class.getName()))
                     .containsExactly("org.apache.bookkeeper.mledger.ManagedLedgerConfig.setMetadataEnsembleSize");
         }
+    }
+
+    @Test
+    void findsAMemberThatIsNotPublicAndAnOverrideThatReplacesNothing() {
+        assertThat(new LinkCheck(TESTS, TESTS).missing(UsesInternals.class.getName()))
+                .containsExactly(
+                        UsesInternals.class.getName() + ".maxAckPosition",
+                        MLPendingAckStore.class.getName() + ".replayAsync");
     }
 
     @Test

@@ -72,8 +72,8 @@ final class LogSummary {
     }
 
     /**
-     * Leaves out aborted parts of the entries that are held whole. The handle no longer has them, and they would prevent
-     * the repair of a seek: see {@link #finish}. Call this before the first entry.
+     * Leaves out aborted transactions with a part of an entry that is held whole. The handle no longer has that part,
+     * and it would prevent the repair of a seek: see {@link #finish}. Call this before the first entry.
      */
     void dropAbortedPartsOf(Stream<AckedPosition> held) {
         heldWhole = held.filter(AckedPosition::isWholeEntry)
@@ -101,7 +101,7 @@ final class LogSummary {
                 List.copyOf(openCumulative).forEach(refused -> end(refused, transaction -> {}));
             }
         } else if (next.record() instanceof Abort abort) {
-            end(id, transaction -> transaction.abort(next, abort.ackType(), this::onAborted));
+            end(id, transaction -> transaction.abort(next, abort.ackType()));
         } else {
             groups.enter(next.record()).acknowledge(next);
             if (next.record() instanceof CumulativeAck) {
@@ -117,16 +117,6 @@ final class LogSummary {
         left.filter(IndividualAck.class::isInstance)
                 .ifPresent(kept -> AckSets.positionsOf(kept).forEach(groups::committed));
         return left;
-    }
-
-    private Optional<PendingAckRecord> onAborted(PendingAckRecord ack) {
-        if (!(ack instanceof IndividualAck individual) || heldWhole.isEmpty()) {
-            return Optional.of(ack);
-        }
-        List<AckedPosition> left = individual.positions().stream()
-                .filter(position -> position.isWholeEntry() || !heldWhole.contains(position.position()))
-                .toList();
-        return left.isEmpty() ? Optional.empty() : Optional.of(new IndividualAck(ack.txnId(), left));
     }
 
     private void end(TxnId id, Consumer<LoggedTransaction> outcome) {
@@ -161,8 +151,20 @@ final class LogSummary {
 
     private void leaveIfEnded(LoggedTransaction transaction) {
         if (!transaction.isOpen()) {
-            groups.leave(transaction.id()).ifPresent(this::writeEnded);
+            groups.leave(transaction.id()).map(this::withoutAbortedParts).ifPresent(this::writeEnded);
         }
+    }
+
+    /** Keeps one because of which another may have been refused. */
+    private List<LoggedTransaction> withoutAbortedParts(List<LoggedTransaction> group) {
+        if (heldWhole.isEmpty()) {
+            return group;
+        }
+        Set<LoggedTransaction> holders =
+                group.stream().flatMap(LoggedTransaction::holders).collect(Collectors.toSet());
+        return group.stream()
+                .filter(member -> holders.contains(member) || !member.isAbortedWithPartOf(heldWhole))
+                .toList();
     }
 
     private void writeEnded(List<LoggedTransaction> group) {
@@ -238,7 +240,7 @@ final class LogSummary {
      */
     Optional<List<byte[]>> finish() {
         List<List<LoggedTransaction>> open = groups.openGroups();
-        open.forEach(this::writeOpen);
+        open.stream().map(this::withoutAbortedParts).forEach(this::writeOpen);
         boolean holdsContestedBatch = open.stream()
                 .flatMap(List::stream)
                 .flatMap(LoggedTransaction::pendingPositions)

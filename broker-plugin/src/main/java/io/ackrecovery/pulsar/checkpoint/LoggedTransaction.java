@@ -3,6 +3,7 @@ package io.ackrecovery.pulsar.checkpoint;
 import io.ackrecovery.store.record.AckType;
 import io.ackrecovery.store.record.AckedPosition;
 import io.ackrecovery.store.record.PendingAckRecord;
+import io.ackrecovery.store.record.PendingAckRecord.Abort;
 import io.ackrecovery.store.record.PendingAckRecord.CumulativeAck;
 import io.ackrecovery.store.record.PendingAckRecord.IndividualAck;
 import io.ackrecovery.store.record.TopicPosition;
@@ -77,6 +78,24 @@ final class LoggedTransaction {
         return (isOpen() || !isAborted) && holders.stream().anyMatch(holder -> holder.hasAbortedList);
     }
 
+    Stream<LoggedTransaction> holders() {
+        return holders.stream();
+    }
+
+    /** Only for one that has nothing but individual acknowledgements and their abort. */
+    boolean isAbortedWithPartOf(Set<TopicPosition> entries) {
+        return !isOpen()
+                && records()
+                        .map(Numbered::record)
+                        .allMatch(record ->
+                                record instanceof IndividualAck || record.equals(new Abort(id, AckType.INDIVIDUAL)))
+                && records()
+                        .map(Numbered::record)
+                        .filter(IndividualAck.class::isInstance)
+                        .flatMap(ack -> AckSets.positionsOf(ack).stream())
+                        .anyMatch(part -> !part.isWholeEntry() && entries.contains(part.position()));
+    }
+
     void acknowledge(Numbered ack) {
         pending.add(ack);
     }
@@ -94,17 +113,13 @@ final class LoggedTransaction {
     }
 
     /** Without a batch size, the handle cannot release a part of a batch, and goes on refusing others because of it. */
-    void abort(Numbered abort, AckType type, Function<PendingAckRecord, Optional<PendingAckRecord>> remaining) {
+    void abort(Numbered abort, AckType type) {
         for (Numbered ack : take(type)) {
-            remaining.apply(ack.record()).ifPresent(left -> {
-                records.add(new Numbered(ack.number(), left));
-                if (left instanceof IndividualAck individual) {
-                    hasAbortedList |= !AckSets.isSingleMessage(individual.positions());
-                    individual.positions().stream()
-                            .filter(AckSets::lacksBatchSize)
-                            .forEach(this::affects);
-                }
-            });
+            records.add(ack);
+            if (ack.record() instanceof IndividualAck individual) {
+                hasAbortedList |= !AckSets.isSingleMessage(individual.positions());
+                individual.positions().stream().filter(AckSets::lacksBatchSize).forEach(this::affects);
+            }
         }
         records.add(abort);
         isAborted = true;

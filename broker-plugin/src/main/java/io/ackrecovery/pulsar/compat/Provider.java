@@ -47,4 +47,10 @@ public enum Provider {
     public boolean isOurs(ServiceConfiguration conf) {
         return ownClass.equals(configuredClass(conf));
     }
+
+    /** Payload processors store messages in a form that only Pulsar's own recovery of buffers can read. */
+    public boolean isActive(ServiceConfiguration conf) {
+        return isOurs(conf)
+                && (this != BUFFERS || conf.getBrokerEntryPayloadProcessors().isEmpty());
+    }
 }

@@ -1,6 +1,8 @@
 package io.ackrecovery.pulsar.compat;
 
 import java.util.Collection;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.pulsar.PulsarVersion;
 
 /** The error with which a broker refuses to start. Links with any release of Pulsar. */
@@ -8,6 +10,8 @@ public final class UnsupportedPulsar {
 
     /** The oldest supported patch release of each line. */
     static final String OLDEST = "4.0.8, 4.2.4 or 5.0.1";
+
+    private static final Pattern VERSION = Pattern.compile("(\\d+\\.\\d+)\\.(\\d+)");
 
     private UnsupportedPulsar() {}
 
@@ -20,5 +24,15 @@ public final class UnsupportedPulsar {
                     + " (older patch releases are not supported), upgrade Ack Recovery, or remove the plug-in's "
                     + provider.getSimpleName() + " from broker.conf");
         }
+    }
+
+    /** Whether this is one of the oldest supported releases, or a later patch of it. */
+    public static boolean isSupported(String version) {
+        Matcher release = VERSION.matcher(version);
+        return release.lookingAt()
+                && VERSION.matcher(OLDEST)
+                        .results()
+                        .anyMatch(oldest -> oldest.group(1).equals(release.group(1))
+                                && Long.parseLong(oldest.group(2)) <= Long.parseLong(release.group(2)));
     }
 }

@@ -27,13 +27,10 @@ final class CommitBehindCursor extends AppendGuard {
     private void catchUp(TxnID txn) {
         Pair<TxnID, Position> held = subscription.cumulativeAck();
         ManagedCursor cursor = subscription.owner().getCursor();
-        Position current = cursor.getMarkDeletedPosition();
-        if (held != null
-                && held.getKey().equals(txn)
-                && Cursors.markDeleteOf(cursor, held.getValue()).compareTo(current) < 0) {
+        if (held != null && held.getKey().equals(txn) && subscription.isBehindCursor(held.getValue())) {
             // Only a part of the first batch in a ledger can be left.
             Cursors.delete(cursor, List.of(held.getValue()));
-            held.setValue(current);
+            held.setValue(cursor.getMarkDeletedPosition());
         }
     }
 }

@@ -22,13 +22,17 @@ public enum Guard {
     GIVEN_UP_END;
 
     /**
-     * All guards except those with these names, in any letter case.
+     * All guards except those with these names, in any letter case, and those that need them.
      *
      * @throws IllegalArgumentException if a name is unknown
      */
     public static Set<Guard> allExcept(List<String> names) {
         Set<Guard> guards = EnumSet.allOf(Guard.class);
         names.forEach(name -> guards.remove(named(name)));
+        if (!guards.contains(REPEATED_END)) {
+            // Their aborts could meet those of the coordinators.
+            guards.removeAll(Set.of(LATE_ACK, ENDED_HOLDER));
+        }
         return Collections.unmodifiableSet(guards);
     }
 

@@ -1,8 +1,10 @@
 package io.ackrecovery.pulsar.guard;
 
 import io.ackrecovery.pulsar.compat.StockInternals;
+import io.ackrecovery.pulsar.logs.Cursors;
 import io.ackrecovery.supervisor.policy.Ticker;
 import java.util.concurrent.Executor;
+import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.commons.lang3.tuple.Pair;
 import org.apache.pulsar.broker.PulsarService;
@@ -60,6 +62,11 @@ public record GuardedSubscription(
     TxnID holder() {
         Pair<TxnID, Position> held = cumulativeAck();
         return held == null ? null : held.getKey();
+    }
+
+    boolean isBehindCursor(Position cumulative) {
+        ManagedCursor cursor = owner().getCursor();
+        return Cursors.markDeleteOf(cursor, cumulative).compareTo(cursor.getMarkDeletedPosition()) < 0;
     }
 
     /** Releases what a transaction holds, after the handle's current task. */

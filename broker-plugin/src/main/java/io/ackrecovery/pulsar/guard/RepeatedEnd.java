@@ -68,9 +68,11 @@ final class RepeatedEnd extends AppendGuard {
         return endOnce(() -> subscription.holder() == null ? repeatRequest() : next.abort(txn, type));
     }
 
+    /** The cursor refuses a position behind its own at once: see {@link CommitBehindCursor}. */
     private void onCommitted() {
+        Pair<TxnID, Position> held = subscription.cumulativeAck();
         committedAt = ticker.nanos();
-        committed = subscription.cumulativeAck();
+        committed = held == null || subscription.isBehindCursor(held.getValue()) ? null : held;
     }
 
     /** Since Pulsar 5.0, the handle keeps a committed acknowledgement until the mark-delete position is stored. */

@@ -21,7 +21,7 @@ public final class ActiveFeatures implements Function<ServiceConfiguration, Stri
 
     static String describe(BrokerSettings settings, ServiceConfiguration conf) {
         List<Provider> providers = Stream.of(Provider.values())
-                .filter(provider -> provider.isOurs(conf))
+                .filter(provider -> provider.isActive(conf))
                 .toList();
         List<Feature> recoveries = providers.stream().map(Provider::recovery).toList();
         boolean hasStores = providers.contains(Provider.SUBSCRIPTIONS);

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -47,6 +48,7 @@ class CheckpointScheduleTest {
                 cursor.cursor(),
                 FakeCursor.proxy(HeldAcks.class, (self, method, arguments) -> switch (method.getName()) {
                     case "of" -> List.of(new AckedPosition(1, 9));
+                    case "transactions" -> Set.of(txn(9));
                     case "isEmpty" -> true;
                     default -> Optional.empty();
                 }),

@@ -132,6 +132,14 @@ class LogSummaryTest {
     }
 
     @Test
+    void anAbortedPartThatHasKeptOutAnotherStillPreventsARepair() throws Exception {
+        summary.dropAbortedPartsOf(Stream.of(new AckedPosition(1, 1)));
+        add(part(A, 1, 2, 0b10), ack(B, 1, 2), abort(A), commit(B), ack(C, 1));
+
+        assertThat(summary.finish()).isEmpty();
+    }
+
+    @Test
     void aSeekRemovesCommittedPositionsFromItsTargetOn() throws Exception {
         FakeCursor cursor = new FakeCursor();
         cursor.markDelete = 3;

@@ -85,6 +85,13 @@ class CompatibilityTest {
         assertThat(Path.of("../docs/changes-to-pulsar.md")).content().contains(UnsupportedPulsar.OLDEST);
     }
 
+    @Test
+    void onlyLaterPatchesOfTheTestedLinesAreSupported() {
+        assertThat(List.of("4.0.1", "4.0.8", "4.0.10.3", "4.1.9", "5.0.2-SNAPSHOT", "unknown"))
+                .filteredOn(UnsupportedPulsar::isSupported)
+                .containsExactly("4.0.8", "4.0.10.3", "5.0.2-SNAPSHOT");
+    }
+
     /** The refusals and warnings of all providers. */
     private List<String> start(ClassLoader pulsar) {
         warnings.list.clear();

@@ -1,5 +1,6 @@
 package io.ackrecovery.pulsar.guard;
 
+import static org.mockito.Mockito.any;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
@@ -37,6 +38,7 @@ final class FakeSubscription implements Appends {
         when(guarded.owner()).thenReturn(owner);
         when(guarded.thread()).thenReturn(Runnable::run);
         when(guarded.cumulativeAck()).thenAnswer(call -> held);
+        when(guarded.isBehindCursor(any())).thenCallRealMethod();
         when(guarded.holder()).thenCallRealMethod();
     }
 

@@ -38,6 +38,13 @@ class GuardTest {
         assertThat(Path.of("../docs/changes-to-pulsar.md")).content().contains("| `" + guard + "` |");
     }
 
+    @Test
+    void guardsThatAbortNeedRepeatedEnd() {
+        assertThat(Guard.allExcept(List.of("repeated-end")))
+                .doesNotContain(Guard.LATE_ACK, Guard.ENDED_HOLDER)
+                .contains(Guard.LOGGED_REFUSAL);
+    }
+
     private static String className(Guard guard) {
         return CaseFormat.UPPER_UNDERSCORE.to(CaseFormat.UPPER_CAMEL, guard.name());
     }

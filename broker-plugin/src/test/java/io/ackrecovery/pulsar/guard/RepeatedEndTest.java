@@ -55,4 +55,13 @@ class RepeatedEndTest {
         assertThat(next).succeedsWithin(Duration.ofMinutes(1));
         assertThat(guard.commit(FIRST, AckType.Cumulative)).isCompleted();
     }
+
+    @Test
+    void nothingWaitsForAPositionThatTheCursorRefuses() {
+        log.hold(FIRST, 3);
+        log.stored.complete(null);
+        guard.commit(FIRST, AckType.Cumulative);
+
+        assertThat(guard.abort(SECOND, AckType.Cumulative)).isCompleted();
+    }
 }

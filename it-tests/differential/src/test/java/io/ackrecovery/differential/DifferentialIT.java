@@ -11,6 +11,7 @@ import io.ackrecovery.differential.Operation.TxnAck;
 import io.ackrecovery.it.support.BrokerCluster;
 import java.util.Map;
 import org.apache.pulsar.broker.PulsarService;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Fixed seeds of the differential test. {@code bin/differential-test} runs others, and on each Pulsar line. */
@@ -25,6 +26,18 @@ class DifferentialIT {
 
         assertThat(summary.failures()).isEmpty();
         assertThat(summary.checkpoints()).isPositive();
+    }
+
+    @Test
+    @Tag("long")
+    void replayOnlyIsNotWorseThanStock() {
+        Options options = Options.parse(
+                "--seed", "600000", "--sequences", "50", "--settings", "ackRecoveryBrokerReplayOnly=true");
+
+        Summary summary = new DifferentialRun(options, System.out).run();
+
+        assertThat(summary.failures()).isEmpty();
+        assertThat(summary.checkpoints()).isZero();
     }
 
     @Test

@@ -10,6 +10,8 @@ import io.ackrecovery.it.support.DirectSubscription;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.SharedCluster;
+import io.ackrecovery.it.support.SubscriptionLogs;
+import io.ackrecovery.it.support.TransactionClient;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -271,6 +273,24 @@ class AcknowledgementsIT {
         orders.abort(transaction);
 
         assertThat(orders.delivered()).isEqualTo(numbers(5, 10));
+    }
+
+    @Test
+    void aCheckpointOfTheLastReleaseOpensWholeAndCanBeReplaced() throws Exception {
+        DirectSubscription orders = new DirectSubscription(broker, "released-checkpoint", 24, 4);
+        SubscriptionLogs.write(
+                broker.broker(),
+                orders.topic(),
+                TransactionClient.SUBSCRIPTION,
+                10,
+                ReleasedCheckpoint.entries(orders.entry(0).getLedgerId()));
+
+        orders.reload();
+        orders.commit(ReleasedCheckpoint.OPEN);
+        checkpoint(orders);
+        orders.reload();
+
+        assertThat(orders.delivered()).containsExactly(0, 10, 11, 18, 19, 20, 21, 22, 23);
     }
 
     private static ManagedCursor openLog(DirectSubscription subscription) throws Exception {

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.apache.pulsar.PulsarVersion;
@@ -58,12 +59,12 @@ class GuardsIT {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 1})
+    @ValueSource(booleans = {false, true})
     @Tag("long")
-    void guardsAreTurnedOffByName(int half) throws Exception {
-        List<String> off = guards.stream()
-                .filter(guard -> guards.indexOf(guard) % 2 == half)
-                .toList();
+    void guardsAreTurnedOffByName(boolean half) throws Exception {
+        Set<String> some = Set.of("repeated-end", "late-ack", "ended-holder", "ignored-abort", "skipped-topic");
+        List<String> off =
+                guards.stream().filter(guard -> some.contains(guard) == half).toList();
 
         assertDefects(
                 half + "-", BrokerCluster.OURS, Map.of("ackRecoveryBrokerDisabledGuards", String.join(",", off)), off);

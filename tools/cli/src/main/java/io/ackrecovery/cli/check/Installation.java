@@ -90,8 +90,8 @@ record Installation(Path home, Path brokerConf, Path java) {
             return "the plug-in's jar is damaged or older than this command; install the one of this release";
         }
         return output.lines()
-                .filter(line -> line.startsWith("Caused by: ") || line.startsWith("Exception in "))
-                .reduce((first, last) -> last)
-                .orElse("no result within " + TIMEOUT.toSeconds() + " s");
+                .filter(line -> line.matches("(Caused by: |Exception in |Error|Unrecognized ).*"))
+                .reduce((first, next) -> first + "; " + next)
+                .orElse("its process was killed, or needed more than " + TIMEOUT.toSeconds() + " s");
     }
 }
