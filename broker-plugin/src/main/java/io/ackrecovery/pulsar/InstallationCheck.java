@@ -121,7 +121,7 @@ final class InstallationCheck {
         } else if (!Provider.SUBSCRIPTIONS.isOurs(conf)) {
             print(out, "error", "The admin API needs the plug-in as " + Provider.SUBSCRIPTIONS.key());
         } else if (archives == null || archives.length == 0) {
-            print(out, "error", "additionalServletDirectory=" + folder + " has no ack-recovery.nar: copy it there");
+            print(out, "error", "additionalServletDirectory=" + folder + " lacks the servlet archive: copy it there");
         } else {
             print(out, "ok", "The admin API is installed");
         }

@@ -74,7 +74,7 @@ class InstallationIT {
                         "set transactionCoordinatorEnabled=true",
                         "io.ackrecovery.Typo",
                         "ackRecoveryBrokerReplayOnly",
-                        "has no ack-recovery.nar");
+                        "lacks the servlet archive");
     }
 
     @Test

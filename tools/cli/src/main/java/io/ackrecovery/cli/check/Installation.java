@@ -35,7 +35,7 @@ record Installation(Path home, Path brokerConf, Path java) {
                     .count();
             return plugins == 1
                     ? read(run())
-                    : List.of(Finding.error(lib + " has " + plugins + " jars of the plug-in: install exactly one"));
+                    : List.of(Finding.ofError(lib + " has " + plugins + " jars of the plug-in: install exactly one"));
         }
     }
 
@@ -78,7 +78,7 @@ record Installation(Path home, Path brokerConf, Path java) {
             }
             findings.add(new Finding(line.group(1), line.group(2)));
         }
-        findings.add(Finding.error("The check did not finish: " + reason(output)));
+        findings.add(Finding.ofError("The check did not finish: " + reason(output)));
         return findings;
     }
 
