@@ -1,0 +1,100 @@
+package io.ackrecovery.cli;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+
+/** Reads the text files that a user passes to a command, as editors and shells of any platform save them. */
+public final class TextFile {
+
+    public static final int KIB = 1024;
+    public static final int MIB = 1024 * KIB;
+
+    /** The mark of UTF-32LE begins with that of UTF-16LE, so it is tried first. */
+    private static final List<Charset> MARKED = List.of(
+            StandardCharsets.UTF_8,
+            Charset.forName("UTF-32LE"),
+            Charset.forName("UTF-32BE"),
+            StandardCharsets.UTF_16LE,
+            StandardCharsets.UTF_16BE);
+
+    private TextFile() {}
+
+    /**
+     * Reads UTF-8, or UTF-16 or UTF-32 with a byte-order mark. The file may be a pipe.
+     *
+     * @param option the option that named the file, such as {@code --config}
+     * @return the text without a byte-order mark, with {@code \n} for each line end
+     * @throws CommandFailed with {@link ExitCode#USAGE}, naming option, file and cause, but no content
+     */
+    public static String read(String option, Path file, int maxBytes) {
+        return read(option, file, maxBytes, StandardCharsets.UTF_8);
+    }
+
+    /** As {@link #read(String, Path, int)}, for a format that prescribes another encoding instead of UTF-8. */
+    static String read(String option, Path file, int maxBytes, Charset encoding) {
+        String source = option + " " + file;
+        byte[] bytes = bytes(source, file, maxBytes);
+        for (Charset marked : MARKED) {
+            byte[] mark = "\uFEFF".getBytes(marked);
+            if (Arrays.equals(mark, 0, mark.length, bytes, 0, Math.min(mark.length, bytes.length))) {
+                ByteBuffer rest = ByteBuffer.wrap(bytes).position(mark.length);
+                return decode(source, rest, marked.equals(StandardCharsets.UTF_8) ? encoding : marked);
+            }
+        }
+        return decode(source, ByteBuffer.wrap(bytes), encoding);
+    }
+
+    private static byte[] bytes(String source, Path file, int maxBytes) {
+        if (Files.isDirectory(file)) {
+            throw unreadable(source, "it is a folder");
+        }
+        try (InputStream in = Files.newInputStream(file)) {
+            byte[] bytes = in.readNBytes(maxBytes);
+            if (in.read() >= 0) {
+                throw CommandFailed.usage(source + ": is larger than the limit of " + size(maxBytes));
+            }
+            return bytes;
+        } catch (NoSuchFileException e) {
+            throw unreadable(source, "it does not exist");
+        } catch (AccessDeniedException e) {
+            throw unreadable(source, "permission denied");
+        } catch (IOException e) {
+            throw unreadable(source, e.toString());
+        }
+    }
+
+    private static String decode(String source, ByteBuffer bytes, Charset encoding) {
+        CharBuffer chars = CharBuffer.allocate(bytes.remaining());
+        boolean malformed = encoding.newDecoder().decode(bytes, chars, true).isError();
+        String text = chars.flip().toString().replace("\r\n", "\n").replace('\r', '\n');
+        if (text.indexOf(0) >= 0) {
+            throw CommandFailed.usage(source + ": is binary, or UTF-16 without a byte-order mark; save it as UTF-8");
+        }
+        if (malformed) {
+            long line = 1 + text.chars().filter(c -> c == '\n').count();
+            throw CommandFailed.usage(source + ": line " + line + " is not valid " + encoding + "; save it as UTF-8");
+        }
+        return text;
+    }
+
+    private static CommandFailed unreadable(String source, String cause) {
+        return CommandFailed.usage(source + ": must be a readable file (" + cause + ")");
+    }
+
+    private static String size(int bytes) {
+        if (bytes % MIB == 0) {
+            return bytes / MIB + " MiB";
+        }
+        return bytes % KIB == 0 ? bytes / KIB + " KiB" : bytes + " bytes";
+    }
+}
