@@ -22,6 +22,9 @@ public record ApprovedGaps(Set<Long> ledgers, Set<LogPosition> entries) {
      */
     static final int MAX_STORED = 10_000;
 
+    /** Above the longest result of {@link #toText()}, which is ASCII. */
+    private static final int MAX_TEXT_BYTES = 1024 * 1024;
+
     private static final String VERSION = "1";
 
     public ApprovedGaps {
@@ -99,23 +102,35 @@ public record ApprovedGaps(Set<Long> ledgers, Set<LogPosition> entries) {
 
     /** @throws IllegalArgumentException if the text is not in the format of {@link #toText()} */
     public static ApprovedGaps parse(String text) {
-        String[] parts = text.split(" ");
+        if (text.length() > MAX_TEXT_BYTES) {
+            throw new IllegalArgumentException("longer than " + MAX_TEXT_BYTES + " bytes");
+        }
+        String[] parts = text.strip().split(" ");
         if (!parts[0].equals(VERSION)) {
-            throw new IllegalArgumentException("unknown format version: " + parts[0]);
+            throw new IllegalArgumentException("unknown format version: must begin with " + VERSION);
         }
         Set<Long> ledgers = new HashSet<>();
         Set<LogPosition> entries = new HashSet<>();
         for (int i = 1; i < parts.length; i++) {
             String[] ledger = parts[i].split(":", 2);
-            long id = Long.parseLong(ledger[0]);
+            long id = id(ledger[0], i);
             if (ledger.length == 1) {
                 ledgers.add(id);
             } else {
                 for (String entry : ledger[1].split(",", -1)) {
-                    entries.add(new LogPosition(id, Long.parseLong(entry)));
+                    entries.add(new LogPosition(id, id(entry, i)));
                 }
             }
         }
         return new ApprovedGaps(ledgers, entries);
+    }
+
+    /** The message is logged, so it does not repeat the text. */
+    private static long id(String text, int gap) {
+        try {
+            return Long.parseLong(text);
+        } catch (NumberFormatException malformed) {
+            throw new IllegalArgumentException("gap " + gap + " must be LEDGER or LEDGER:ENTRY,...", malformed);
+        }
     }
 }
