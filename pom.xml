@@ -45,6 +45,8 @@
     <pulsar40.version>4.0.8</pulsar40.version>
     <pulsar50.version>5.0.1</pulsar50.version>
     <bookkeeper.version>4.17.3</bookkeeper.version>
+    <!-- Of Pulsar. Only the command line pins it: brokers in tests keep the version of their line. -->
+    <cli.netty.version>4.1.136.Final</cli.netty.version>
     <!-- Of Pulsar, whose Jetty serves the API in a broker. -->
     <jetty.version>12.1.11</jetty.version>
     <servlet.version>4.0.9</servlet.version>
@@ -422,6 +424,50 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
           <version>3.11.0</version>
+        </plugin>
+        <plugin>
+          <!-- Writes the licences and the SBOM of what a module ships to its ${legal.directory}. -->
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>license-maven-plugin</artifactId>
+          <version>2.7.1</version>
+          <configuration>
+            <outputDirectory>${legal.directory}</outputDirectory>
+            <acceptPomPackaging>true</acceptPomPackaging>
+            <excludedScopes>test,provided</excludedScopes>
+            <failOnMissing>true</failOnMissing>
+            <force>true</force>
+            <licenseMerges>
+              <licenseMerge>Apache-2.0|Apache 2|Apache 2.0|Apache License 2.0|Apache License, Version 2.0</licenseMerge>
+              <licenseMerge>Apache-2.0|The Apache License, Version 2.0|The Apache Software License, Version 2.0</licenseMerge>
+              <licenseMerge>Apache-2.0|The Apache Software License, version 2.0|Apache Software License - Version 2.0</licenseMerge>
+              <licenseMerge>EPL-2.0|EPL 2.0|Eclipse Public License - Version 2.0</licenseMerge>
+              <licenseMerge>MIT|MIT license|MIT License</licenseMerge>
+            </licenseMerges>
+          </configuration>
+          <executions>
+            <execution>
+              <id>third-party</id>
+              <phase>prepare-package</phase>
+              <goals>
+                <goal>add-third-party</goal>
+              </goals>
+              <configuration>
+                <excludedGroups>^io.ackrecovery$</excludedGroups>
+                <fileTemplate>${project.basedir}/../distribution/src/main/legal/THIRD-PARTY.ftl</fileTemplate>
+              </configuration>
+            </execution>
+            <execution>
+              <id>sbom</id>
+              <phase>prepare-package</phase>
+              <goals>
+                <goal>add-third-party</goal>
+              </goals>
+              <configuration>
+                <fileTemplate>${project.basedir}/../distribution/src/main/legal/sbom.ftl</fileTemplate>
+                <thirdPartyFilename>sbom.cdx.json</thirdPartyFilename>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>com.diffplug.spotless</groupId>

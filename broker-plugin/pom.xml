@@ -16,6 +16,7 @@
   <properties>
     <!-- The plug-in's classes and dependencies are packed here, as jars inside the plug-in's jar. -->
     <nested.directory>${project.build.outputDirectory}/META-INF/ack-recovery</nested.directory>
+    <legal.directory>${project.build.outputDirectory}/META-INF</legal.directory>
   </properties>
 
   <dependencies>
@@ -135,7 +136,24 @@
   </dependencies>
 
   <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <resource>
+        <directory>..</directory>
+        <targetPath>META-INF</targetPath>
+        <includes>
+          <include>LICENSE</include>
+          <include>NOTICE</include>
+        </includes>
+      </resource>
+    </resources>
     <plugins>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>license-maven-plugin</artifactId>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-clean-plugin</artifactId>

@@ -12,11 +12,31 @@
   <artifactId>ack-recovery-distribution</artifactId>
   <packaging>pom</packaging>
   <name>Ack Recovery: distribution</name>
-  <description>The release: command line, broker plug-in and documentation in one archive.</description>
+  <description>The release: command line, broker plug-in and documentation in one archive, and the plug-in alone in another.</description>
 
   <properties>
     <archive>${project.build.directory}/ack-recovery-${project.version}.tar.gz</archive>
+    <broker.archive>${project.build.directory}/ack-recovery-${project.version}-broker.tar.gz</broker.archive>
+    <legal.directory>${project.build.directory}/legal</legal.directory>
   </properties>
+
+  <dependencyManagement>
+    <dependencies>
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-bom</artifactId>
+        <version>${cli.netty.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <!-- The version in the plug-in, so that one list covers the whole archive. -->
+        <groupId>org.reactivestreams</groupId>
+        <artifactId>reactive-streams</artifactId>
+        <version>1.0.4</version>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
 
   <dependencies>
     <dependency>
@@ -74,6 +94,10 @@
   <build>
     <plugins>
       <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>license-maven-plugin</artifactId>
+      </plugin>
+      <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-assembly-plugin</artifactId>
         <version>3.7.1</version>
@@ -92,6 +116,19 @@
               <appendAssemblyId>false</appendAssemblyId>
             </configuration>
           </execution>
+          <execution>
+            <id>broker-archive</id>
+            <phase>package</phase>
+            <goals>
+              <goal>single</goal>
+            </goals>
+            <configuration>
+              <descriptors>
+                <descriptor>src/main/assembly/broker.xml</descriptor>
+              </descriptors>
+              <finalName>ack-recovery-${project.version}</finalName>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>
@@ -99,6 +136,28 @@
         <artifactId>maven-antrun-plugin</artifactId>
         <version>3.1.0</version>
         <executions>
+          <execution>
+            <id>texts</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <delete dir="${project.build.directory}/manual"/>
+                <copy todir="${project.build.directory}/manual">
+                  <fileset dir=".." includes="README.md CHANGELOG.md CONTRIBUTING.md SECURITY.md LICENSE NOTICE docs/**"/>
+                </copy>
+                <!-- The archive has no sources, so a link to one becomes its text. -->
+                <replaceregexp match="\[([^\]]+)\]\([^):]*\b(src|it-tests)/[^)]*\)" replace="\1" flags="g" encoding="UTF-8">
+                  <fileset dir="${project.build.directory}/manual" includes="**/*.md"/>
+                </replaceregexp>
+                <unzip src="${io.ackrecovery:ack-recovery-broker-plugin:jar}" dest="${project.build.directory}/plugin">
+                  <patternset includes="META-INF/*" excludes="META-INF/MANIFEST.MF META-INF/ack-recovery/ META-INF/maven/"/>
+                </unzip>
+              </target>
+            </configuration>
+          </execution>
           <execution>
             <id>checksum</id>
             <phase>package</phase>
@@ -109,6 +168,7 @@
               <target>
                 <!-- In the format of sha512sum. -->
                 <checksum file="${archive}" algorithm="SHA-512" fileext=".sha512" format="MD5SUM" forceoverwrite="true"/>
+                <checksum file="${broker.archive}" algorithm="SHA-512" fileext=".sha512" format="MD5SUM" forceoverwrite="true"/>
               </target>
             </configuration>
           </execution>

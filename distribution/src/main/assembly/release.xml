@@ -5,6 +5,9 @@
   <formats>
     <format>tar.gz</format>
   </formats>
+  <componentDescriptors>
+    <componentDescriptor>pulsar.xml</componentDescriptor>
+  </componentDescriptors>
   <!-- Modes are explicit, so that the archive does not depend on the umask of the build. -->
   <dependencySets>
     <dependencySet>
@@ -18,39 +21,6 @@
         <exclude>io.ackrecovery:ack-recovery-pulsar-admin:*</exclude>
       </excludes>
     </dependencySet>
-    <!-- The folder pulsar/ has the layout of a Pulsar installation: what belongs into another folder of a broker gets its own set. -->
-    <dependencySet>
-      <outputDirectory>pulsar/lib</outputDirectory>
-      <scope>runtime</scope>
-      <useProjectArtifact>false</useProjectArtifact>
-      <fileMode>0644</fileMode>
-      <directoryMode>0755</directoryMode>
-      <includes>
-        <include>io.ackrecovery:ack-recovery-broker-plugin:jar</include>
-      </includes>
-    </dependencySet>
-    <dependencySet>
-      <outputDirectory>pulsar/brokerAdditionalServlet</outputDirectory>
-      <outputFileNameMapping>ack-recovery.nar</outputFileNameMapping>
-      <scope>runtime</scope>
-      <useProjectArtifact>false</useProjectArtifact>
-      <fileMode>0644</fileMode>
-      <directoryMode>0755</directoryMode>
-      <includes>
-        <include>io.ackrecovery:ack-recovery-broker-plugin:nar</include>
-      </includes>
-    </dependencySet>
-    <dependencySet>
-      <outputDirectory>pulsar/cliextensions</outputDirectory>
-      <outputFileNameMapping>ack-recovery-pulsar-admin.nar</outputFileNameMapping>
-      <scope>runtime</scope>
-      <useProjectArtifact>false</useProjectArtifact>
-      <fileMode>0644</fileMode>
-      <directoryMode>0755</directoryMode>
-      <includes>
-        <include>io.ackrecovery:ack-recovery-pulsar-admin:nar</include>
-      </includes>
-    </dependencySet>
   </dependencySets>
   <fileSets>
     <fileSet>
@@ -63,15 +33,14 @@
       <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
-      <directory>${project.basedir}/..</directory>
+      <directory>${project.build.directory}/manual</directory>
       <outputDirectory>/</outputDirectory>
-      <includes>
-        <include>README.md</include>
-        <include>CHANGELOG.md</include>
-        <include>CONTRIBUTING.md</include>
-        <include>LICENSE</include>
-        <include>docs/**</include>
-      </includes>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <directory>${legal.directory}</directory>
+      <outputDirectory>/</outputDirectory>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>

@@ -2,7 +2,11 @@ package io.ackrecovery.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -13,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -24,6 +29,10 @@ class ReleaseArchiveIT {
 
     private static final Path ARCHIVE = Path.of(System.getProperty("archive"));
     private static final String NAME = ARCHIVE.getFileName().toString().replace(".tar.gz", "");
+    private static final Path BROKER_ARCHIVE = ARCHIVE.resolveSibling(NAME + "-broker.tar.gz");
+    private static final String PLUGIN =
+            "pulsar/lib/" + NAME.replace("ack-recovery", "ack-recovery-broker-plugin") + ".jar";
+    private static final Pattern LINK = Pattern.compile("]\\(([^):#]+)[)#]");
 
     /** What {@code bin/ack-recovery} may use, in addition to Java: no JDK, no Maven. */
     private static final List<String> PROGRAMS = List.of("bash", "dirname", "head", "readlink", "sed", "stty");
@@ -32,20 +41,109 @@ class ReleaseArchiveIT {
     private static Path folder;
 
     private static Path home;
+    private static Path brokerHome;
 
     @BeforeAll
     static void unpack() throws Exception {
         home = folder.resolve(NAME);
         Ran.in(folder, "tar", "-xzf", ARCHIVE.toString()).succeeded();
+        brokerHome = folder.resolve(NAME + "-broker");
+        Ran.in(folder, "tar", "-xzf", BROKER_ARCHIVE.toString()).succeeded();
     }
 
     @Test
     void theChecksumMatches() throws Exception {
-        byte[] digest = MessageDigest.getInstance("SHA-512").digest(Files.readAllBytes(ARCHIVE));
+        for (Path archive : List.of(ARCHIVE, BROKER_ARCHIVE)) {
+            byte[] digest = MessageDigest.getInstance("SHA-512").digest(Files.readAllBytes(archive));
 
-        assertThat(Path.of(ARCHIVE + ".sha512"))
-                .content()
-                .isEqualToIgnoringNewLines(HexFormat.of().formatHex(digest) + " *" + ARCHIVE.getFileName());
+            assertThat(Path.of(archive + ".sha512"))
+                    .content()
+                    .isEqualToIgnoringNewLines(HexFormat.of().formatHex(digest) + " *" + archive.getFileName());
+        }
+    }
+
+    @Test
+    void theBrokerArchiveHasOnlyWhatABrokerNeeds() throws IOException {
+        assertThat(files(brokerHome, ""))
+                .map(file -> brokerHome.relativize(file).toString())
+                .containsExactlyInAnyOrder(
+                        "LICENSE",
+                        "NOTICE",
+                        "THIRD-PARTY.txt",
+                        "sbom.cdx.json",
+                        PLUGIN,
+                        "pulsar/brokerAdditionalServlet/ack-recovery.nar",
+                        "pulsar/cliextensions/ack-recovery-pulsar-admin.nar");
+        assertThat(Files.mismatch(brokerHome.resolve(PLUGIN), home.resolve(PLUGIN)))
+                .isNegative();
+    }
+
+    @Test
+    void licencesAndSbomListExactlyTheShippedLibraries() throws IOException {
+        try (FileSystem plugin = FileSystems.newFileSystem(home.resolve(PLUGIN))) {
+            List<Path> nested = files(plugin.getPath("META-INF"), ".jar");
+
+            assertListed(plugin.getPath("META-INF"), nested);
+            assertListed(brokerHome, nested);
+            assertListed(
+                    home,
+                    Stream.concat(nested.stream(), files(home, ".jar").stream()).toList());
+        }
+    }
+
+    private static void assertListed(Path legal, List<Path> jars) throws IOException {
+        String licences = Files.readString(legal.resolve("THIRD-PARTY.txt"));
+        List<String> listed = new ArrayList<>();
+        for (JsonNode library : new ObjectMapper()
+                .readTree(Files.readString(legal.resolve("sbom.cdx.json")))
+                .get("components")) {
+            String name =
+                    library.get("name").asText() + ":" + library.get("version").asText();
+            assertThat(library.get("licenses")).as(name).isNotEmpty();
+            if (!name.startsWith("ack-recovery")) {
+                assertThat(licences).contains(name);
+                listed.add(name.replace(':', '-'));
+            }
+        }
+        assertThat(jars)
+                .map(jar -> jar.getFileName().toString().replaceFirst("(-(linux|osx|windows)-.*)?\\.jar$", ""))
+                .filteredOn(name -> !name.startsWith("ack-recovery"))
+                .isNotEmpty()
+                .hasSameElementsAs(listed);
+        assertThat(legal.resolve("LICENSE")).isNotEmptyFile();
+        assertThat(legal.resolve("NOTICE")).isNotEmptyFile();
+    }
+
+    @Test
+    void nettyHasOneVersion() throws IOException {
+        Pattern netty = Pattern.compile("^netty-.*-(4\\.[\\d.]+)Final");
+
+        assertThat(files(home, ".jar").stream()
+                        .flatMap(jar ->
+                                netty.matcher(jar.getFileName().toString()).results())
+                        .map(version -> version.group(1))
+                        .distinct())
+                .hasSize(1);
+    }
+
+    @Test
+    void everyLinkLeadsToAFileOfTheArchive() throws IOException {
+        List<Path> targets = new ArrayList<>();
+        for (Path page : files(home, ".md")) {
+            LINK.matcher(Files.readString(page))
+                    .results()
+                    .forEach(link -> targets.add(page.resolveSibling(link.group(1))));
+        }
+
+        assertThat(targets).hasSizeGreaterThan(50).filteredOn(Files::notExists).isEmpty();
+    }
+
+    private static List<Path> files(Path root, String suffix) throws IOException {
+        try (Stream<Path> all = Files.walk(root)) {
+            return all.filter(
+                            file -> Files.isRegularFile(file) && file.toString().endsWith(suffix))
+                    .toList();
+        }
     }
 
     @Test

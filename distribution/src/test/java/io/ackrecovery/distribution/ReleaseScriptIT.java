@@ -45,7 +45,11 @@ class ReleaseScriptIT {
         Ran release = release("true", "1.3.0");
 
         release.succeeded();
-        assertThat(release.output()).contains("git push origin main v1.3.0", "ack-recovery-1.3.0.tar.gz.sha512");
+        assertThat(release.output())
+                .contains(
+                        "git push origin main v1.3.0",
+                        "ack-recovery-1.3.0.tar.gz.sha512",
+                        "1.3.0-broker.tar.gz.sha512");
         assertThat(git("show", "v1.3.0:module/pom.xml")).contains("<version>1.3.0</version>");
         assertThat(git("show", "v1.3.0:pom.xml")).doesNotContain("2020-01-01");
         assertThat(git("show", "v1.3.0:CHANGELOG.md"))

@@ -1,0 +1,37 @@
+<component xmlns="http://maven.apache.org/ASSEMBLY-COMPONENT/2.2.0">
+  <dependencySets>
+    <!-- The folder pulsar/ has the layout of a Pulsar installation: what belongs into another folder of a broker gets its own set. -->
+    <dependencySet>
+      <outputDirectory>pulsar/lib</outputDirectory>
+      <scope>runtime</scope>
+      <useProjectArtifact>false</useProjectArtifact>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+      <includes>
+        <include>io.ackrecovery:ack-recovery-broker-plugin:jar</include>
+      </includes>
+    </dependencySet>
+    <dependencySet>
+      <outputDirectory>pulsar/brokerAdditionalServlet</outputDirectory>
+      <outputFileNameMapping>ack-recovery.nar</outputFileNameMapping>
+      <scope>runtime</scope>
+      <useProjectArtifact>false</useProjectArtifact>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+      <includes>
+        <include>io.ackrecovery:ack-recovery-broker-plugin:nar</include>
+      </includes>
+    </dependencySet>
+    <dependencySet>
+      <outputDirectory>pulsar/cliextensions</outputDirectory>
+      <outputFileNameMapping>ack-recovery-pulsar-admin.nar</outputFileNameMapping>
+      <scope>runtime</scope>
+      <useProjectArtifact>false</useProjectArtifact>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+      <includes>
+        <include>io.ackrecovery:ack-recovery-pulsar-admin:nar</include>
+      </includes>
+    </dependencySet>
+  </dependencySets>
+</component>
