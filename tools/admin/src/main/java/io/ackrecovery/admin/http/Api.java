@@ -5,6 +5,7 @@ import io.ackrecovery.admin.AdminSettings;
 import io.ackrecovery.admin.recoveries.Answer;
 import io.ackrecovery.admin.recoveries.Caller.Need;
 import io.ackrecovery.admin.recoveries.CommandAudit;
+import io.ackrecovery.admin.recoveries.LegacyApi;
 import io.ackrecovery.admin.recoveries.LocalRecoveries;
 import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.admin.recoveries.Request;
@@ -15,6 +16,7 @@ import java.util.concurrent.CompletionStage;
 /** Routes requests to their endpoints after checking access, and turns every failure into an answer. */
 final class Api {
     private final List<Route> routes;
+    private final LegacyApi legacy = new LegacyApi();
 
     /** Also begins to answer the requests of other nodes. */
     Api(AdminSettings settings, AdminContext operations, EventHub events) {
@@ -24,6 +26,10 @@ final class Api {
 
     /** Never throws; the stage never fails. */
     CompletionStage<Answer> answer(Request request) {
+        return legacy.answer(request, this::route);
+    }
+
+    private CompletionStage<Answer> route(Request request) {
         List<Route> matching =
                 routes.stream().filter(route -> route.matches(request.path())).toList();
         return matching.stream()
