@@ -159,8 +159,17 @@ final class ClusterRestarter extends AbstractBehavior<ClusterRestarter.Command> 
         if (ticker.nanos() - startedAt > backoff.max().toNanos()) {
             failures = 0;
         }
-        scheduleStart("removed from the cluster");
+        scheduleStart(cause(ended.system()));
         return this;
+    }
+
+    private static String cause(ActorSystem<?> ended) {
+        return CoordinatedShutdown.get(ended)
+                .getShutdownReason()
+                .filter(CoordinatedShutdown.incompatibleConfigurationDetectedReason()::equals)
+                .map(reason -> "the other nodes run an incompatible version or other Pekko settings;"
+                        + " upgrade all of them, see docs/upgrading.md")
+                .orElse("removed from the cluster");
     }
 
     private void scheduleStart(String reason) {
