@@ -63,7 +63,9 @@ final class BrokerConf {
 
     private Map<String, String> clientSettings() {
         Map<String, String> settings = new HashMap<>();
-        value("bookkeeperUseV2WireProtocol").ifPresent(used -> settings.put("useV2WireProtocol", used));
+        value("bookkeeperUseV2WireProtocol")
+                .ifPresent(used ->
+                        settings.put("useV2WireProtocol", Boolean.valueOf(used).toString()));
         value("bookkeeperClientAuthenticationPlugin").ifPresent(plugin -> {
             settings.put("clientAuthProviderFactoryClass", plugin);
             value("bookkeeperClientAuthenticationParametersName")

@@ -2,10 +2,13 @@ package io.ackrecovery.log.survey;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -36,8 +39,10 @@ public record ClusterAddress(
 
     private static final String ROCKSDB = "rocksdb:";
 
-    private static final Pattern SUPPORTED_URL = Pattern.compile(
-            "zk:[^,:/\\s]+:\\d{1,5}(,[^,:/\\s]+:\\d{1,5})*(/\\S*)?" + "|rocksdb:\\S+|etcd:\\S+|oxia:\\S+|memory:\\S+");
+    private static final String ZOOKEEPER = "zk:";
+    private static final String ZOOKEEPER_PORT = ":2181";
+    private static final Pattern SERVER = Pattern.compile("(?:[\\w.-]+|\\[[\\w:.%]+])(:\\d{1,5})?");
+    private static final Pattern OTHER_URL = Pattern.compile("rocksdb:\\S.*|etcd:\\S+|oxia:\\S+|memory:\\S+");
 
     /** @throws IllegalArgumentException if the URL is malformed or a timeout is too short */
     public ClusterAddress {
@@ -45,10 +50,7 @@ public record ClusterAddress(
         Objects.requireNonNull(bookkeeperUrl, "bookkeeperUrl");
         clientSettings = Map.copyOf(clientSettings);
         Objects.requireNonNull(ledgerPassword, "ledgerPassword");
-        require(
-                SUPPORTED_URL.matcher(metadataUrl).matches(),
-                "metadataStoreUrl '" + metadataUrl
-                        + "' must be zk:HOST:PORT[/PATH], rocksdb:PATH, etcd:... or oxia:...");
+        metadataUrl = normalized(metadataUrl.strip());
         require(connectTimeout.toMillis() >= 100, "connectTimeout must be at least 100 ms, not " + connectTimeout);
         require(readTimeout.toSeconds() >= 1, "readTimeout must be at least 1 s, not " + readTimeout);
     }
@@ -67,6 +69,26 @@ public record ClusterAddress(
      */
     public static ClusterAddress of(Properties brokerConf, Duration connectTimeout) {
         return new BrokerConf(brokerConf).address(connectTimeout);
+    }
+
+    /** ZooKeeper's client allows spaces around its servers, empty ones, and servers without a port. */
+    private static String normalized(String url) {
+        String error = "metadataStoreUrl '" + url + "' must be zk:HOST:PORT[/PATH], rocksdb:PATH, etcd:... or oxia:...";
+        if (!url.startsWith(ZOOKEEPER)) {
+            require(OTHER_URL.matcher(url).matches(), error);
+            return url;
+        }
+        int path = url.contains("/") ? url.indexOf('/') : url.length();
+        List<String> servers = new ArrayList<>();
+        for (String written : url.substring(ZOOKEEPER.length(), path).split(",")) {
+            if (!written.isBlank()) {
+                Matcher server = SERVER.matcher(written.strip());
+                require(server.matches(), error);
+                servers.add(server.group() + (server.group(1) == null ? ZOOKEEPER_PORT : ""));
+            }
+        }
+        require(!servers.isEmpty() && url.substring(path).matches("\\S*"), error);
+        return ZOOKEEPER + String.join(",", servers) + url.substring(path);
     }
 
     Optional<Path> rocksDb() {

@@ -26,7 +26,10 @@ final class RocksDbCopy {
     /** Blocks until all metadata is copied. */
     static void create(Path source, Path target) throws LogException {
         if (!Files.isRegularFile(source.resolve("CURRENT"))) {
-            throw new LogRefused("no RocksDB metadata found in " + source + ": correct the path", null);
+            throw new LogRefused(
+                    "no RocksDB metadata found in " + source
+                            + ": correct the path. As in Pulsar, rocksdb://a/b means /a/b, and rocksdb:a/b is relative",
+                    null);
         }
         RocksDB.loadLibrary();
         try (Options options = new Options().setCreateIfMissing(true);

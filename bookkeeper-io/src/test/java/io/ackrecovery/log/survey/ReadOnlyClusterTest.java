@@ -256,7 +256,7 @@ class ReadOnlyClusterTest {
 
     @Test
     void rejectsMalformedUrls() {
-        for (String url : List.of("", "localhost", "http://localhost:2181", "zk:", "zk:localhost", "rocksdb:")) {
+        for (String url : List.of("", "localhost", "http://localhost:2181", "zk:", "zk:localhost:port", "rocksdb:")) {
             assertThatThrownBy(() -> ClusterAddress.of(url))
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContaining("must be zk:HOST:PORT");

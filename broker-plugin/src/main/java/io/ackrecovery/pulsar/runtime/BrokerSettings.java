@@ -16,17 +16,12 @@ import io.ackrecovery.supervisor.settings.SettingsBinder;
 import io.ackrecovery.supervisor.settings.SettingsBinder.Bounds;
 import io.ackrecovery.supervisor.settings.SettingsBinder.Section;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.function.Function;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import org.apache.commons.lang3.StringUtils;
 
 /**
  * The plug-in's settings. Properties of broker.conf that begin with {@code ackRecovery} override embedded.conf, which overrides the
@@ -50,8 +45,6 @@ public record BrokerSettings(
         boolean replayOnly,
         boolean keepIdleLogsClosed) {
 
-    private static final String ROOT = "ack-recovery";
-    private static final String PREFIX = "ackRecovery";
     private static final Pattern KEY = Pattern.compile("ack-recovery(\\.[a-z-]+)+");
 
     /**
@@ -60,9 +53,15 @@ public record BrokerSettings(
      * @throws IllegalArgumentException naming the key, if it is unknown or its value has the wrong type or is out of bounds
      */
     static BrokerSettings read(Properties brokerConf, boolean batchReads) {
+        return read(brokerConf, batchReads, warning -> {});
+    }
+
+    /** @param warnings receives a line for each property that may not have the intended effect */
+    static BrokerSettings read(Properties brokerConf, boolean batchReads, Consumer<String> warnings) {
         ClassLoader own = BrokerSettings.class.getClassLoader();
         Config defaults = ConfigFactory.defaultReferenceUnresolved(own);
-        Config config = ConfigFactory.parseMap(overrides(brokerConf, defaults), "broker.conf")
+        Config config = new BrokerProperties(defaults, warnings)
+                .read(brokerConf)
                 .withFallback(
                         ConfigFactory.parseMap(batchReads ? Map.of() : Map.of("ack-recovery.log.batch-reads", false)))
                 .withFallback(ConfigFactory.parseResources(BrokerSettings.class, "embedded.conf"))
@@ -127,33 +126,6 @@ public record BrokerSettings(
     Config supervisorConfig() {
         return ConfigFactory.parseResources(BrokerSettings.class, "supervisor.conf")
                 .withFallback(config);
-    }
-
-    private static Map<String, String> overrides(Properties brokerConf, Config defaults) {
-        Map<String, String> keys = defaults.getConfig(ROOT).entrySet().stream()
-                .map(entry -> ROOT + "." + entry.getKey())
-                .collect(Collectors.toMap(SettingsBinder::camelCase, Function.identity()));
-        Map<String, String> overrides = new TreeMap<>();
-        for (String name : brokerConf.stringPropertyNames()) {
-            if (name.startsWith(PREFIX)) {
-                String key = keys.get(name);
-                if (key == null) {
-                    throw new IllegalArgumentException(
-                            "broker.conf: %s is not a setting of Ack Recovery; the most similar one is %s"
-                                    .formatted(name, mostSimilar(name, keys.keySet())));
-                }
-                overrides.put(key, brokerConf.getProperty(name).trim());
-            }
-        }
-        return overrides;
-    }
-
-    @SuppressWarnings("deprecation") // The replacement is in a library that the plug-in does not need otherwise.
-    private static String mostSimilar(String name, Set<String> names) {
-        return Collections.min(
-                names,
-                Comparator.comparingInt((String other) -> StringUtils.getLevenshteinDistance(name, other))
-                        .thenComparing(Comparator.naturalOrder()));
     }
 
     /** Omits {@link #config}, which contains the password of the key stores. */

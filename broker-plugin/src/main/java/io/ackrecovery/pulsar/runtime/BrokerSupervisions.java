@@ -74,7 +74,11 @@ public final class BrokerSupervisions {
         if (broker.getState() == PulsarService.State.Closed) {
             throw new IllegalStateException("The broker is closed");
         }
-        BrokerSettings settings = settings(broker.getConfiguration());
+        ServiceConfiguration conf = broker.getConfiguration();
+        BrokerSettings settings = BrokerSettings.read(
+                conf.getProperties(),
+                conf.isBookkeeperUseV2WireProtocol(),
+                warning -> LOG.warn("Check this setting: {}", warning));
         BrokerSupervision supervision = new BrokerSupervision(settings, broker);
         supervision.watch(settings.watchInterval(), () -> {
             PulsarService.State state = broker.getState();

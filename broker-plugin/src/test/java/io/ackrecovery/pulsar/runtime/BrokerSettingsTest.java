@@ -59,8 +59,8 @@ class BrokerSettingsTest {
     @ParameterizedTest
     @CsvSource({
         "ackRecoveryStoreOpenTimout, ackRecoveryStoreOpenTimeout",
-        "ackRecovery.store.openTimeout, ackRecoveryStoreOpenTimeout",
-        "ackRecoverySkipLostdata, ackRecoverySkipLostData",
+        "ackRecovery.store.openTimout, ackRecoveryStoreOpenTimeout",
+        "ackRecoverySkipLost, ackRecoverySkipLostData",
     })
     void rejectsAnUnknownNameAndProposesASimilarOne(String name, String similar) {
         brokerConf.setProperty(name, "7s");

@@ -2,13 +2,12 @@ package io.ackrecovery.cli;
 
 import io.ackrecovery.log.survey.ClusterAddress;
 import io.ackrecovery.log.survey.ReadOnlyCluster;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Properties;
 import java.util.function.Supplier;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Options of all commands that connect to a Pulsar cluster. */
@@ -37,6 +36,9 @@ public final class PulsarClusterOptions {
             description = "Timeout for connecting to the metadata store, 1s to 10m.")
     private Duration connectTimeout;
 
+    @Mixin
+    private LegacyOptions legacy;
+
     public boolean isGiven() {
         return brokerConf != null || metadataUrl != null;
     }
@@ -53,24 +55,15 @@ public final class PulsarClusterOptions {
         if (connectTimeout.toSeconds() < 1 || connectTimeout.toMinutes() > 10) {
             throw CommandFailed.usage("--connect-timeout " + connectTimeout.toSeconds() + "s: must be from 1s to 10m");
         }
-        Properties conf = brokerConf == null ? new Properties() : read(brokerConf);
+        Properties conf = brokerConf == null ? new Properties() : BrokerConfFile.read(brokerConf);
+        legacy.applyTo(conf, brokerConf == null ? System.getenv() : Map.of());
         if (metadataUrl != null) {
             validate("--metadata-url:", () -> ClusterAddress.of(metadataUrl));
             conf.setProperty("metadataStoreUrl", metadataUrl);
+        } else {
+            BrokerConfFile.addStandaloneMetadata(brokerConf, conf);
         }
         return validate("--broker-conf " + brokerConf + ":", () -> ClusterAddress.of(conf, connectTimeout));
-    }
-
-    private static Properties read(Path file) {
-        Properties conf = new Properties();
-        try (InputStream in = Files.newInputStream(file)) {
-            conf.load(in);
-            return conf;
-        } catch (IOException e) {
-            throw CommandFailed.usage("--broker-conf " + file + ": must be a readable file");
-        } catch (IllegalArgumentException e) {
-            throw CommandFailed.usage("--broker-conf " + file + ": " + e.getMessage());
-        }
     }
 
     private static ClusterAddress validate(String option, Supplier<ClusterAddress> address) {

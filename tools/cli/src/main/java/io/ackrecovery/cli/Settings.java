@@ -3,16 +3,18 @@ package io.ackrecovery.cli;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigParseOptions;
+import com.typesafe.config.ConfigValue;
 import io.ackrecovery.store.RecoverySettings;
 import io.ackrecovery.supervisor.cluster.ClusterPreflight;
 import io.ackrecovery.supervisor.cluster.ClusterSettings;
-import java.nio.file.Files;
+import io.ackrecovery.supervisor.settings.GivenSettings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Loads the settings of a command. Sources by precedence: {@code --set}, {@code --config FILE}, system properties, defaults of the
@@ -20,6 +22,7 @@ import java.util.stream.Collectors;
  */
 public final class Settings {
 
+    private static final Logger LOG = LoggerFactory.getLogger(Settings.class);
     private static final String SECTION = "ack-recovery";
     private static final String ROOT = SECTION + ".";
     private static final Set<String> TOP_LEVEL = Set.of(SECTION, "pekko");
@@ -43,12 +46,17 @@ public final class Settings {
         Config explicit = parseOverrides(overrides).withFallback(fromFile(file));
         Config reference = ConfigFactory.defaultReferenceUnresolved();
         try {
-            Config all = explicit.withFallback(ConfigFactory.defaultOverrides())
-                    .withFallback(defaults)
-                    .withFallback(WITHOUT_HOOKS)
-                    .withFallback(reference)
+            Config base = defaults.withFallback(WITHOUT_HOOKS).withFallback(reference);
+            Config raw = explicit.withFallback(ConfigFactory.defaultOverrides())
+                    .withFallback(base)
                     .resolve();
-            rejectUnknownKeys(all, reference.resolve());
+            Config known = reference.resolve();
+            Config standard = base.resolve().withOnlyPath(SECTION);
+            Config all = new GivenSettings(known, key -> key, warning -> LOG.warn("Check this setting: {}", warning))
+                    .clean(given(raw, standard))
+                    .withFallback(standard)
+                    .withFallback(raw.withoutPath(SECTION));
+            rejectUnknownKeys(all, known);
             return all;
         } catch (ConfigException e) {
             throw CommandFailed.usage(e.getMessage());
@@ -90,6 +98,16 @@ public final class Settings {
         }
     }
 
+    /** Our settings that come from another source than the defaults. */
+    private static Map<String, ConfigValue> given(Config all, Config defaults) {
+        return all.withOnlyPath(SECTION).entrySet().stream()
+                .filter(setting -> !defaults.hasPath(setting.getKey())
+                        || !defaults.getValue(setting.getKey())
+                                .origin()
+                                .equals(setting.getValue().origin()))
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+    }
+
     private static Config parseOverrides(List<String> overrides) {
         Config config = ConfigFactory.empty();
         for (String override : overrides) {
@@ -119,14 +137,8 @@ public final class Settings {
         if (file == null) {
             return ConfigFactory.empty();
         }
-        String option = "--config " + file;
-        if (Files.isDirectory(file) || !Files.isReadable(file)) {
-            throw CommandFailed.usage(option + ": must be a readable file");
-        }
         try {
-            Config config = ConfigFactory.parseFile(
-                    file.toFile(),
-                    ConfigParseOptions.defaults().setAllowMissing(false).setOriginDescription(option));
+            Config config = SettingsFile.parse(file);
             config.root().forEach((section, value) -> {
                 if (!TOP_LEVEL.contains(section)) {
                     throw CommandFailed.usage(

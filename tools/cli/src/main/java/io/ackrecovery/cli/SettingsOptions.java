@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import picocli.CommandLine.Help.Visibility;
 import picocli.CommandLine.Option;
 
@@ -35,5 +36,11 @@ public final class SettingsOptions {
     /** Loads the settings, see {@link Settings#load}. */
     public Config load(Config defaults) {
         return Settings.load(config, set, defaults);
+    }
+
+    /** @param options KEY=VALUE pairs from other options; they override the file, and {@code --set} overrides them */
+    public Config load(Config defaults, List<String> options) {
+        return Settings.load(
+                config, Stream.concat(options.stream(), set.stream()).toList(), defaults);
     }
 }

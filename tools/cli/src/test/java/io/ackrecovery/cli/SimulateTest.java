@@ -44,7 +44,7 @@ class SimulateTest {
         assertThat(result.get("permitLimit").asInt()).isEqualTo(2 * (32 + 16));
         assertThat(result.get("policies").get(0).fieldNames())
                 .toIterable()
-                .containsExactly(
+                .containsExactlyInAnyOrder(
                         "policy",
                         "asWanted",
                         "reads",
@@ -58,7 +58,9 @@ class SimulateTest {
                         "secondsToRecover",
                         "reappliedEntries",
                         "blockedBystanders",
-                        "brokenInvariants");
+                        "brokenInvariants",
+                        "mostFailedOfOneStore",
+                        "recoveredStores");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.ackrecovery.cli.demo;
 
+import io.ackrecovery.cli.LegacyFields;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +26,8 @@ record DemoResult(
         int failedAttempts,
         int restartedLogs,
         List<String> complaints,
-        List<LogResult> logs) {
+        List<LogResult> logs)
+        implements LegacyFields.OfDemo {
 
     private static final int VERSION = 1;
 

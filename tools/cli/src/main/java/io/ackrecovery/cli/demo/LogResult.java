@@ -1,5 +1,6 @@
 package io.ackrecovery.cli.demo;
 
+import io.ackrecovery.cli.LegacyFields;
 import io.ackrecovery.log.MalformedEntry;
 import io.ackrecovery.supervisor.status.Gap;
 import java.util.HexFormat;
@@ -32,7 +33,8 @@ record LogResult(
         String cause,
         String entryBytes,
         String next,
-        String complaint) {
+        String complaint)
+        implements LegacyFields.OfDemoLog {
 
     static final int MAX_BYTES = 1_024;
 

@@ -1,15 +1,13 @@
 package io.ackrecovery.cli.inspect;
 
 import io.ackrecovery.cli.CommandFailed;
+import io.ackrecovery.cli.TextFile;
 import io.ackrecovery.log.LogEntry;
 import io.ackrecovery.log.LogPosition;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.nio.charset.MalformedInputException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
+import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -23,6 +21,7 @@ import java.util.regex.Pattern;
  */
 final class RawEntries {
 
+    private static final int MAX_BYTES = 64 * TextFile.MIB;
     private static final Pattern PLAIN = Pattern.compile("(\\d{1,18}):(\\d{1,18})(?:\\s+((?:[0-9a-fA-F]{2})+))?");
     private static final Pattern SHELL_ENTRY = Pattern.compile(".*\\bLid=L?(\\d{1,18}),\\s*Eid=(\\d{1,18})\\b.*");
     private static final Pattern SHELL_BYTES =
@@ -43,15 +42,10 @@ final class RawEntries {
      */
     static List<LogEntry> read(Path file) {
         RawEntries read = new RawEntries(file);
-        try {
-            List<String> lines = Files.readAllLines(file, StandardCharsets.UTF_8);
-            for (int i = 0; i < lines.size(); i++) {
-                read.parse(lines.get(i), i + 1);
-            }
-        } catch (MalformedInputException e) {
-            throw CommandFailed.usage("--file " + file + ": not a text file");
-        } catch (IOException e) {
-            throw CommandFailed.usage("--file " + file + ": must be a readable file");
+        Iterator<String> lines =
+                TextFile.read("--file", file, MAX_BYTES).lines().iterator();
+        for (int number = 1; lines.hasNext(); number++) {
+            read.parse(lines.next(), number);
         }
         if (read.entries.isEmpty()) {
             throw CommandFailed.usage("--file " + file + ": contains no entries");
@@ -75,7 +69,7 @@ final class RawEntries {
             entries.get(shellEntry)
                     .writeBytes(
                             HexFormat.ofDelimiter(" ").parseHex(bytes.group(1).strip()));
-        } else if (!line.isBlank() && !line.startsWith("#")) {
+        } else if (!line.isBlank() && !line.strip().startsWith("#")) {
             throw CommandFailed.usage("--file " + file + ": line " + number
                     + " is neither 'LEDGER:ENTRY HEX' nor output of 'bookkeeper shell readledger -m -ef hex'");
         }

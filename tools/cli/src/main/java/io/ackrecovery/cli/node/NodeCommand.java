@@ -11,20 +11,19 @@ import io.ackrecovery.cli.OnInterrupt;
 import io.ackrecovery.cli.PulsarClusterOptions;
 import io.ackrecovery.cli.Settings;
 import io.ackrecovery.cli.SettingsOptions;
+import io.ackrecovery.cli.TextFile;
 import io.ackrecovery.cli.demo.EmbeddedDemo;
 import io.ackrecovery.log.survey.ClusterAddress;
 import io.ackrecovery.log.survey.LogFilter;
 import io.ackrecovery.log.survey.ReadOnlyCluster;
 import io.ackrecovery.store.PendingAckRecovery;
 import io.ackrecovery.store.RecoverySettings;
-import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HexFormat;
-import java.util.Map;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -62,6 +61,7 @@ public final class NodeCommand implements Callable<Integer> {
     private static final Duration BATCH_DELAY = Duration.ofMillis(150);
     private static final int MAX_OUTAGE_SECONDS = 3600;
     private static final int TOKEN_BYTES = 16;
+    private static final int MAX_TOKEN_FILE_BYTES = 64 * TextFile.KIB;
 
     @Spec
     private CommandSpec spec;
@@ -116,7 +116,7 @@ public final class NodeCommand implements Callable<Integer> {
         }
         LogFilter logFilter = filter.filter();
         Optional<ClusterAddress> address = embedded ? Optional.empty() : Optional.of(cluster.address());
-        Config loaded = settingsOptions.load(defaults());
+        Config loaded = settings();
         RecoverySettings recovery = validate(loaded);
         if (settingsOptions.isVerbose()) {
             Logging.verbose();
@@ -158,7 +158,7 @@ public final class NodeCommand implements Callable<Integer> {
                     () -> CompletableFuture.completedFuture(demo.names()),
                     log -> new PendingAckRecovery(log, new PacedTarget(BATCH_DELAY)),
                     demo::subscription);
-            return serve(loaded, watched, "The token for commands is " + token);
+            return serve(loaded, watched, tokenFile == null ? "The token for commands is " + token : "");
         }
     }
 
@@ -201,18 +201,26 @@ public final class NodeCommand implements Callable<Integer> {
                 ack-recovery.supervisor.max-permits = 8
                 ack-recovery.http.token = "%s"
                 """.formatted(newToken());
-        Config tokenSetting = tokenFile == null
-                ? ConfigFactory.empty()
-                : ConfigFactory.parseMap(Map.of("ack-recovery.http.token", readToken()), "--token-file");
-        return tokenSetting.withFallback(ConfigFactory.parseString(embeddedDefaults));
+        return ConfigFactory.parseString(embeddedDefaults);
+    }
+
+    Config settings() {
+        return settingsOptions.load(
+                defaults(), tokenFile == null ? List.of() : List.of("ack-recovery.http.token=" + readToken()));
     }
 
     private String readToken() {
-        try {
-            return Files.readString(tokenFile).lines().findFirst().orElse("").strip();
-        } catch (IOException e) {
-            throw CommandFailed.usage("--token-file " + tokenFile + ": must be a readable file");
+        String source = "--token-file " + tokenFile;
+        String token = TextFile.read("--token-file", tokenFile, MAX_TOKEN_FILE_BYTES)
+                .strip()
+                .lines()
+                .findFirst()
+                .orElseThrow(() -> CommandFailed.usage(source + ": is empty; to disable commands, omit the option"))
+                .strip();
+        if (!ServerSettings.TOKEN.matcher(token).matches()) {
+            throw CommandFailed.usage(source + ": the first line must be 16 to 256 visible ASCII characters");
         }
+        return token;
     }
 
     private static String newToken() {

@@ -17,7 +17,7 @@ record ServerSettings(
         String token,
         @Bounds(min = "1", max = "10000") int maxConnections,
         @Bounds(min = "1KiB", max = "64KiB") int maxHeaderBytes) {
-    private static final Pattern TOKEN = Pattern.compile("[!-~]{16,256}");
+    static final Pattern TOKEN = Pattern.compile("[!-~]{16,256}");
 
     ServerSettings {
         SettingsBinder.check(ServerSettings.class, bindAddress, port, token, maxConnections, maxHeaderBytes);

@@ -1,5 +1,6 @@
 package io.ackrecovery.cli.simulate;
 
+import io.ackrecovery.cli.LegacyFields;
 import java.util.List;
 
 /**
@@ -17,7 +18,8 @@ record Comparison(
         long outageSeconds,
         long seed,
         int permitLimit,
-        List<PolicyResult> policies) {
+        List<PolicyResult> policies)
+        implements LegacyFields.OfSimulation {
 
     private static final int VERSION = 1;
 

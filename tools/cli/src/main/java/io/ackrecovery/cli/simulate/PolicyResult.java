@@ -1,5 +1,6 @@
 package io.ackrecovery.cli.simulate;
 
+import io.ackrecovery.cli.LegacyFields;
 import io.ackrecovery.simulation.Figures;
 import io.ackrecovery.simulation.Policy;
 import io.ackrecovery.simulation.Scenario;
@@ -30,7 +31,8 @@ record PolicyResult(
         Double secondsToRecover,
         long reappliedEntries,
         int blockedBystanders,
-        List<String> brokenInvariants) {
+        List<String> brokenInvariants)
+        implements LegacyFields.OfPolicy {
 
     private static final double MILLIS = 1_000.0;
 

@@ -21,7 +21,7 @@ class DemoResultTest {
 
         assertThat(document.fieldNames())
                 .toIterable()
-                .containsExactly(
+                .containsExactlyInAnyOrder(
                         "version",
                         "asWanted",
                         "logCount",
@@ -34,7 +34,11 @@ class DemoResultTest {
                         "failedAttempts",
                         "restartedLogs",
                         "complaints",
-                        "logs");
+                        "logs",
+                        "storeCount",
+                        "entriesPerStore",
+                        "restartedStores",
+                        "stores");
         assertThat(document.get("logs").get(0).fieldNames())
                 .toIterable()
                 .containsExactly(
@@ -51,10 +55,21 @@ class DemoResultTest {
                         "cause",
                         "entryBytes",
                         "next",
-                        "complaint");
+                        "complaint",
+                        "fate");
         assertThat(document.get("logs").get(0).get("gaps").get(0).fieldNames())
                 .toIterable()
                 .containsExactly("where", "entries");
+    }
+
+    @Test
+    void jsonHasTheFormerFieldsWithTheirValues() throws Exception {
+        JsonNode document = json(DemoResult.of(WITH_OUTAGE, List.of(healthy(2, "")), 3, null));
+
+        assertThat(document.get("storeCount").asInt()).isEqualTo(5);
+        assertThat(document.get("entriesPerStore").asInt()).isEqualTo(100);
+        assertThat(document.get("restartedStores").asInt()).isEqualTo(1);
+        assertThat(document.at("/stores/0/fate").asText()).isEqualTo("healthy");
     }
 
     @Test

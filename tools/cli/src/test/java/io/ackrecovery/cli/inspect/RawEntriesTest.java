@@ -93,7 +93,7 @@ class RawEntriesTest {
     void rejectsABinaryFile() throws Exception {
         Path file = Files.write(folder.resolve("binary"), new byte[] {(byte) 0xff, (byte) 0xfe, 0});
 
-        assertThatThrownBy(() -> RawEntries.read(file)).hasMessageContaining("not a text file");
+        assertThatThrownBy(() -> RawEntries.read(file)).hasMessageContaining("save it as UTF-8");
         assertThatThrownBy(() -> RawEntries.read(folder)).hasMessageContaining("must be a readable file");
     }
 }

@@ -1,0 +1,99 @@
+package io.ackrecovery.supervisor.settings;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigList;
+import com.typesafe.config.ConfigObject;
+import com.typesafe.config.ConfigValue;
+import com.typesafe.config.ConfigValueFactory;
+import com.typesafe.config.ConfigValueType;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * Prepares settings as people write them for {@link SettingsBinder}. Letter case, quotes and spaces do not matter in
+ * values other than texts, an empty value means the default, and former keys are translated.
+ *
+ * @param reference the default of each setting, which shows its type
+ * @param naming turns a key into its name in messages
+ * @param warnings receives what may not have the intended effect; never the value of a text, which can be a secret
+ */
+public record GivenSettings(Config reference, UnaryOperator<String> naming, Consumer<String> warnings) {
+
+    private static final Pattern DURATION = Pattern.compile("\\d+(ms|s|m|h|d)");
+    private static final Pattern NUMBER = Pattern.compile("\\+?\\d+(\\.\\d*)?");
+    private static final Pattern SIZE = Pattern.compile("([\\d.]+) *([kmg])(i?)b");
+    private static final Pattern QUOTED = Pattern.compile("^([\"'])(.*)\\1$");
+
+    /** The keys that an earlier version had. {@link #clean} accepts them. */
+    public static Set<String> formerKeys() {
+        return LegacySettings.keys();
+    }
+
+    /** Unknown keys and invalid values are kept, for the caller to reject. */
+    public Config clean(Map<String, ConfigValue> given) {
+        LegacySettings legacy = new LegacySettings(reference, naming, warnings);
+        Config clean = ConfigFactory.empty();
+        for (Map.Entry<String, ConfigValue> setting : legacy.translate(given).entrySet()) {
+            Optional<ConfigValue> value = clean(setting.getKey(), setting.getValue());
+            if (value.isPresent()) {
+                clean = clean.withValue(setting.getKey(), value.get());
+            }
+        }
+        return legacy.withFormerDefaults(clean);
+    }
+
+    private Optional<ConfigValue> clean(String key, ConfigValue value) {
+        if (!reference.hasPath(key) || reference.getValue(key) instanceof ConfigObject) {
+            return Optional.of(value);
+        }
+        String text = text(value);
+        String standard = text(reference.getValue(key));
+        if (text.isBlank() || text.equals("\"\"")) {
+            return standard.isEmpty() ? Optional.of(with(value, "")) : Optional.empty();
+        }
+        boolean isDuration = DURATION.matcher(standard).matches();
+        boolean isSize = key.endsWith("-bytes");
+        if (!isDuration && !isSize && reference.getValue(key).valueType() == ConfigValueType.STRING) {
+            return Optional.of(with(value, text));
+        }
+        String plain = QUOTED.matcher(text.replaceAll("\\h", " ").strip())
+                .replaceFirst("$2")
+                .toLowerCase(Locale.ROOT);
+        if (isDuration && NUMBER.matcher(plain).matches()) {
+            warnings.accept("%1$s=%2$s has no unit and is read as %2$s milliseconds; write %2$sms or %2$ss"
+                    .formatted(naming.apply(key), plain));
+        }
+        return Optional.of(with(value, isSize ? size(plain) : plain));
+    }
+
+    private static String text(ConfigValue value) {
+        if (value instanceof ConfigList list) {
+            return list.stream().map(GivenSettings::text).collect(Collectors.joining(","));
+        }
+        // Only getString keeps a number as it was written, such as a token with leading zeros.
+        return value.valueType() == ConfigValueType.NUMBER
+                ? value.atKey("number").getString("number")
+                : String.valueOf(value.unwrapped());
+    }
+
+    /** HOCON knows one spelling of each unit: kB, MB, KiB, MiB. */
+    private static String size(String lowerCase) {
+        Matcher size = SIZE.matcher(lowerCase.endsWith("i") ? lowerCase + "b" : lowerCase);
+        if (!size.matches()) {
+            return lowerCase;
+        }
+        return size.group(1) + (size.group(2).toUpperCase(Locale.ROOT) + size.group(3) + "B").replace("KB", "kB");
+    }
+
+    private static ConfigValue with(ConfigValue value, String text) {
+        return ConfigValueFactory.fromAnyRef(text).withOrigin(value.origin());
+    }
+}

@@ -1,0 +1,88 @@
+package io.ackrecovery.cli;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigIncludeContext;
+import com.typesafe.config.ConfigIncluder;
+import com.typesafe.config.ConfigIncluderFile;
+import com.typesafe.config.ConfigObject;
+import com.typesafe.config.ConfigParseOptions;
+import com.typesafe.config.ConfigUtil;
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Parses the file of {@code --config}. The files that it includes are read by {@link TextFile} too. */
+final class SettingsFile implements ConfigIncluder, ConfigIncluderFile {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SettingsFile.class);
+    private static final int MAX_BYTES = TextFile.MIB;
+    private static final int MAX_DEPTH = 20;
+    private static final List<String> EXTENSIONS = List.of("", ".conf", ".json", ".properties");
+
+    private final Path file;
+    private final int depth;
+
+    private SettingsFile(Path file, int depth) {
+        this.file = file;
+        this.depth = depth;
+    }
+
+    /** @throws ConfigException naming file and line, if the syntax is wrong */
+    static Config parse(Path file) {
+        return parse(file, 0);
+    }
+
+    private static Config parse(Path file, int depth) {
+        if (depth > MAX_DEPTH) {
+            throw CommandFailed.usage("--config " + file + ": includes form a cycle, or are deeper than " + MAX_DEPTH);
+        }
+        return ConfigFactory.parseString(
+                TextFile.read("--config", file, MAX_BYTES),
+                ConfigParseOptions.defaults()
+                        .setSyntaxFromFilename(file.toString())
+                        .setOriginDescription("--config " + file)
+                        .setIncluder(new SettingsFile(file, depth)));
+    }
+
+    @Override
+    public ConfigObject include(ConfigIncludeContext context, String name) {
+        if (name.matches("(file|https?|jar):.*")) {
+            return ConfigFactory.parseString("include " + ConfigUtil.quoteString(name))
+                    .root();
+        }
+        return include(context, file.resolveSibling(name));
+    }
+
+    @Override
+    public ConfigObject includeFile(ConfigIncludeContext context, File included) {
+        return include(context, included.toPath());
+    }
+
+    private ConfigObject include(ConfigIncludeContext context, Path included) {
+        return EXTENSIONS.stream()
+                .map(extension -> Path.of(included + extension))
+                .filter(Files::isRegularFile)
+                .map(found -> parse(found, depth + 1))
+                .reduce(Config::withFallback)
+                .orElseGet(() -> missing(context, included))
+                .root();
+    }
+
+    private Config missing(ConfigIncludeContext context, Path included) {
+        String message = "--config " + file + ": the included file " + included + " does not exist";
+        if (!context.parseOptions().getAllowMissing()) {
+            throw CommandFailed.usage(message);
+        }
+        LOG.warn("Check this setting: {}", message);
+        return ConfigFactory.empty();
+    }
+
+    @Override
+    public ConfigIncluder withFallback(ConfigIncluder fallback) {
+        return this;
+    }
+}

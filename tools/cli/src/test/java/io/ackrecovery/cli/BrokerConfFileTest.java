@@ -1,0 +1,104 @@
+package io.ackrecovery.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ackrecovery.log.survey.ClusterAddress;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.apache.pulsar.metadata.api.MetadataStoreConfig;
+import org.apache.pulsar.metadata.api.MetadataStoreFactory;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
+
+/** Only parses addresses. */
+class BrokerConfFileTest {
+
+    @AutoClose
+    private final Warnings warnings = new Warnings();
+
+    @TempDir
+    private Path folder;
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            zk:a:1, b:2        | zk:a:1,b:2
+            a , b:2,/pulsar    | zk:a:2181,b:2/pulsar
+            zk:[::1]:1,[::1]   | zk:[::1]:1,[::1]:2181
+            rocksdb:/My Data/m | rocksdb:/My Data/m
+            """)
+    void readsTheAddressFormsOfPulsar(String written, String read) throws IOException {
+        assertThat(read("\uFEFFmetadataStoreUrl = " + written + " \r\n").metadataUrl())
+                .isEqualTo(read);
+    }
+
+    @Test
+    void decodesAPasswordAsABrokerDoes() throws IOException {
+        assertThat(read("metadataStoreUrl=a\nmanagedLedgerPassword=ü").ledgerPassword())
+                .isEqualTo("Ã¼");
+    }
+
+    @Test
+    void relativePathsStartInTheFolderOfPulsar() throws IOException {
+        Path metadata = Files.createDirectories(folder.resolve("my/metadata"));
+        Path settings = Files.createFile(folder.resolve("my/store.conf"));
+
+        ClusterAddress address = read("metadataStoreUrl=rocksdb:my/metadata\nmetadataStoreConfigPath=my/store.conf");
+
+        assertThat(address.metadataUrl()).isEqualTo("rocksdb:" + metadata);
+        assertThat(address.metadataSettings()).contains(settings);
+    }
+
+    @Test
+    void aPathAfterTwoSlashesIsAbsoluteAsInPulsar() throws Exception {
+        Path metadata = folder.resolve("metadata");
+        String url = "rocksdb://" + metadata.getRoot().relativize(metadata);
+        MetadataStoreFactory.create(url, MetadataStoreConfig.builder().build()).close();
+
+        assertThat(metadata.resolve("CURRENT")).exists();
+        assertThatThrownBy(() -> PulsarClusterOptions.connect(read("metadataStoreUrl=" + url + "2")))
+                .hasMessageContainingAll("found in " + metadata + "2", "rocksdb:a/b is relative");
+    }
+
+    @Test
+    void findsTheMetadataOfAStandalone() throws IOException {
+        String standalone = "metadataStoreUrl=\nclusterName=standalone";
+        Path metadata = folder.resolve("data/metadata");
+        assertThatThrownBy(() -> read(standalone))
+                .hasMessageEndingWith(metadata + "; name its folder with --metadata-url rocksdb:PATH");
+
+        Files.createDirectories(metadata);
+
+        assertThat(read(standalone).metadataUrl()).isEqualTo("rocksdb:" + metadata);
+    }
+
+    @Test
+    void namesTheSettingsOfThePluginThatItDoesNotUse() throws IOException {
+        read("metadataStoreUrl=a\nackRecoveryClusterTlsPassword=hush");
+
+        assertThat(warnings.lines())
+                .singleElement()
+                .asString()
+                .contains("ackRecoveryClusterTlsPassword")
+                .doesNotContain("hush");
+    }
+
+    private ClusterAddress read(String text) throws IOException {
+        Path file = Files.createDirectories(folder.resolve("conf")).resolve("broker.conf");
+        return address("--broker-conf=" + Files.writeString(file, text));
+    }
+
+    static ClusterAddress address(String... args) {
+        PulsarClusterOptions options = new PulsarClusterOptions();
+        new CommandLine(options)
+                .registerConverter(Duration.class, new TimeSpan())
+                .parseArgs(args);
+        return options.address();
+    }
+}

@@ -1,0 +1,87 @@
+package io.ackrecovery.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.ackrecovery.admin.AdminSettings;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class SettingsFileTest {
+
+    @AutoClose
+    private final Warnings warnings = new Warnings();
+
+    @TempDir
+    private Path folder;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE"})
+    void readsValuesAsPeopleWriteThem(Charset encoding) throws IOException {
+        Config loaded = load(Files.writeString(folder.resolve("my.conf"), """
+                \uFEFF# Grüße\rack-recovery.skip-lost-data = True\r
+                ack-recovery.store.open-timeout = 30
+                ack-recovery.store.read-timeout = ""
+                ack-recovery.cluster.seed-nodes = ["a:1", "b:2"]
+                ack-recovery.cluster.tls.password = "'Ab' "
+                ack-recovery.http.token = 0012345678901234
+                """, encoding));
+
+        assertThat(Settings.recovery(loaded).skipLostData()).isTrue();
+        assertThat(Settings.recovery(loaded).store().readTimeout()).hasSeconds(30);
+        assertThat(loaded.getString("ack-recovery.cluster.seed-nodes")).isEqualTo("a:1,b:2");
+        assertThat(loaded.getString("ack-recovery.cluster.tls.password")).isEqualTo("'Ab' ");
+        assertThat(loaded.getString("ack-recovery.http.token")).isEqualTo("0012345678901234");
+        assertThat(warnings.lines())
+                .singleElement()
+                .asString()
+                .contains("ack-recovery.store.open-timeout=30 has no unit and is read as 30 milliseconds");
+    }
+
+    @Test
+    void includesFilesBesideItAndNamesAMissingOne() throws IOException {
+        Files.writeString(folder.resolve("more.properties"), "\uFEFFack-recovery.cluster.seed-nodes=a:1");
+
+        assertThat(load("include \"more\"\ninclude \"none.conf\"").getString("ack-recovery.cluster.seed-nodes"))
+                .isEqualTo("a:1");
+        assertThat(warnings.lines()).singleElement().asString().endsWith("none.conf does not exist");
+        assertThatThrownBy(() -> load("include required(\"none.conf\")")).hasMessageEndingWith("does not exist");
+        assertThatThrownBy(() -> load("include \"my.conf\""))
+                .isInstanceOf(CommandFailed.class)
+                .hasMessageContaining("cycle");
+    }
+
+    @Test
+    void readsEveryFormerSetting() {
+        Config loaded = Settings.load(
+                Path.of("src/test/resources/former-settings.conf"),
+                List.of("ack-recovery.http.max-scan=7"),
+                ConfigFactory.empty());
+
+        assertThat(AdminSettings.create(loaded).maxScan()).isEqualTo(7);
+        assertThat(Settings.cluster(loaded).governor().fallbackPermits()).isEqualTo(1);
+        assertThat(loaded.getInt("ack-recovery.http.max-connections")).isEqualTo(256);
+        assertThat(warnings.lines())
+                .hasSize(18)
+                .contains(
+                        "Check this setting: ack-recovery.http.max-scan is deprecated; use ack-recovery.api.max-scan");
+    }
+
+    private Config load(String text) throws IOException {
+        return load(Files.writeString(folder.resolve("my.conf"), text));
+    }
+
+    private static Config load(Path file) {
+        return Settings.load(file, List.of(), ConfigFactory.empty());
+    }
+}
