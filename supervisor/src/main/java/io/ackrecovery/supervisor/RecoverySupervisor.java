@@ -110,8 +110,13 @@ public final class RecoverySupervisor {
         }
 
         /** A recovery that is not urgent. */
-        public Recover(String id, R request, boolean skipAllowed, ActorRef<Outcome> replyTo) {
-            this(id, request, skipAllowed, false, replyTo);
+        public Recover(String id, R request, boolean skipAllowed, ActorRef<? super Outcome> replyTo) {
+            this(
+                    id,
+                    request,
+                    skipAllowed,
+                    false,
+                    Objects.requireNonNull(replyTo, "replyTo").unsafeUpcast());
         }
     }
 

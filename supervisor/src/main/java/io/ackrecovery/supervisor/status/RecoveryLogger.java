@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
  * Logs recoveries: a WARN for each failed attempt that is retried, an ERROR for each stop, a WARN for each partial and an INFO for each
  * complete recovery. During an outage the WARNs for attempts are rate-limited across all recoveries. Stack traces are logged at DEBUG.
  */
-public final class RecoveryLogger implements RecoveryObserver {
+public class RecoveryLogger implements RecoveryObserver {
     private final Logger log;
     private final LineLimit limit;
     private boolean outage;

@@ -39,6 +39,10 @@ public record Scenario(
     /** The time that {@link #outage} allows for recovery after the outage. */
     public static final Duration RECOVERY_LIMIT = Duration.ofMinutes(20);
 
+    /** @deprecated use {@link #RECOVERY_LIMIT} */
+    @Deprecated
+    public static final Duration PATIENCE = RECOVERY_LIMIT;
+
     /** When the bookies of {@link #outage} fail: most logs are open by then, and few have been read. */
     public static final Duration OUTAGE_BEGINS = Duration.ofMillis(10);
 
@@ -57,10 +61,23 @@ public record Scenario(
         if (ledgers > entries) {
             throw new IllegalArgumentException("ledgers must be at most entries = " + entries + ": " + ledgers);
         }
-        disasters = List.copyOf(disasters);
+        disasters = List.copyOf(disasters).stream().map(Scenario::current).toList();
         for (Disaster disaster : disasters) {
             requireTargetExists(disaster, logs, nodes, bookies);
         }
+    }
+
+    @SuppressWarnings("deprecation")
+    private static Disaster current(Disaster disaster) {
+        return disaster instanceof Disaster.Ordered former
+                ? new Disaster.OperatorCommand(former.store(), former.command(), former.at())
+                : disaster;
+    }
+
+    /** @deprecated use {@link #logs()} */
+    @Deprecated
+    public int stores() {
+        return logs;
     }
 
     private static void requireTargetExists(Disaster disaster, int logs, int nodes, int bookies) {

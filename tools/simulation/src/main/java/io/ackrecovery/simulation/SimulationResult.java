@@ -41,4 +41,10 @@ public record SimulationResult(
         }
         return this;
     }
+
+    /** @deprecated use {@link #finished} */
+    @Deprecated
+    public boolean atRest() {
+        return finished;
+    }
 }

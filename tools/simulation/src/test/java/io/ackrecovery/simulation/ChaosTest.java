@@ -22,7 +22,7 @@ class ChaosTest {
     void drawsDisastersOfEveryKind() {
         Stream<Class<?>> all = Stream.of(Disaster.class, Disaster.OfLog.class)
                 .flatMap(type -> Arrays.stream(type.getPermittedSubclasses()))
-                .filter(type -> !type.isInterface());
+                .filter(type -> !type.isInterface() && !type.isAnnotationPresent(Deprecated.class));
 
         assertThat(disasters.stream().<Class<?>>map(Disaster::getClass).distinct())
                 .containsExactlyInAnyOrder(all.toArray(Class<?>[]::new));
