@@ -19,6 +19,10 @@ import io.ackrecovery.it.support.TransactionClient;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.Writer;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -115,6 +119,37 @@ class BrokerStartIT {
         applyEnvironment(environment);
 
         retriesOnTheDashboard("Ack Recovery is active: maxPermits=7 ");
+    }
+
+    @Test
+    void theFormerSettingsAndPathsWork() throws Exception {
+        List<String> lines = new ArrayList<>(linesOfTheReadme());
+        lines.addAll(Files.readAllLines(Path.of("../../broker-plugin/src/test/resources/former-broker.conf")));
+        lines.addAll(List.of(
+                "ackRecovery.supervisor.maxPermits=7",
+                "ackRecovery.http.enabled=true",
+                "ackRecoveryLogBatchReads=True",
+                "ackRecoverySupervisorStalledAfter="));
+        install(lines);
+        HttpRequest stopped = HttpRequest.newBuilder(URI.create(
+                        "http://127.0.0.1:" + webPort + "/admin/v3/ack-recovery/api/v1/stores?phase=stopped"))
+                .header("Authorization", "Bearer " + Roles.token(Roles.READER))
+                .build();
+
+        try (JavaProcess broker = JavaProcess.broker(home)) {
+            broker.awaitReady();
+            assertThatThrownBy(this::subscribe).hasMessageContaining("ledger");
+
+            assertThat(count(broker, "Ack Recovery is active: maxPermits=7 ")).isEqualTo(1);
+            assertThat(count(broker, "ackRecovery.http.port no longer has an effect"))
+                    .isEqualTo(1);
+            assertThat(HttpClient.newHttpClient()
+                            .send(stopped, BodyHandlers.ofString())
+                            .body())
+                    .contains("\"stores\":[{\"id\":\"public/default/persistent/damaged-");
+            broker.signal("TERM");
+            broker.awaitExit();
+        }
     }
 
     private void retriesOnTheDashboard(String active) throws Exception {

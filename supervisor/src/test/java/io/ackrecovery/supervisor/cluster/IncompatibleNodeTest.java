@@ -3,6 +3,7 @@ package io.ackrecovery.supervisor.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.typesafe.config.Config;
@@ -13,7 +14,6 @@ import org.apache.pekko.cluster.ConfigValidation;
 import org.apache.pekko.cluster.JoinConfigCompatChecker;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import ch.qos.logback.classic.Logger;
 import org.slf4j.LoggerFactory;
 import scala.collection.immutable.Seq;
 import scala.jdk.javaapi.CollectionConverters;
@@ -36,12 +36,14 @@ class IncompatibleNodeTest {
         TestNode second = new TestNode("b");
         try {
             for (TestNode node : List.of(first, second)) {
-                await().atMost(Duration.ofMinutes(1)).until(() -> node.clusterNode.address() != null);
+                await().atMost(Duration.ofMinutes(1)).until(() -> node.clusterNode.system() != null);
                 node.clusterNode.join(List.of(first.clusterNode.address()));
             }
 
-            await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(lines.list)
-                    .anyMatch(line -> line.getFormattedMessage().contains("cause=the other nodes run an incompatible")));
+            await().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() -> assertThat(lines.list)
+                            .anyMatch(line ->
+                                    line.getFormattedMessage().contains("cause=the other nodes run an incompatible")));
         } finally {
             TestNode.closeAll(List.of(first, second));
             logger.detachAppender(lines);
