@@ -98,7 +98,7 @@
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-actor-testkit-typed_${scala.binary}</artifactId>
-      <scope>test</scope>
+      <!-- Not only for tests: the command simulate runs on it. -->
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>

@@ -115,6 +115,15 @@ class ReleaseArchiveIT {
     }
 
     @Test
+    void aSourceCheckoutHasTheSameLibraries() throws IOException {
+        assertThat(files(home.resolve("lib"), ".jar"))
+                .map(jar -> Path.of("../tools/cli/target/lib").resolve(jar.getFileName()))
+                .isNotEmpty()
+                .filteredOn(Files::notExists)
+                .isEmpty();
+    }
+
+    @Test
     void nettyHasOneVersion() throws IOException {
         Pattern netty = Pattern.compile("^netty-.*-(4\\.[\\d.]+)Final");
 
