@@ -10,7 +10,8 @@ import java.lang.reflect.InvocationTargetException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Properties;
-import java.util.function.Function;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.commons.lang3.exception.ExceptionUtils;
 import org.apache.pulsar.PulsarVersion;
@@ -100,8 +101,8 @@ final class InstallationCheck {
     private void checkSettings() {
         try {
             Object features = plugin.loadClass(FEATURES).getConstructor().newInstance();
-            print(out, "ok", "Settings: " + ((Function<ServiceConfiguration, String>) features).apply(conf));
-        } catch (IllegalArgumentException invalid) {
+            String active = ((BiFunction<ServiceConfiguration, Consumer<String>, String>) features).apply(conf, warning -> print(out, "warning", warning));
+print(out, "ok", "Settings: " + active);} catch (IllegalArgumentException invalid) {
             print(out, "error", "Invalid setting: " + invalid.getMessage());
         } catch (ReflectiveOperationException | LinkageError broken) {
             print(out, "error", "Cannot check the settings: " + broken);

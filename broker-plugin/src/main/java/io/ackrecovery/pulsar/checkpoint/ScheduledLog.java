@@ -130,7 +130,7 @@ final class ScheduledLog {
                 ? CompletableFuture.completedFuture(true)
                 : attempt(left).thenApply(result -> !(result instanceof Postponed));
         return repaired.thenCompose(
-                        isRepaired -> log.repeatOvertaken(true).thenApply(repeated -> repeated && isRepaired))
+                        isRepaired -> setup.ticker().nanos() - deadline >= 0 ? CompletableFuture.completedFuture(true) : log.repeatOvertaken(true).thenApply(repeated -> repeated && isRepaired))
                 .thenCompose(isDone -> finish(deadline, isDone ? 0 : attemptsLeft - 1));
     }
 

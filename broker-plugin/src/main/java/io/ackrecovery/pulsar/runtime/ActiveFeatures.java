@@ -6,17 +6,18 @@ import io.ackrecovery.pulsar.compat.Provider;
 import io.ackrecovery.pulsar.guard.Guard;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.Function;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.pulsar.broker.ServiceConfiguration;
 
 /** Says what a configuration turns on, for the start-up line and for {@code ack-recovery check}. */
-public final class ActiveFeatures implements Function<ServiceConfiguration, String> {
+public final class ActiveFeatures implements BiFunction<ServiceConfiguration, Consumer<String>, String> {
 
     /** Throws {@link IllegalArgumentException} with the key if a setting is invalid. */
     @Override
-    public String apply(ServiceConfiguration conf) {
-        return describe(BrokerSupervisions.settings(conf), conf);
+    public String apply(ServiceConfiguration conf, Consumer<String> warnings) {
+        return describe(BrokerSettings.read(conf.getProperties(), conf.isBookkeeperUseV2WireProtocol(), warnings), conf);
     }
 
     static String describe(BrokerSettings settings, ServiceConfiguration conf) {

@@ -41,6 +41,6 @@ class ActiveFeaturesTest {
 
     private String with(String key, String value) {
         conf.getProperties().setProperty(key, value);
-        return new ActiveFeatures().apply(conf);
+        return new ActiveFeatures().apply(conf, warning -> {});
     }
 }

@@ -82,9 +82,9 @@ class InstallationIT {
     void aBrokerRunsWithoutAnOptionalMemberButNotWithoutARequiredOne() throws Exception {
         try (BrokerCluster cluster = new BrokerCluster()) {
             cluster.run(BrokerCluster.STOCK).close();
-            install(cluster.metadataUrl(), PROVIDER);
+            install(cluster.metadataUrl(), PROVIDER, "ackRecoveryStoreOpenTimeout=30000");
             renameFieldOfHandle("individualAckOfTransaction");
-            assertThat(check(0)).contains("warning  No checkpoints");
+            assertThat(check(0)).contains("warning  No checkpoints", "warning  ackRecoveryStoreOpenTimeout");
             try (JavaProcess broker = JavaProcess.broker(home)) {
                 broker.awaitReady();
                 assertThat(deliveredAfterACommit()).containsExactly(2);
