@@ -20,6 +20,9 @@ import org.apache.bookkeeper.client.api.ReadHandle;
  * the buffers in the callback of the read, on every path.
  */
 final class LedgerReader {
+    /** Only a batch read has a limit in bytes. Others request no more entries than Pulsar's own replays do. */
+    private static final int MAX_SINGLE_READS = 100;
+
     private final ReadHandle handle;
     private final Duration batchTimeout;
     private final ToIntFunction<ByteBuf> neededBytes;
@@ -62,15 +65,23 @@ final class LedgerReader {
     int entriesPerRead(long available, int maxEntries, int maxBytes) {
         long average = averageBytes;
         long bySize = average == 0 ? 1 : Math.max(1, maxBytes / Math.max(average, ledgerAverageBytes));
-        return (int) Math.min(Math.min(available, maxEntries), bySize);
+        int count = (int) Math.min(Math.min(available, maxEntries), bySize);
+        return batches ? count : withoutBatch(count, maxBytes);
+    }
+
+    /** An average does not bound the next entries. The length of the ledger does. */
+    private int withoutBatch(int count, int maxBytes) {
+        long length = handle.getLength();
+        return length > 0 && length <= maxBytes ? count : Math.min(count, MAX_SINGLE_READS);
     }
 
     /** Returns 1 to {@code count} consecutive entries, starting at {@code first}. */
     CompletableFuture<List<LogEntry>> read(long first, int count, int maxBytes) {
-        long last = first + count - 1;
-        if (last > handle.getLastAddConfirmed()) {
+        if (first + count - 1 > handle.getLastAddConfirmed()) {
+            long last = first + Math.min(count, MAX_SINGLE_READS) - 1;
             return copyPayloads(first, count, Stages.call(() -> handle.readUnconfirmedAsync(first, last)));
         }
+        long last = first + withoutBatch(count, maxBytes) - 1;
         if (!batches || count == 1) {
             return copyPayloads(first, count, Stages.call(() -> handle.readAsync(first, last)));
         }

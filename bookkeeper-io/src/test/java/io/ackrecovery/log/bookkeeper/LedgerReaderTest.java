@@ -206,6 +206,23 @@ class LedgerReaderTest {
     }
 
     @Test
+    void requestsAHundredEntriesWithoutBatchesUnlessTheWholeLedgerFits() {
+        List<byte[]> largeThenSmall = IntStream.range(0, 10_000)
+                .mapToObj(i -> new byte[i < 500 ? 100 : 1])
+                .toList();
+        LedgerReader skewed = new LedgerReader(new FakeHandle(LEDGER, largeThenSmall), 6, BATCHES);
+
+        assertThat(Answers.of(skewed.read(0, 1_000, 6_000)))
+                .as("after a refused batch")
+                .hasSize(100);
+        assertThat(Answers.of(skewed.read(9_500, 1_000, 6_000)))
+                .as("unconfirmed")
+                .hasSize(100);
+        assertThat(skewed.entriesPerRead(10_000, 1_000, 6_000)).isEqualTo(100);
+        assertThat(skewed.entriesPerRead(10_000, 1_000, 60_000)).isEqualTo(1_000);
+    }
+
+    @Test
     void learnsTheEntrySizeFromTheFirstRead() {
         LedgerReader unknown = new LedgerReader(handle, 0, BATCHES);
         assertThat(unknown.entriesPerRead(100, 50, 40)).isEqualTo(1);
