@@ -46,6 +46,9 @@ public final class Application {
     private final PulsarClient client;
     private final History history;
     private final long seed;
+
+    /** False if brokers forget acknowledged parts of a batch: they may then deliver these again. */
+    private final boolean sendsBatches;
     /** By subscription: the time of the last {@link What#CONNECTED}. */
     private final Map<String, Long> connected = new ConcurrentHashMap<>();
     /** By subscription. Each is used by one thread. */
@@ -53,10 +56,11 @@ public final class Application {
 
     private volatile boolean ending;
 
-    private Application(PulsarClient client, History history, long seed) {
+    private Application(PulsarClient client, History history, long seed, boolean sendsBatches) {
         this.client = client;
         this.history = history;
         this.seed = seed;
+        this.sendsBatches = sendsBatches;
     }
 
     static List<String> topics(String prefix, int count) {
@@ -67,12 +71,12 @@ public final class Application {
         return topics;
     }
 
-    /** Takes the service URL, the file for the history, and a seed. */
+    /** Takes the service URL, the file for the history, a seed, and whether to send batches. */
     public static void main(String[] arguments) throws Exception {
         long seed = Long.parseLong(arguments[2]);
         try (PulsarClient client = client(arguments[0]);
                 History history = new History(Path.of(arguments[1]))) {
-            Application application = new Application(client, history, seed);
+            Application application = new Application(client, history, seed, Boolean.parseBoolean(arguments[3]));
             List<Thread> threads = new ArrayList<>();
             for (String topic : TOPICS) {
                 threads.add(application.run("produce", topic, () -> application.produce(topic)));
@@ -148,7 +152,7 @@ public final class Application {
     }
 
     private void produce(String topic) throws Exception {
-        boolean batches = topic.equals(TOPICS.get(TOPICS.size() - 1));
+        boolean batches = sendsBatches && topic.equals(TOPICS.get(TOPICS.size() - 1));
         try (Producer<String> producer = client.newProducer(Schema.STRING)
                 .topic(topic)
                 .enableBatching(batches)

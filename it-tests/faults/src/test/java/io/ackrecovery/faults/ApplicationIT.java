@@ -36,7 +36,8 @@ class ApplicationIT {
                         Application.class.getName(),
                         broker.broker().getBrokerServiceUrl(),
                         history.toString(),
-                        SEED)) {
+                        SEED,
+                        "true")) {
             for (String topic : Application.TOPICS) {
                 Pause.until(() -> cumulativeEnds(history, topic).size() >= 2);
                 assertThat(cumulativeEnds(history, topic)).as(topic).startsWith(What.ABORTING, What.COMMITTING);

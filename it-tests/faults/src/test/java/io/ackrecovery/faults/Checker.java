@@ -92,6 +92,10 @@ final class Checker {
     }
 
     private void add(Event event) {
+        if (event.what() == What.SENT && event.message().ledger() < 0) {
+            // Deduplication confirms a repeated message without its position.
+            return;
+        }
         boolean effective = committed.containsKey(event.transaction()) || unknown.contains(event.transaction());
         if (event.what() == What.SENT && event.transaction() == null) {
             sent.computeIfAbsent(event.where(), topic -> new TreeSet<>()).add(event.message());

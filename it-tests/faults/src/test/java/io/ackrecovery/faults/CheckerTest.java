@@ -40,6 +40,14 @@ class CheckerTest {
     }
 
     @Test
+    void doesNotLookForADuplicateAtThePositionOfItsReceipt() {
+        add(What.SENT, Application.RESULTS, new MessageKey(-1, -1, 0), "commits");
+        committed("commits");
+        assertThat(checkResults(Map.of(new MessageKey(1, 0, 0), "commits value")))
+                .isEmpty();
+    }
+
+    @Test
     void findsALostMessage() {
         sent(TOPIC, 0, 1);
         acknowledged("aborts", 1);

@@ -85,7 +85,9 @@ public final class FaultRun {
         PulsarCluster cluster = new PulsarCluster(folder, reason -> say("%s, and is started again", reason));
         int status = 1;
         try {
-            cluster.startAll(options.provider(), options.settings());
+            List<String> settings = options.brokerSettings();
+            say("Broker settings: %s", settings.isEmpty() ? "the defaults of this line" : String.join(",", settings));
+            cluster.startAll(options.provider(), settings);
             FaultRun test = new FaultRun(cluster, options);
             status = test.report(test.run()) ? 0 : 1;
         } catch (Exception | Error failed) {
@@ -111,7 +113,8 @@ public final class FaultRun {
                 Application.class.getName(),
                 cluster.serviceUrl(),
                 application.toString(),
-                Long.toString(options.seed()));
+                Long.toString(options.seed()),
+                Boolean.toString(SeededSettings.storesBatchIndexes(options.brokerSettings())));
         say("The cluster runs with %,d idle subscriptions.", options.subscriptions());
 
         injectAll(open, idle);
@@ -344,7 +347,13 @@ public final class FaultRun {
                 .allMatch(violation -> defects.causeOf(violation).isPresent());
         JSON.writeValue(
                 folder.resolve("result.json").toFile(),
-                Map.of("command", System.getProperty("faults.command"), "violations", violations));
+                Map.of(
+                        "command",
+                        System.getProperty("faults.command"),
+                        "settings",
+                        options.brokerSettings(),
+                        "violations",
+                        violations));
         if (options.json().isPresent()) {
             writeTimeline(options.json().get().toFile());
         }

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The options of one run. The documentation describes them.
@@ -22,6 +23,7 @@ import java.util.stream.Collectors;
 record Options(
         String provider,
         long seed,
+        long settingsSeed,
         Duration time,
         Set<Kind> kinds,
         Set<Kind> skipped,
@@ -39,6 +41,7 @@ record Options(
                 "--provider", "ours",
                 "--minutes", "3",
                 "--seed", "1",
+                "--settings-seed", "",
                 "--faults", "",
                 "--skip", "",
                 "--subscriptions", "200",
@@ -57,6 +60,7 @@ record Options(
         return new Options(
                 provider,
                 seed,
+                values.get("--settings-seed").isEmpty() ? seed : positive(values, "--settings-seed"),
                 Duration.ofMinutes(positive(values, "--minutes")),
                 possible(kinds(values, "--faults"), isolated),
                 kinds(values, "--skip"),
@@ -71,6 +75,14 @@ record Options(
     List<Fault> faults() {
         return Schedule.of(seed, kinds, time).stream()
                 .filter(fault -> !skipped.contains(fault.kind()))
+                .toList();
+    }
+
+    /** Later lines override earlier ones. The same with each provider, and whichever faults are skipped. */
+    List<String> brokerSettings() {
+        boolean changesProvider =
+                Schedule.of(seed, kinds, time).stream().anyMatch(fault -> fault.kind() == Kind.CHANGE_PROVIDER);
+        return Stream.concat(SeededSettings.of(settingsSeed, changesProvider).stream(), settings.stream())
                 .toList();
     }
 

@@ -27,6 +27,37 @@ class OptionsTest {
                         all.stream().filter(fault -> fault.kind() != Kind.KILL).toList());
     }
 
+    @Test
+    void threeSeedsHaveTheDefaultsAndEveryVariation() {
+        assertThat(settings("--seed 4 --faults kill")).isEmpty();
+        List<String> second = settings("--seed 5 --faults kill");
+        List<String> third = settings("--seed 6 --faults kill");
+
+        assertThat(second).doesNotContainAnyElementsOf(third).isNotEqualTo(settings("--seed 2 --faults kill"));
+        assertThat(second + " " + third)
+                .contains("LogBatchedWriteEnabled", "AckBatchedWriteEnabled", "Segmented", "Deduplication");
+        assertThat(settings("--settings-seed 5 --faults kill --provider stock")).isEqualTo(second);
+    }
+
+    @Test
+    void aChangeOfTheProviderExcludesBatchedCoordinators() {
+        assertThat(settings("--seed 5 --faults change-provider") + " " + settings("--seed 6 --faults change-provider"))
+                .contains("AckBatchedWriteEnabled")
+                .doesNotContain("LogBatchedWriteEnabled");
+    }
+
+    @Test
+    void givenSettingsOverrideThoseOfTheSeed() {
+        assertThat(SeededSettings.storesBatchIndexes(settings("--seed 3"))).isFalse();
+        assertThat(SeededSettings.storesBatchIndexes(
+                        settings("--seed 3 --settings acknowledgmentAtBatchIndexLevelEnabled=true")))
+                .isTrue();
+    }
+
+    private static List<String> settings(String arguments) {
+        return Options.parse(true, arguments.split(" ")).brokerSettings();
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             --faults kill,freze     | --faults freze: use some of [kill, freeze,

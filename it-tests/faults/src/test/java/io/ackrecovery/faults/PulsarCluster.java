@@ -156,7 +156,6 @@ final class PulsarCluster implements AutoCloseable {
                 managedLedgerMaxEntriesPerLedger=200
                 managedLedgerMinLedgerRolloverTimeMinutes=0
                 metadataStoreSessionTimeoutMillis=10000
-                acknowledgmentAtBatchIndexLevelEnabled=true
                 brokerDeleteInactiveTopicsEnabled=false
                 numTransactionReplayThreadPoolSize=1
                 loadBalancerSheddingEnabled=false
