@@ -72,28 +72,29 @@ public final class BufferSnapshots {
      *
      * @param systemTopic the name of its managed ledger
      * @param compactor the client with which the broker writes compacted ledgers, whatever the topic's storage class
+     * @param onEntry runs for each entry; an exception from it ends the check
      */
-    public CompletableFuture<Void> checkReadable(String systemTopic, BookKeeper compactor) {
+    public CompletableFuture<Void> checkReadable(String systemTopic, BookKeeper compactor, Runnable onEntry) {
         return stored.cursor(systemTopic, COMPACTION_CURSOR).thenCompose(compaction -> {
             Optional<Long> before = compaction.property(COMPACTED_LEDGER);
             LogPosition horizon = before.isPresent() ? compaction.markDelete() : LogPosition.EARLIEST;
-            CompletableFuture<Void> read = before.map(ledger -> checkCompacted(ledger, compactor))
+            CompletableFuture<Void> read = before.map(ledger -> checkCompacted(ledger, compactor, onEntry))
                     .orElse(CompletableFuture.completedFuture(null))
                     .thenCompose(none -> logs(stored).open(systemTopic, Set.of()))
-                    .thenCompose(log ->
-                            readFrom(log, horizon.next(), entry -> {}).whenComplete((none, failure) -> log.close()));
+                    .thenCompose(log -> readFrom(log, horizon.next(), entry -> onEntry.run())
+                            .whenComplete((none, failure) -> log.close()));
             // A compaction deletes the ledgers that it has replaced.
             return read.exceptionallyCompose(failure -> compactedLedger(systemTopic)
                     .thenCompose(after -> after.equals(before) ? read : CompletableFuture.completedFuture(null)));
         });
     }
 
-    private CompletableFuture<Void> checkCompacted(long ledger, BookKeeper compactor) {
+    private CompletableFuture<Void> checkCompacted(long ledger, BookKeeper compactor, Runnable onEntry) {
         StoredMetadata compacted = new StoredMetadata(stored.metaStore(), compactor, new ManagedLedgerConfig());
         return compacted
                 .entries(ledger)
                 .thenCompose(found -> found.isPresent()
-                        ? readAll(logs(compacted).openLedger(ledger), entry -> {})
+                        ? readAll(logs(compacted).openLedger(ledger), entry -> onEntry.run())
                         : CompletableFuture.failedFuture(
                                 new LedgerLost("compacted ledger " + ledger + " does not exist", null, null)));
     }

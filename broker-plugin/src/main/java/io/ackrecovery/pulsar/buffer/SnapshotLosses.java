@@ -4,14 +4,11 @@ import io.ackrecovery.log.LogLoss;
 import io.ackrecovery.log.bookkeeper.BufferSnapshots;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.bookkeeper.StoredMetadata;
-import io.ackrecovery.supervisor.policy.Causes;
+import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.bookkeeper.mledger.ManagedLedgerException.NonRecoverableLedgerException;
@@ -22,19 +19,16 @@ import org.apache.pulsar.broker.service.BrokerService;
 import org.apache.pulsar.common.naming.NamespaceName;
 import org.apache.pulsar.common.naming.SystemTopicNames;
 import org.apache.pulsar.common.naming.TopicName;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Looks for evidence that the snapshots of a namespace are lost. Pulsar's reader only times out, whether they are lost
  * or unavailable. Read-only and thread-safe.
  */
 final class SnapshotLosses {
-    private static final Logger LOG = LoggerFactory.getLogger(SnapshotLosses.class);
 
     private static final int MAX_CAUSES = 20;
 
-    private final Map<NamespaceName, CompletableFuture<Optional<LogLoss>>> running = new ConcurrentHashMap<>();
+    private final LossSearches searches = new LossSearches();
 
     /** Pulsar reads the segments of a snapshot without that reader, and reports their loss. */
     static boolean isEvidence(Throwable failure) {
@@ -45,11 +39,6 @@ final class SnapshotLosses {
 
     /** Empty in case of doubt; never fails. Topics that ask at the same time share one search. */
     CompletableFuture<Optional<LogLoss>> find(BrokerService broker, NamespaceName namespace) {
-        CompletableFuture<Optional<LogLoss>> answer = new CompletableFuture<>();
-        CompletableFuture<Optional<LogLoss>> earlier = running.putIfAbsent(namespace, answer);
-        if (earlier != null) {
-            return earlier;
-        }
         ServiceConfiguration conf = broker.getPulsar().getConfiguration();
         // Without an index, Pulsar looks for a snapshot in the older format.
         List<String> topics = conf.isTransactionBufferSegmentedSnapshotEnabled()
@@ -57,28 +46,28 @@ final class SnapshotLosses {
                         SystemTopicNames.TRANSACTION_BUFFER_SNAPSHOT_INDEXES,
                         SystemTopicNames.TRANSACTION_BUFFER_SNAPSHOT)
                 : List.of(SystemTopicNames.TRANSACTION_BUFFER_SNAPSHOT);
-        Stages.forEach(topics, 1, name -> readPartitions(broker, TopicName.get("persistent", namespace, name)))
-                .orTimeout(conf.getMetadataStoreOperationTimeoutSeconds(), TimeUnit.SECONDS)
-                .whenComplete((read, failure) -> {
-                    LOG.debug("Checked the snapshots of transaction buffers: namespace={}", namespace, failure);
-                    running.remove(namespace);
-                    answer.complete(
-                            Causes.unwrap(failure) instanceof LogLoss loss ? Optional.of(loss) : Optional.empty());
-                });
-        return answer;
+        return searches.find(
+                namespace.toString(),
+                Duration.ofSeconds(conf.getMetadataStoreOperationTimeoutSeconds()),
+                onEntry -> Stages.forEach(
+                        topics,
+                        1,
+                        name -> readPartitions(broker, TopicName.get("persistent", namespace, name), onEntry)));
     }
 
-    private static CompletableFuture<List<Void>> readPartitions(BrokerService broker, TopicName topic) {
+    private static CompletableFuture<List<Void>> readPartitions(
+            BrokerService broker, TopicName topic, Runnable onEntry) {
         return broker.fetchPartitionedTopicMetadataAsync(topic)
                 .thenApply(metadata -> metadata.partitions == 0
                         ? List.of(topic)
                         : IntStream.range(0, metadata.partitions)
                                 .mapToObj(topic::getPartition)
                                 .toList())
-                .thenCompose(partitions -> Stages.forEach(partitions, 1, partition -> read(broker, partition)));
+                .thenCompose(
+                        partitions -> Stages.forEach(partitions, 1, partition -> read(broker, partition, onEntry)));
     }
 
-    private static CompletableFuture<Void> read(BrokerService broker, TopicName topic) {
+    private static CompletableFuture<Void> read(BrokerService broker, TopicName topic, Runnable onEntry) {
         return broker.getManagedLedgerConfig(topic).thenCompose(config -> {
             ManagedLedgerFactory storage = broker.getManagedLedgerFactoryForTopic(topic, config.getStorageClassName());
             if (!(storage instanceof ManagedLedgerFactoryImpl factory)) {
@@ -89,7 +78,8 @@ final class SnapshotLosses {
                             client -> new BufferSnapshots(new StoredMetadata(factory.getMetaStore(), client, config)))
                     .thenCompose(snapshots -> snapshots.checkReadable(
                             topic.getPersistenceNamingEncoding(),
-                            broker.getPulsar().getBookKeeperClient()));
+                            broker.getPulsar().getBookKeeperClient(),
+                            onEntry));
         });
     }
 }
