@@ -15,12 +15,17 @@ import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The parent of a broker's {@link BrokerLog} actors. Creates one when its log is first loaded, and routes messages by log name. */
 public final class BrokerLogs extends AbstractBehavior<BrokerLogs.Command> {
 
+    private static final Logger LOG = LoggerFactory.getLogger(BrokerLogs.class);
+
     private final LogContext.Shared shared;
     private final Map<String, Child> children = new HashMap<>();
+    private boolean reportedStorage;
 
     private BrokerLogs(ActorContext<Command> context, LogContext.Shared shared) {
         super(context);
@@ -58,6 +63,8 @@ public final class BrokerLogs extends AbstractBehavior<BrokerLogs.Command> {
     /** The log's actor is idle. It is stopped unless it was sent another load after {@code lastLoad}. */
     record Idle(String log, long lastLoad) implements Command {}
 
+    record UnknownStorageFound(String log) implements Command {}
+
     record CheckAll() implements Command {}
 
     private static final class Child {
@@ -82,6 +89,7 @@ public final class BrokerLogs extends AbstractBehavior<BrokerLogs.Command> {
                 .onMessage(Load.class, this::onLoad)
                 .onMessage(ToLog.class, this::onToLog)
                 .onMessage(Idle.class, this::onIdle)
+                .onMessage(UnknownStorageFound.class, this::onUnknownStorage)
                 .onMessage(CheckAll.class, check -> onCheckAll())
                 .build();
     }
@@ -108,6 +116,14 @@ public final class BrokerLogs extends AbstractBehavior<BrokerLogs.Command> {
         if (child != null && child.loads == message.lastLoad()) {
             getContext().stop(child.actor);
             children.remove(message.log());
+        }
+        return this;
+    }
+
+    private Behavior<Command> onUnknownStorage(UnknownStorageFound found) {
+        if (!reportedStorage) {
+            reportedStorage = true;
+            LOG.warn("Pending-ack logs are not supervised: logs such as {} are not stored in BookKeeper", found.log());
         }
         return this;
     }

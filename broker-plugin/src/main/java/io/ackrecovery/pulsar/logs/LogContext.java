@@ -139,6 +139,13 @@ public final class LogContext {
                 : shared.reloads().max().multipliedBy(2);
     }
 
+    /** The providers of coordinators and transaction buffers know the storage at once, and report it themselves. */
+    void reportUnknownStorage() {
+        if (LogKind.of(log) == LogKind.PENDING_ACKS) {
+            shared.parent().tell(new BrokerLogs.UnknownStorageFound(log));
+        }
+    }
+
     void reportIdle() {
         shared.parent().tell(new BrokerLogs.Idle(log, lastLoad));
     }

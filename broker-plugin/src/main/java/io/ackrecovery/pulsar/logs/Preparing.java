@@ -52,6 +52,7 @@ final class Preparing extends BrokerLog {
             return fail(prepared.failure());
         }
         if (prepared.opener().isEmpty()) {
+            setup.reportUnknownStorage();
             load.useStockStore();
             return Unloaded.enter(setup);
         }

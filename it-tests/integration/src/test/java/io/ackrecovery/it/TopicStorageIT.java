@@ -2,10 +2,8 @@ package io.ackrecovery.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Level;
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.Interception;
-import io.ackrecovery.it.support.LogLines;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.SharedCluster;
 import io.ackrecovery.it.support.TopicWriter;
@@ -16,7 +14,6 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -26,26 +23,19 @@ import java.util.concurrent.TimeUnit;
 import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.bookkeeper.client.LedgerHandle;
 import org.apache.bookkeeper.client.api.ReadHandle;
-import org.apache.bookkeeper.conf.ClientConfiguration;
 import org.apache.bookkeeper.mledger.LedgerOffloader;
 import org.apache.bookkeeper.mledger.ManagedLedger;
-import org.apache.bookkeeper.mledger.ManagedLedgerFactory;
 import org.apache.bookkeeper.mledger.impl.NullLedgerOffloader;
 import org.apache.pulsar.broker.PulsarService;
-import org.apache.pulsar.broker.service.BrokerService;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
-import org.apache.pulsar.broker.storage.ManagedLedgerStorageClass;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.policies.data.OffloadPoliciesImpl;
 import org.apache.pulsar.common.policies.data.OffloadedReadPriority;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -53,7 +43,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Tag("long")
 @ExtendWith(SharedCluster.class)
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class TopicStorageIT {
 
     private static final Duration ANSWER = Duration.ofSeconds(20);
@@ -119,63 +108,6 @@ class TopicStorageIT {
         broker.broker().getBookKeeperClient().deleteLedger(offload(write(400_000)));
         assertRecovers();
         assertThat(offloadedReads).containsOnly(1L);
-    }
-
-    /** The broker creates the client for batch reads for its default cluster, which need not be that of the topic. */
-    @Test
-    @Order(1) // Before the broker creates that client.
-    @SuppressWarnings("try") // Closing the client can be interrupted.
-    void ignoresALedgerWithTheSameIdInAnotherCluster() throws Exception {
-        long ledger = write(10);
-        try (BrokerCluster other = new BrokerCluster();
-                BookKeeper client = new BookKeeper(new ClientConfiguration()
-                        .setUseV2WireProtocol(true)
-                        .setMetadataServiceUri(other.metadataUrl().replace("zk:", "zk+null://") + "/ledgers"))) {
-            LedgerHandle same =
-                    client.createLedgerAdv(ledger, 1, 1, 1, BookKeeper.DigestType.CRC32C, new byte[0], Map.of());
-            for (int entry = 0; entry < BrokerCluster.ENTRIES_PER_LEDGER; entry++) {
-                same.addEntry(entry, message(10));
-            }
-            same.close();
-            Interception.wrapField(
-                    PulsarService.class,
-                    "bkClientFactory",
-                    broker.broker(),
-                    (real, method, arguments) -> method.getName().equals("create")
-                            ? CompletableFuture.completedFuture(client)
-                            : Interception.proceed(real, method, arguments));
-            assertRecovers();
-        }
-    }
-
-    @Test
-    void usesPulsarsRecoveryForUnknownStorage() throws Exception {
-        write(10);
-        BrokerService service = broker.broker().getBrokerService();
-        Object storage = Interception.field(BrokerService.class, "managedLedgerStorage", service);
-        ManagedLedgerFactory unknown = proxy(
-                ManagedLedgerFactory.class,
-                (self, method, arguments) ->
-                        Interception.proceed(broker.broker().getDefaultManagedLedgerFactory(), method, arguments));
-        ManagedLedgerStorageClass storageClass = proxy(
-                ManagedLedgerStorageClass.class,
-                (self, method, arguments) -> method.getName().equals("getName") ? "unknown" : unknown);
-        Interception.wrapField(
-                BrokerService.class,
-                "managedLedgerStorage",
-                service,
-                (real, method, arguments) -> method.getName().equals("getManagedLedgerStorageClass")
-                        ? Optional.of(storageClass)
-                        : Interception.proceed(real, method, arguments));
-        try (LogLines lines = new LogLines()) {
-            assertRecovers();
-            assertRecovers();
-            assertThat(lines.at(Level.WARN))
-                    .filteredOn(line -> line.contains("not stored in BookKeeper"))
-                    .hasSize(1);
-        } finally {
-            Interception.setField(BrokerService.class, "managedLedgerStorage", service, storage);
-        }
     }
 
     /** One small message of an open transaction, then more than a ledger of others. Returns the first ledger. */

@@ -31,7 +31,7 @@ public final class Interception {
         field.set(of, wrap(field.getType(), field.get(of), around));
     }
 
-    static Object wrap(Class<?> type, Object target, Around around) {
+    public static Object wrap(Class<?> type, Object target, Around around) {
         return Proxy.newProxyInstance(
                 type.getClassLoader(),
                 new Class<?>[] {type},
