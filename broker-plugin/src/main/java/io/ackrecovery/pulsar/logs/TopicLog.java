@@ -14,6 +14,8 @@ import io.ackrecovery.store.record.PendingAckRecordFormat;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
 import org.apache.bookkeeper.mledger.ManagedLedgerFactory;
@@ -72,14 +74,17 @@ public record TopicLog(
      * @param isNeeded false if the subscription has stored all acknowledgements in the log, so that they may be deleted
      */
     public CompletableFuture<Boolean> isIdle(RecoverySettings settings, BatchReads batches, boolean isNeeded) {
+        // After a timeout the log is opened, so a late answer must not trim it.
+        AtomicBoolean answered = new AtomicBoolean();
+        Predicate<LogEntry> harmless = entry -> !answered.get() && acknowledgesNothing(entry);
         return Stages.withTimeout(
                         settings.store().readTimeout(),
                         logs(settings, batches)
-                                .thenCompose(found -> found.map(
-                                                logs -> logs.isIdle(name, isNeeded, TopicLog::acknowledgesNothing))
+                                .thenCompose(found -> found.map(logs -> logs.isIdle(name, isNeeded, harmless))
                                         .orElseGet(() -> CompletableFuture.completedFuture(false))),
                         TimeoutException::new)
-                .exceptionally(doubt -> false);
+                .exceptionally(doubt -> false)
+                .whenComplete((idle, never) -> answered.set(true));
     }
 
     private static boolean acknowledgesNothing(LogEntry entry) {
