@@ -13,6 +13,7 @@ import io.ackrecovery.log.bookkeeper.ReadOnlyLogs;
 import io.ackrecovery.log.bookkeeper.ReadSettings;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.bookkeeper.StoredMetadata;
+import io.ackrecovery.log.bookkeeper.TopicApprovals;
 import io.ackrecovery.log.survey.FoundLog.Subscription;
 import java.util.List;
 import java.util.Optional;
@@ -87,7 +88,13 @@ public final class ReadOnlyCluster implements AutoCloseable {
         ReadSettings allowed = canBatch ? reads : reads.withoutBatches();
         BatchReads batches = new BatchReads(allowed, batchClient);
         allBatches.add(batches);
-        return new ReadOnlyLogs(stored, batches, snapshots);
+        PendingAckLogs logs = new ReadOnlyLogs(stored, batches, snapshots);
+        TopicApprovals approvals = new TopicApprovals(store);
+        return (name, abandoned) -> LogKind.of(name) == LogKind.TRANSACTION_BUFFER
+                ? Stages.classified(
+                        logs.open(name, abandoned).thenCompose(topic -> approvals.confirmed(topic, stored.metaStore())),
+                        FailureContext.of(name, "open"))
+                : logs.open(name, abandoned);
     }
 
     /** All matching logs of these kinds, ordered by name. Omits topics that never had a transaction. */

@@ -13,6 +13,7 @@ import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.bookkeeper.LedgerDamage;
 import io.ackrecovery.log.bookkeeper.ReadSettings;
+import io.ackrecovery.log.bookkeeper.TopicApprovals;
 import io.ackrecovery.log.bookkeeper.Writer;
 import io.ackrecovery.log.embedded.EmbeddedBookKeeper;
 import io.ackrecovery.log.survey.LedgerFacts.State;
@@ -96,6 +97,34 @@ class ReadOnlyClusterTest {
                 .filteredOn(FoundLog::isForeign)
                 .extracting(FoundLog::name)
                 .containsExactly(FOREIGN);
+    }
+
+    @Test
+    void aTopicHasOnlyTheApprovalsThatABrokerWouldAccept() throws Exception {
+        String topic = "tenant/approvals/persistent/topic";
+        long ledger = append(topic, 2).get(0).ledgerId();
+        factory.open(topic, bookKeeper.config(100)).setProperty("ack-recovery.approved-gaps", "1 " + ledger);
+        assertThat(approved(topic)).as("before any broker confirms").isEqualTo("1 " + ledger);
+
+        TopicApprovals approvals = new TopicApprovals(bookKeeper.metadataStore());
+        Answers.of(approvals.requireFrom(0));
+        Answers.of(approvals.requireFrom(System.currentTimeMillis()));
+        String oneEntry = "1 " + ledger + ":1";
+        Answers.of(bookKeeper
+                .metadataStore()
+                .put(
+                        "/ack-recovery/approvals/" + topic.replace("/", "%2F"),
+                        oneEntry.getBytes(UTF_8),
+                        Optional.empty()));
+        assertThat(approved(topic)).isEqualTo(oneEntry);
+    }
+
+    private static String approved(String topic) {
+        try (ReadOnlyCluster now = connect(data.resolve("metadata"))) {
+            return Answers.of(now.logs(READS).open(LogKind.bufferOf(topic), Set.of()))
+                    .approved()
+                    .toText();
+        }
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.ackrecovery.pulsar.buffer;
 
 import io.ackrecovery.log.ApprovedGaps;
+import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.PendingAckLog;
@@ -27,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.bookkeeper.mledger.impl.ManagedLedgerFactoryImpl;
@@ -49,6 +51,9 @@ final class BufferLoadRequest implements LoadRequest {
     private final String log;
     private final BufferTransactions transactions;
 
+    /** Whether an operator has chosen to commit. The marker of a command that has timed out can still be stored. */
+    private final Map<TxnId, Boolean> decisions = new ConcurrentHashMap<>();
+
     /** Completes once, so that all attempts add to {@link #transactions} from the same starting point. */
     private final CompletableFuture<BufferStart> start = new CompletableFuture<>();
 
@@ -61,12 +66,12 @@ final class BufferLoadRequest implements LoadRequest {
             BufferRecovery recovery,
             SupervisedTransactionBuffer buffer,
             BrokerSupervision supervision,
-            Optional<BufferStart> from) {
+            Optional<CompletableFuture<BufferStart>> from) {
         this.topic = topic;
         this.recovery = recovery;
         this.buffer = buffer;
         this.supervision = supervision;
-        from.ifPresent(this::startAt);
+        from.ifPresent(this::follow);
         log = LogKind.bufferOf(TopicName.get(topic.getName()).getPersistenceNamingEncoding());
         transactions =
                 new BufferTransactions(transaction -> recovery.checkAbortedTransaction(TxnIds.toPulsar(transaction)));
@@ -78,13 +83,29 @@ final class BufferLoadRequest implements LoadRequest {
         supervision.logs().tell(new BrokerLogs.Load(log, this));
     }
 
+    private void follow(CompletableFuture<BufferStart> read) {
+        reading = read.thenAccept(this::startAt).exceptionallyCompose(failure -> {
+            String what = "cannot read the snapshot of topic " + topic.getName() + ": " + Causes.text(failure);
+            return CompletableFuture.failedFuture(new LogUnavailable(what, Causes.unwrap(failure)));
+        });
+    }
+
     private void startAt(BufferStart from) {
-        if (from.source() == Source.MISSING_SNAPSHOT || from.source() == Source.LOST_SNAPSHOT) {
+        if (start.complete(from) && from.source() != Source.SNAPSHOT && from.source() != Source.NO_TRANSACTIONS) {
             LOG.warn(
                     "The transaction buffer of topic {} has no readable snapshot: reading the whole topic instead",
                     topic.getName());
         }
-        start.complete(from);
+    }
+
+    @Override
+    public boolean awaitsSnapshot() {
+        return !start.isDone() && !recovery.hasEnded();
+    }
+
+    @Override
+    public void skipSnapshot() {
+        follow(recovery.skipSnapshot());
     }
 
     /** The starting point, if it is a snapshot. */
@@ -185,6 +206,13 @@ final class BufferLoadRequest implements LoadRequest {
         }
     }
 
+    @Override
+    public boolean isTrimmed(LogGap gap) {
+        return !topic.getManagedLedger()
+                .getLedgersInfo()
+                .containsKey(gap.first().ledgerId());
+    }
+
     /** The topic is closed, and loaded again when a client connects. */
     @Override
     public void failed(Throwable failure) {
@@ -200,15 +228,21 @@ final class BufferLoadRequest implements LoadRequest {
 
     @Override
     public CompletionStage<Void> end(TxnId transaction, boolean commit) {
-        return doubtful().contains(transaction)
-                ? buffer.decide(TxnIds.toPulsar(transaction), commit)
-                : LoadRequest.super.end(transaction, commit);
+        if (!doubtful().contains(transaction)) {
+            return LoadRequest.super.end(transaction, commit);
+        }
+        if (decisions.computeIfAbsent(transaction, undecided -> commit) != commit) {
+            return CompletableFuture.failedFuture(
+                    new IllegalStateException("an earlier command to " + (commit ? "abort" : "commit")
+                            + " the transaction can still take effect; repeat that command, or unload the topic"));
+        }
+        return buffer.decide(TxnIds.toPulsar(transaction), commit);
     }
 
     /** Starts over, with the same buffer. */
     @Override
     public void reload() {
-        recovery.load(snapshot(), supervision);
+        recovery.load(snapshot().map(CompletableFuture::completedFuture), supervision);
     }
 
     void close() {
@@ -240,18 +274,12 @@ final class BufferLoadRequest implements LoadRequest {
         @Override
         public CompletionStage<PendingAckLog> read(Set<Long> abandoned) {
             if (reading.isDone() && !start.isDone()) {
-                reading = recovery.readSnapshot()
-                        .thenAccept(BufferLoadRequest.this::startAt)
-                        .exceptionallyCompose(this::unavailable);
+                follow(recovery.readSnapshot());
             }
             return reading.thenCompose(read -> start)
                     .thenCompose(from ->
-                            ManagedLedgerLog.ofTopic(parts, Positions.fromManagedLedger(from.after()), abandoned));
-        }
-
-        private CompletableFuture<Void> unavailable(Throwable failure) {
-            String what = "cannot read the snapshot of topic " + topic.getName() + ": " + Causes.text(failure);
-            return CompletableFuture.failedFuture(new LogUnavailable(what, Causes.unwrap(failure)));
+                            ManagedLedgerLog.ofTopic(parts, Positions.fromManagedLedger(from.after()), abandoned))
+                    .thenCompose(opened -> BufferProvider.approvals(topic).confirmed(opened, parts.metaStore()));
         }
 
         /** The topic notices itself that it was fenced. */

@@ -1,5 +1,7 @@
 package io.ackrecovery.pulsar.buffer;
 
+import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.log.bookkeeper.TopicApprovals;
 import io.ackrecovery.pulsar.runtime.BrokerSupervisions;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -30,6 +32,7 @@ public final class BufferProvider implements TransactionBufferProvider {
     private final SnapshotReads snapshots = new SnapshotReads();
     private final SnapshotLosses losses = new SnapshotLosses();
     private final AtomicBoolean reported = new AtomicBoolean();
+    private final AtomicBoolean requiresApprovals = new AtomicBoolean();
 
     /** @param stock Pulsar's default provider, used for topics whose messages we cannot read */
     public BufferProvider(TransactionBufferProvider stock) {
@@ -44,6 +47,7 @@ public final class BufferProvider implements TransactionBufferProvider {
                 || !canRecover(persistent)) {
             return stock.newTransactionBuffer(topic);
         }
+        requireApprovals(persistent);
         boolean segments = persistent
                 .getBrokerService()
                 .getPulsar()
@@ -61,6 +65,22 @@ public final class BufferProvider implements TransactionBufferProvider {
                 BrokerSupervisions.guards(persistent.getBrokerService().getPulsar()));
         recovery.attach(buffer);
         return buffer;
+    }
+
+    /** Nothing waits for this. After a failure, the next topic repeats it. */
+    private void requireApprovals(PersistentTopic topic) {
+        if (!requiresApprovals.getAndSet(true)) {
+            Stages.call(() -> approvals(topic)
+                            .requireFrom(topic.getManagedLedger()
+                                    .getConfig()
+                                    .getClock()
+                                    .millis()))
+                    .whenComplete((none, failure) -> requiresApprovals.set(failure == null));
+        }
+    }
+
+    static TopicApprovals approvals(PersistentTopic topic) {
+        return new TopicApprovals(topic.getBrokerService().getPulsar().getLocalMetadataStore());
     }
 
     /** Empty if the topic is not stored in BookKeeper. */

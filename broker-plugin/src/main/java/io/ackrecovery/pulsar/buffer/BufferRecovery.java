@@ -2,6 +2,7 @@ package io.ackrecovery.pulsar.buffer;
 
 import static io.ackrecovery.log.bookkeeper.BufferSnapshots.HAD_TRANSACTIONS;
 
+import io.ackrecovery.log.bookkeeper.TopicApprovals;
 import io.ackrecovery.pulsar.buffer.BufferStart.Source;
 import io.ackrecovery.pulsar.runtime.BrokerSupervision;
 import io.ackrecovery.pulsar.runtime.BrokerSupervisions;
@@ -55,8 +56,9 @@ final class BufferRecovery implements AbortedTxnProcessor {
         CompletableFuture<Position> answer = new CompletableFuture<>();
         recovered = answer;
         CompletableFuture<BufferStart> start = snapshot.read();
-        start.whenComplete((found, failure) -> {
-            if (failure == null && found.source() == Source.NO_TRANSACTIONS) {
+        // A delayed read continues under supervision, where an operator can see and skip it.
+        CompletableFuture.anyOf(start, snapshot.whenDelayed()).whenComplete((first, failure) -> {
+            if (first instanceof BufferStart found && found.source() == Source.NO_TRANSACTIONS) {
                 completeWithoutTransactions();
             } else {
                 buffer.thenCompose(ready -> replay(start)).exceptionally(thrown -> {
@@ -76,6 +78,11 @@ final class BufferRecovery implements AbortedTxnProcessor {
                 : snapshot.read();
     }
 
+    /** See {@link BufferSnapshot#skip}. */
+    CompletableFuture<BufferStart> skipSnapshot() {
+        return snapshot.skip();
+    }
+
     boolean hasEnded() {
         return recovered.isDone();
     }
@@ -92,14 +99,13 @@ final class BufferRecovery implements AbortedTxnProcessor {
         Optional<BrokerSupervision> supervision =
                 BrokerSupervisions.active(topic.getBrokerService().getPulsar());
         if (supervision.isPresent()) {
-            return start.thenApply(Optional::of)
-                    .exceptionally(unavailable -> Optional.empty())
-                    .thenAccept(from -> load(from, supervision.get()));
+            load(Optional.of(start), supervision.get());
+            return CompletableFuture.completedFuture(null);
         }
         return start.thenAccept(found -> {
             switch (found.source()) {
                 case SNAPSHOT -> recovered.complete(found.after());
-                case LOST_SNAPSHOT ->
+                case LOST_SNAPSHOT, SKIPPED_SNAPSHOT ->
                     fail(new ServiceUnitNotReadyException("The snapshot of " + topic.getName() + " is lost"));
                 case MISSING_SNAPSHOT, NO_TRANSACTIONS -> completeWithoutTransactions();
             }
@@ -107,7 +113,7 @@ final class BufferRecovery implements AbortedTxnProcessor {
     }
 
     /** @param from empty if the snapshot has to be read again */
-    void load(Optional<BufferStart> from, BrokerSupervision supervision) {
+    void load(Optional<CompletableFuture<BufferStart>> from, BrokerSupervision supervision) {
         buffer.thenAccept(ready -> {
             if (!recovered.isDone()) {
                 load = new BufferLoadRequest(topic, this, ready, supervision, from);
@@ -187,6 +193,10 @@ final class BufferRecovery implements AbortedTxnProcessor {
 
     @Override
     public CompletableFuture<Void> clearAbortedTxnSnapshot() {
+        if (TopicApprovals.hasAny(topic.getManagedLedger().getProperties())) {
+            // The topic is being deleted. A record that stays behind is harmless: ledger ids are not used again.
+            BufferProvider.approvals(topic).delete(topic.getManagedLedger().getName());
+        }
         return snapshot.processor().clearAbortedTxnSnapshot();
     }
 

@@ -5,6 +5,7 @@ import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.buffer.BufferStart.Source;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.bookkeeper.mledger.PositionFactory;
@@ -21,13 +22,26 @@ import org.apache.pulsar.common.naming.TopicName;
  */
 final class BufferSnapshot {
 
+    private static final BufferStart SKIPPED = new BufferStart(Source.SKIPPED_SNAPSHOT, PositionFactory.EARLIEST);
+
     private final PersistentTopic topic;
     private final Supplier<AbortedTxnProcessor> processors;
     private final SnapshotReads reads;
     private final SnapshotLosses losses;
+    private final CompletableFuture<Void> delayed = new CompletableFuture<>();
     private volatile AbortedTxnProcessor processor;
     private volatile boolean closed;
-    private CompletableFuture<BufferStart> last = CompletableFuture.completedFuture(null);
+    private volatile Read last = new Read(CompletableFuture.completedFuture(SKIPPED));
+
+    /**
+     * @param claimed by the first of {@link #load} and {@link #skip}
+     * @param unused completes when it is certain that this read leaves nothing in the processor
+     */
+    private record Read(CompletableFuture<BufferStart> start, AtomicBoolean claimed, CompletableFuture<Void> unused) {
+        Read(CompletableFuture<BufferStart> start) {
+            this(start, new AtomicBoolean(), new CompletableFuture<>());
+        }
+    }
 
     BufferSnapshot(
             PersistentTopic topic,
@@ -51,31 +65,52 @@ final class BufferSnapshot {
 
     /** Fails if the snapshot cannot be read, and there is no evidence that it is lost. */
     CompletableFuture<BufferStart> read() {
-        CompletableFuture<BufferStart> start = new CompletableFuture<>();
+        Read read = new Read(new CompletableFuture<>());
         synchronized (this) {
-            if (!last.isDone()) {
-                return last;
+            if (!last.start().isDone()) {
+                return last.start();
             }
-            last = start;
+            last = read;
         }
         Stages.forward(
-                reads.read(namespace().toString(), this::load)
+                reads.read(namespace().toString(), () -> load(read), () -> delayed.complete(null))
                         .thenApply(Optional::ofNullable)
                         .thenApply(this::startAt)
-                        .exceptionallyCompose(this::onUnreadable),
-                start);
-        return start;
+                        .exceptionallyCompose(failure -> read.start().isDone() ? read.start() : onUnreadable(failure)),
+                read.start());
+        return read.start();
+    }
+
+    /** Completes when a read waits behind one that has failed. In an outage, each of those takes 30 seconds. */
+    CompletableFuture<Void> whenDelayed() {
+        return delayed;
+    }
+
+    /** Does without the snapshot. Waits only for a read that Pulsar has begun, and uses it if it succeeds. */
+    CompletableFuture<BufferStart> skip() {
+        Read read = last;
+        if (!read.claimed().getAndSet(true)) {
+            read.unused().complete(null);
+        }
+        read.unused().thenRun(() -> read.start().complete(SKIPPED));
+        return read.start().exceptionally(unavailable -> SKIPPED);
     }
 
     private NamespaceName namespace() {
         return TopicName.get(topic.getName()).getNamespaceObject();
     }
 
-    private CompletableFuture<Position> load() {
-        return closed
-                ? CompletableFuture.failedFuture(
-                        new ServiceUnitNotReadyException("Topic " + topic.getName() + " is closed"))
-                : processor.recoverFromSnapshot();
+    private CompletableFuture<Position> load(Read read) {
+        if (closed || read.claimed().getAndSet(true)) {
+            return CompletableFuture.failedFuture(
+                    new ServiceUnitNotReadyException("Topic " + topic.getName() + " no longer needs its snapshot"));
+        }
+        return Stages.call(processor::recoverFromSnapshot).whenComplete((position, failure) -> {
+            if (failure != null && !closed) {
+                replaceProcessor();
+                read.unused().complete(null);
+            }
+        });
     }
 
     private BufferStart startAt(Optional<Position> snapshot) {
@@ -92,7 +127,6 @@ final class BufferSnapshot {
         if (closed) {
             return CompletableFuture.failedFuture(failure);
         }
-        replaceProcessor();
         CompletableFuture<BufferStart> lost =
                 CompletableFuture.completedFuture(new BufferStart(Source.LOST_SNAPSHOT, PositionFactory.EARLIEST));
         if (SnapshotLosses.isEvidence(failure)) {

@@ -11,6 +11,8 @@ record BufferStart(Source source, Position after) {
         MISSING_SNAPSHOT,
         /** The snapshot cannot be read, because data is lost. The topic may never have had one. */
         LOST_SNAPSHOT,
+        /** The snapshot is unavailable, and an operator has decided not to wait for it. */
+        SKIPPED_SNAPSHOT,
         NO_TRANSACTIONS
     }
 }

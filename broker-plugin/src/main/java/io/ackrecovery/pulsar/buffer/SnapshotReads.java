@@ -17,13 +17,15 @@ import org.apache.bookkeeper.mledger.Position;
  */
 final class SnapshotReads {
 
-    private record Read(Supplier<CompletableFuture<Position>> call, CompletableFuture<Position> answer) {}
+    private record Read(
+            Supplier<CompletableFuture<Position>> call, CompletableFuture<Position> answer, Runnable onDelay) {}
 
     /** The reads that wait, for each namespace in which one is running. Guarded by this object. */
     private final Map<String, Queue<Read>> waiting = new HashMap<>();
 
-    CompletableFuture<Position> read(String namespace, Supplier<CompletableFuture<Position>> call) {
-        Read read = new Read(call, new CompletableFuture<>());
+    /** @param onDelay runs whenever another read fails while this one waits */
+    CompletableFuture<Position> read(String namespace, Supplier<CompletableFuture<Position>> call, Runnable onDelay) {
+        Read read = new Read(call, new CompletableFuture<>(), onDelay);
         synchronized (this) {
             Queue<Read> queue = waiting.get(namespace);
             if (queue != null) {
@@ -54,6 +56,9 @@ final class SnapshotReads {
             CompletableFuture<Position> result = Stages.call(read.get().call());
             if (!result.isDone()) {
                 result.whenComplete((position, failure) -> {
+                    if (failure != null) {
+                        queued(namespace).forEach(delayed -> delayed.onDelay().run());
+                    }
                     next(namespace).ifPresent(following -> run(namespace, following));
                     Stages.forward(result, answer);
                 });
@@ -61,6 +66,10 @@ final class SnapshotReads {
             }
             Stages.forward(result, answer);
         }
+    }
+
+    private synchronized List<Read> queued(String namespace) {
+        return List.copyOf(waiting.get(namespace));
     }
 
     private synchronized Optional<Read> next(String namespace) {

@@ -67,6 +67,12 @@ public abstract class BrokerLog extends ExtensibleBehavior<BrokerLog.Command> {
      */
     record Skip(String lastCause, CompletableFuture<Optional<CommandReply>> answer) implements Command {}
 
+    /** Asks for {@link LoadRequest#awaitsSnapshot}. */
+    record TellAwaitsSnapshot(CompletableFuture<Boolean> answer) implements Command {}
+
+    /** An operator lets a transaction buffer read its whole topic. The answer is false if it awaits no snapshot. */
+    record SkipSnapshot(CompletableFuture<Boolean> answer) implements Command {}
+
     /** Asks for {@link LoadRequest#doubtful}. */
     record TellDoubtful(CompletableFuture<List<TxnId>> answer) implements Command {}
 
@@ -154,6 +160,10 @@ public abstract class BrokerLog extends ExtensibleBehavior<BrokerLog.Command> {
             retry.answer().complete(Optional.empty());
         } else if (message instanceof Skip skip) {
             skip.answer().complete(Optional.empty());
+        } else if (message instanceof TellAwaitsSnapshot tell) {
+            tell.answer().complete(false);
+        } else if (message instanceof SkipSnapshot skip) {
+            skip.answer().complete(false);
         } else if (message instanceof TellDoubtful tell) {
             tell.answer().complete(List.of());
         } else if (message instanceof EndTransaction end) {

@@ -1,6 +1,7 @@
 package io.ackrecovery.pulsar.logs;
 
 import io.ackrecovery.log.ApprovedGaps;
+import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.store.LogRecovery;
 import io.ackrecovery.store.record.TxnId;
@@ -33,6 +34,19 @@ public interface LoadRequest {
 
     /** Whether the broker's {@code autoSkipNonRecoverableData} applies now. It can change at run time. */
     default boolean isAutoSkipEnabled() {
+        return false;
+    }
+
+    /** Whether the replay cannot begin, because the snapshot of a transaction buffer has not been read. */
+    default boolean awaitsSnapshot() {
+        return false;
+    }
+
+    /** Replays the whole topic instead. Called only if {@link #awaitsSnapshot}. */
+    default void skipSnapshot() {}
+
+    /** Whether the log no longer has the gap that stopped its recovery. Only a topic is trimmed during a stop. */
+    default boolean isTrimmed(LogGap gap) {
         return false;
     }
 

@@ -56,6 +56,15 @@ final class Loading extends BrokerLog.WithRecovery {
         if (message instanceof Ended ended) {
             return onEnded(ended.outcome());
         }
+        if (message instanceof TellAwaitsSnapshot tell) {
+            tell.answer().complete(load.awaitsSnapshot());
+            return this;
+        }
+        if (message instanceof SkipSnapshot skip && load.awaitsSnapshot()) {
+            load.skipSnapshot();
+            skip.answer().complete(true);
+            return this;
+        }
         Optional<Exception> reason = message instanceof Check ? load.closedReason() : Optional.empty();
         return reason.isPresent() ? unload(reason.get()) : super.onMessage(message);
     }

@@ -1,7 +1,9 @@
 package io.ackrecovery.pulsar.logs;
 
+import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.supervisor.Recoveries;
+import io.ackrecovery.supervisor.RecoverySupervisor.Accepted;
 import io.ackrecovery.supervisor.RecoverySupervisor.CommandReply;
 import io.ackrecovery.supervisor.RecoverySupervisor.Rejected;
 import io.ackrecovery.supervisor.permit.PermitUse;
@@ -17,14 +19,27 @@ import org.apache.pekko.actor.typed.ActorRef;
 
 /**
  * A broker's recoveries, as the admin API sees them. A stopped recovery cannot continue because its handle has failed, so a retry or skip
- * reloads its topic instead.
+ * reloads its topic instead. A transaction buffer can also skip its snapshot, of which the supervisor knows nothing.
  */
 public record ReloadingRecoveries(Recoveries supervised, ActorRef<BrokerLogs.Command> logs, Duration answerTimeout)
         implements Recoveries {
 
     @Override
     public CompletionStage<SupervisorStatus> status(String after, int limit) {
-        return supervised.status(after, limit);
+        return supervised
+                .status(after, limit)
+                .thenCompose(page -> Stages.forEach(
+                                page.recoveries(), page.recoveries().size(), this::withSnapshot)
+                        .thenApply(recoveries -> new SupervisorStatus(
+                                recoveries,
+                                page.total(),
+                                page.byPhase(),
+                                page.outage(),
+                                page.permitLimit(),
+                                page.permitsInUse(),
+                                page.retryPermitLimit(),
+                                page.retryPermitsInUse(),
+                                page.more())));
     }
 
     @Override
@@ -34,7 +49,30 @@ public record ReloadingRecoveries(Recoveries supervised, ActorRef<BrokerLogs.Com
 
     @Override
     public CompletionStage<Optional<RecoveryStatus>> find(String log) {
-        return supervised.find(log);
+        return supervised
+                .find(log)
+                .thenCompose(found -> found.isEmpty()
+                        ? CompletableFuture.completedStage(found)
+                        : withSnapshot(found.get()).thenApply(Optional::of));
+    }
+
+    private CompletionStage<RecoveryStatus> withSnapshot(RecoveryStatus status) {
+        if (status.skippable() || status.lastCause() == null || LogKind.of(status.id()) != LogKind.TRANSACTION_BUFFER) {
+            return CompletableFuture.completedStage(status);
+        }
+        return ask(status.id(), BrokerLog.TellAwaitsSnapshot::new)
+                .exceptionally(late -> false)
+                .thenApply(skippable -> new RecoveryStatus(
+                        status.id(),
+                        status.phase(),
+                        status.attempts(),
+                        status.progress(),
+                        status.gaps(),
+                        status.lastCause(),
+                        status.nextRetryIn(),
+                        status.timeLeft(),
+                        skippable,
+                        status.skipAllowed()));
     }
 
     @Override
@@ -46,7 +84,17 @@ public record ReloadingRecoveries(Recoveries supervised, ActorRef<BrokerLogs.Com
 
     @Override
     public CompletionStage<CommandReply> skip(String log, String lastCause) {
-        return ask(log, answer -> new BrokerLog.Skip(lastCause, answer))
+        return ask(log, BrokerLog.SkipSnapshot::new)
+                .thenCompose(skipped -> skipped ? endBackoff(log) : skipLoss(log, lastCause));
+    }
+
+    /** The retry is rejected if an attempt is running, which is just as good. */
+    private CompletionStage<CommandReply> endBackoff(String log) {
+        return supervised.retry(log).handle((reply, failure) -> new Accepted(log));
+    }
+
+    private CompletionStage<CommandReply> skipLoss(String log, String lastCause) {
+        return this.<Optional<CommandReply>>ask(log, answer -> new BrokerLog.Skip(lastCause, answer))
                 .thenCompose(reply ->
                         reply.map(CompletableFuture::completedStage).orElseGet(() -> supervised.skip(log, lastCause)));
     }
@@ -58,10 +106,8 @@ public record ReloadingRecoveries(Recoveries supervised, ActorRef<BrokerLogs.Com
                 new Rejected(log, "a broker closes a recovery with its topic; unload the topic instead"));
     }
 
-    /** Empty if the recovery has not stopped. */
-    private CompletionStage<Optional<CommandReply>> ask(
-            String log, Function<CompletableFuture<Optional<CommandReply>>, BrokerLog.Command> command) {
-        CompletableFuture<Optional<CommandReply>> answer = new CompletableFuture<>();
+    private <T> CompletionStage<T> ask(String log, Function<CompletableFuture<T>, BrokerLog.Command> command) {
+        CompletableFuture<T> answer = new CompletableFuture<>();
         logs.tell(new BrokerLogs.ToLog(log, command.apply(answer)));
         return Stages.withTimeout(answerTimeout, answer, TimeoutException::new);
     }

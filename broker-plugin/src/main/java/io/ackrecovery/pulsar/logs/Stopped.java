@@ -64,10 +64,14 @@ final class Stopped extends BrokerLog.WithRecovery {
         if (load.closedReason().isPresent()) {
             return unload();
         }
-        if (!retried && wouldSkipNow()) {
+        if (!retried && (wouldSkipNow() || isLossTrimmed())) {
             reload();
         }
         return this;
+    }
+
+    private boolean isLossTrimmed() {
+        return Causes.unwrap(cause) instanceof LogException loss && loss.gap() != null && load.isTrimmed(loss.gap());
     }
 
     /** False for a recovery that has stopped although it could skip: it would stop again after each reload. */

@@ -37,6 +37,14 @@ public record TransactionDoubts(LossPreviews pendingAcks, ActorRef<BrokerLogs.Co
     private static final String BUFFER =
             "Only the state of transactions is recovered: messages in the gap are lost for all subscriptions, with or without a skip.";
 
+    private static final LossPreview SNAPSHOT = new LossPreview(
+            new Gap("snapshot", Gap.UNKNOWN),
+            List.of(),
+            0,
+            List.of(
+                    "The snapshot is unavailable. A skip reads the whole topic instead, and loses nothing.",
+                    "Consumers wait until the topic is read, even if the snapshot returns. A lost ledger in the topic stops the recovery."));
+
     @Override
     public Optional<Gap> gap(String id) {
         return pendingAcks.gap(id);
@@ -46,6 +54,10 @@ public record TransactionDoubts(LossPreviews pendingAcks, ActorRef<BrokerLogs.Co
     public CompletionStage<Optional<LossPreview>> of(String id) {
         Optional<Gap> gap = gap(id);
         LogKind kind = LogKind.of(id);
+        if (kind == LogKind.TRANSACTION_BUFFER && gap.isEmpty()) {
+            return ask(id, BrokerLog.TellAwaitsSnapshot::new)
+                    .thenApply(awaits -> awaits ? Optional.of(SNAPSHOT) : Optional.empty());
+        }
         if (kind == LogKind.PENDING_ACKS || gap.isEmpty()) {
             return pendingAcks.of(id);
         }

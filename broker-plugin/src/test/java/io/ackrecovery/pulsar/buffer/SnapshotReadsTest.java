@@ -14,13 +14,13 @@ class SnapshotReadsTest {
 
     @Test
     void aReadSucceedsAfterAnyNumberOfOthersHaveFailed() {
-        CompletableFuture<Position> first = reads.read("a", () -> running);
+        CompletableFuture<Position> first = reads.read("a", () -> running, () -> {});
         Exception closed = new IllegalStateException("closed");
         for (int i = 0; i < 50_000; i++) {
-            reads.read("a", () -> CompletableFuture.failedFuture(closed));
+            reads.read("a", () -> CompletableFuture.failedFuture(closed), () -> {});
         }
         CompletableFuture<Position> last =
-                reads.read("a", () -> CompletableFuture.completedFuture(PositionFactory.LATEST));
+                reads.read("a", () -> CompletableFuture.completedFuture(PositionFactory.LATEST), () -> {});
         assertThat(last).isNotDone();
         running.completeExceptionally(closed);
         assertThat(first).isCompletedExceptionally();
@@ -29,8 +29,8 @@ class SnapshotReadsTest {
 
     @Test
     void aLossDoesNotAbandonTheRunningRead() {
-        CompletableFuture<Position> first = reads.read("a", () -> running);
-        CompletableFuture<Position> waiting = reads.read("a", CompletableFuture::new);
+        CompletableFuture<Position> first = reads.read("a", () -> running, () -> {});
+        CompletableFuture<Position> waiting = reads.read("a", CompletableFuture::new, () -> {});
         reads.failWaiting("a", new IllegalStateException("lost"));
         assertThat(waiting).isCompletedExceptionally();
         assertThat(first).isNotDone();

@@ -1,6 +1,7 @@
 package io.ackrecovery.lines;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
 import io.ackrecovery.it.support.BrokerCluster;
@@ -14,9 +15,12 @@ import io.ackrecovery.it.support.SnapshotReaders;
 import io.ackrecovery.it.support.TopicWriter;
 import io.ackrecovery.it.support.TransactionClient;
 import java.lang.ref.WeakReference;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -41,6 +45,8 @@ import org.apache.pulsar.client.impl.transaction.TransactionImpl;
 import org.apache.pulsar.common.naming.SystemTopicNames;
 import org.apache.pulsar.common.naming.TopicName;
 import org.apache.pulsar.common.policies.data.RetentionPolicies;
+import org.apache.pulsar.common.util.Codec;
+import org.apache.pulsar.metadata.api.MetadataStore;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -159,7 +165,7 @@ class TopicRecoveryIT {
     }
 
     @Test
-    void aMessageThatWaitedForTheStopIsHeldBackAfterARetry() throws Exception {
+    void aMessageThatWaitedForTheStopIsHeldBackOnceTheLossIsTrimmed() throws Exception {
         commitInSecondLedger();
         loseFirstLedger(topic);
         snapshots.hold();
@@ -170,7 +176,6 @@ class TopicRecoveryIT {
         snapshots.heal();
         assertThat(sent).succeedsWithin(ANSWER);
         trimTwoLedgers();
-        recovery().retry();
         awaitReady(topic);
         assertThat(buffer(topic).getMaxReadPosition()).isLessThan(sent.get());
         assertThat(writer.end(open, false)).succeedsWithin(ANSWER);
@@ -203,6 +208,120 @@ class TopicRecoveryIT {
         snapshots.heal();
         assertThat(delivered()).isEqualTo(numbers(11, 15));
         assertThat(readWholeTopic()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anOperatorSkipsASnapshotThatStaysUnavailable(boolean segments) throws Exception {
+        if (segments) {
+            useSegments();
+        }
+        abortOneAndSendOne();
+        snapshots.fail(ALWAYS);
+        loadUntilFailed(1);
+
+        assertThat(recovery().preview().at("/gap/where").asText()).isEqualTo("snapshot");
+        recovery().skip();
+
+        assertThat(delivered()).containsExactly(1);
+        assertThat(recovery().awaitRecovered().get("gaps")).isEmpty();
+        assertThat(linesWith("A skip reads the whole topic")).as("audit log").isOne();
+    }
+
+    @Test
+    void aSkipDoesNotWaitForTheSnapshotsOfOtherTopics() throws Exception {
+        abortOneAndSendOne();
+        snapshots.hold();
+        for (String name : List.of(topic + "-fails", topic + "-hangs", topic, topic + "-last")) {
+            Pause.until(buffer(name)::checkIfInitializing);
+        }
+        snapshots.failHeld();
+        Pause.until(() -> linesWith("/topic__transaction_buffer timed out") > 0);
+
+        recovery().skip();
+
+        recovery().awaitRecovered();
+        assertThat(readWholeTopic()).isTrue();
+        // Pulsar 5 makes a buffer ready on the thread that the held read blocks.
+        snapshots.heal();
+        awaitReady(topic + "-next-to-read-its-snapshot");
+        assertThat(delivered()).containsExactly(1);
+    }
+
+    @Test
+    void aSnapshotThatIsBeingReadSurvivesItsSkip() throws Exception {
+        abortOneAndSendOne();
+        snapshots.fail(1);
+        snapshots.hold();
+        loadUntilFailed(1);
+
+        recovery().skip();
+        snapshots.heal();
+
+        assertThat(delivered()).containsExactly(1);
+        assertThat(readWholeTopic()).isFalse();
+    }
+
+    @Test
+    void onlyASkipApprovesAGap() throws Exception {
+        commitInSecondLedger();
+        admin.topics().updateProperties(topic, approvalOfFirstLedger());
+        stop();
+
+        recovery().skip();
+        awaitReady(topic);
+        broker.unload(topic);
+        awaitReady(topic);
+        assertThat(recovery().awaitRecovered().get("gaps")).hasSize(1);
+
+        MetadataStore store = broker.broker().getLocalMetadataStore();
+        String record =
+                "/ack-recovery/approvals/" + Codec.encode(TopicName.get(topic).getPersistenceNamingEncoding());
+        assertThat(store.get(record).get()).isPresent();
+        admin.topics().delete(topic, true);
+        Pause.until(() -> store.get(record).get().isEmpty());
+    }
+
+    @Test
+    void anApprovalFromBeforeTheUpgradeStillCounts() throws Exception {
+        commitInSecondLedger();
+        admin.topics().updateProperties(topic, approvalOfFirstLedger());
+        loseFirstLedger(topic);
+        byte[] upgraded = Long.toString(System.currentTimeMillis()).getBytes(StandardCharsets.UTF_8);
+        broker.broker()
+                .getLocalMetadataStore()
+                .put("/ack-recovery/approvals-required-from", upgraded, Optional.empty())
+                .get();
+
+        awaitReady(topic);
+
+        assertThat(recovery().awaitRecovered().get("gaps")).hasSize(1);
+    }
+
+    @Test
+    void aCommitThatTimedOutCannotBeTurnedIntoAnAbort() throws Exception {
+        long commit = commitInSecondLedger();
+        broker.unload(topic);
+        broker.broker().getBookKeeperClient().deleteLedger(commit);
+        buffer(topic);
+        recovery().await("stopped");
+        recovery().skip();
+        awaitReady(topic);
+        String inDoubt = recovery().awaitRecovered().at("/inDoubt/0").asText();
+
+        CompletableFuture<Void> writable = new CompletableFuture<>();
+        ((ManagedLedgerImpl) broker.loaded(topic).getManagedLedger())
+                .getExecutor()
+                .execute(writable::join);
+        try {
+            assertThatThrownBy(() -> recovery().end(inDoubt, "commit")).hasMessageContaining("but was: 50");
+            assertThatThrownBy(() -> recovery().end(inDoubt, "abort")).hasMessageContaining("can still take effect");
+        } finally {
+            writable.complete(null);
+        }
+
+        Pause.until(() -> buffer(topic).getCommittedTxnCount() == 1);
+        assertThat(buffer(topic).getAbortedTxnCount()).isZero();
     }
 
     @Test
@@ -320,6 +439,21 @@ class TopicRecoveryIT {
                 update.execute();
             }
         }
+    }
+
+    /** Aborts 0 and sends 1, both before the snapshot. Unloads the topic. */
+    private void abortOneAndSendOne() throws Exception {
+        Transaction aborted = broker.client().begin();
+        broker.client().produce(topic, aborted, 0, 1);
+        TransactionClient.abort(aborted);
+        broker.client().produce(topic, 1, 1);
+        takeSnapshot();
+        broker.unload(topic);
+    }
+
+    private Map<String, String> approvalOfFirstLedger() {
+        return Map.of(
+                "ack-recovery.approved-gaps", "1 " + broker.ledgersOf(topic).get(0));
     }
 
     private void useDeduplication(boolean enabled) throws Exception {

@@ -24,6 +24,7 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
     private static final String PHASE = "--phase";
     private static final String ALL_STOPPED = "--all-stopped";
     private static final String YES = "--yes";
+    private static final String SNAPSHOT = "--snapshot";
     private static final String JSON = "--json";
     private static final String TRANSACTION = "--transaction";
     private static final String COMMIT = "--commit";
@@ -95,7 +96,9 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
                 new Command(
                         "skip",
                         "Shows what a stopped recovery has lost and, with --yes, continues without it",
-                        parameters(flag("Skip the lost data permanently", YES)),
+                        parameters(
+                                flag("Skip the lost data permanently", YES),
+                                flag("Skip only unavailable snapshots: read their whole topics instead", SNAPSHOT)),
                         out,
                         AckRecoveryCommands::skip),
                 new Command(
@@ -204,7 +207,40 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
         throw refusal("Transaction " + transaction + " is not in doubt in any recovery that matches");
     }
 
+    /** Loses nothing, so it takes any number of topics. */
+    private static void skipSnapshots(Map<String, Object> options, Recoveries recoveries, Output out) throws Exception {
+        RecoveryFilter filter = RecoveryFilter.of(options);
+        if (filter.isEmpty()) {
+            throw refusal("Specify --topic or --namespace");
+        }
+        List<JsonNode> waiting = new ArrayList<>();
+        for (JsonNode recovery : recoveries.find(filter, null)) {
+            if (!recovery.path("skippable").asBoolean() || recovery.has("subscription")) {
+                continue;
+            }
+            JsonNode preview = recoveries.preview(recovery);
+            if (preview.path("gap").path("where").asText().equals("snapshot")) {
+                waiting.add(recovery);
+                if (isSet(options, YES)) {
+                    recoveries.skip(recovery, preview);
+                }
+            }
+        }
+        if (waiting.isEmpty()) {
+            throw refusal("No topic that matches waits for its snapshot");
+        }
+        out.table(waiting);
+        out.note(
+                isSet(options, YES)
+                        ? "These topics are read from their first message."
+                        : "Nothing was skipped. Repeat the command with --yes to read these topics from their first message.");
+    }
+
     private static void skip(Map<String, Object> options, Recoveries recoveries, Output out) throws Exception {
+        if (isSet(options, SNAPSHOT)) {
+            skipSnapshots(options, recoveries, out);
+            return;
+        }
         List<JsonNode> stopped = recoveries.find(RecoveryFilter.of(options), STOPPED);
         if (stopped.isEmpty()) {
             throw refusal("No stopped recovery matches; only a stopped recovery can skip lost data");

@@ -88,6 +88,25 @@ class AckRecoveryCommandsTest {
     }
 
     @Test
+    void aSkipOfSnapshotsLeavesLostDataAlone() throws Exception {
+        broker.on("GET recoveries?scope=node&namespace=t%2Fn", 200, page("null", """
+                        {"id": "waiting", "skippable": true}, {"id": "damaged", "skippable": true}, {"id": "healthy"}
+                        """))
+                .on("GET recoveries/waiting/preview", 200, "{\"preview\":\"a\",\"gap\":{\"where\":\"snapshot\"}}")
+                .on("GET recoveries/damaged/preview", 200, "{\"preview\":\"b\",\"gap\":{\"where\":\"ledger 5\"}}")
+                .on("POST recoveries/waiting/skip", 202, "{}");
+
+        assertFails("Specify --topic or --namespace", "skip", Map.of("--snapshot", true, "--yes", true));
+        assertThat(run("skip", Map.of("--namespace", "t/n", "--snapshot", true)))
+                .contains("waiting", "Nothing was skipped")
+                .doesNotContain("damaged");
+        assertThat(broker.commands()).isEmpty();
+
+        run("skip", Map.of("--namespace", "t/n", "--snapshot", true, "--yes", true));
+        assertThat(broker.commands()).containsExactly("POST recoveries/waiting/skip {\"preview\":\"a\"} null");
+    }
+
+    @Test
     void retryNeedsAFilter() {
         assertFails("or --all-stopped", "retry", Map.of());
         assertFails("or --all-stopped", "retry", Map.of("--topic", TOPIC, "--all-stopped", true));

@@ -34,6 +34,14 @@ public final class SnapshotReaders {
         released = new CompletableFuture<>();
     }
 
+    /** Waits until a read is held, and lets it fail. The next one is held again. */
+    public void failHeld() {
+        CompletableFuture<Void> held = released;
+        Pause.until(() -> held.getNumberOfDependents() > 0);
+        hold();
+        held.completeExceptionally(new TimeoutException("no answer"));
+    }
+
     public void heal() {
         failures.set(0);
         released.complete(null);
