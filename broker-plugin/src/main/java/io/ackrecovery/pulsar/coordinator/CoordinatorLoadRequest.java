@@ -234,10 +234,6 @@ final class CoordinatorLoadRequest implements LoadRequest {
     private final class OpenCoordinatorLog implements OpenLog {
         private final LogParts parts;
         private final CompletableFuture<LogPosition> firstBatch = new CompletableFuture<>();
-        private final DeletedRecordsOutage outage = new DeletedRecordsOutage(
-                supervision.brokerSettings().deletedRecordsTimeout(),
-                supervision.settings().store().readTimeout(),
-                supervision.clock());
         private final AtomicReference<CompletableFuture<Void>> closed = new AtomicReference<>();
 
         OpenCoordinatorLog(LogParts parts) {
@@ -262,7 +258,7 @@ final class CoordinatorLoadRequest implements LoadRequest {
 
         @Override
         public CompletionStage<PendingAckLog> read(Set<Long> abandoned) {
-            return CompletableFuture.completedFuture(new CoordinatorLog(parts, abandoned, firstBatch, outage));
+            return CompletableFuture.completedFuture(new CoordinatorLog(parts, abandoned, firstBatch));
         }
 
         @Override

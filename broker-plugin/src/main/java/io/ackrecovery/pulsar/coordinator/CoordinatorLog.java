@@ -6,7 +6,6 @@ import io.ackrecovery.log.LogEntry;
 import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogLoss;
 import io.ackrecovery.log.LogPosition;
-import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.bookkeeper.FailureContext;
 import io.ackrecovery.log.bookkeeper.LogParts;
@@ -20,10 +19,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Supplier;
 import org.apache.pulsar.transaction.coordinator.impl.TxnLogBufferedWriter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,18 +37,12 @@ final class CoordinatorLog extends ForwardingLog {
     private final AtomicBoolean warned = new AtomicBoolean();
     private final PendingAckLog withDeleted;
     private final CompletableFuture<LogPosition> firstBatch;
-    private final DeletedRecordsOutage outage;
 
     /** @param firstBatch completed by this log; the same for all attempts of a replay */
-    CoordinatorLog(
-            LogParts parts,
-            Set<Long> abandoned,
-            CompletableFuture<LogPosition> firstBatch,
-            DeletedRecordsOutage outage) {
+    CoordinatorLog(LogParts parts, Set<Long> abandoned, CompletableFuture<LogPosition> firstBatch) {
         super(ManagedLedgerLog.over(parts, abandoned, upTo -> {}));
         withDeleted = ManagedLedgerLog.withDeleted(parts, abandoned);
         this.firstBatch = firstBatch;
-        this.outage = outage;
     }
 
     @Override
@@ -94,45 +85,13 @@ final class CoordinatorLog extends ForwardingLog {
         }
     }
 
-    /** Pulsar does not read deleted entries, so neither their loss nor a long outage may keep the coordinator down. */
+    /** Pulsar does not read deleted entries, so their loss must not stop the coordinator. */
     private CompletionStage<LogBatch> readWithDeleted(LogPosition from, int maxEntries, int maxBytes) {
-        Supplier<CompletionStage<LogBatch>> withoutDeleted = () -> super.read(from, maxEntries, maxBytes);
-        if (outage.isGivenUp()) {
-            return withoutDeleted.get();
-        }
-        return Stages.withTimeout(
-                        outage.readTimeout(),
-                        withDeleted.read(from, maxEntries, maxBytes),
-                        () -> new LogUnavailable("read of log " + name() + " from " + from + " timed out", null))
-                .thenApply(read -> {
-                    outage.reset();
-                    return read;
-                })
-                .exceptionallyCompose(failure -> {
-                    if (Causes.unwrap(failure) instanceof LogLoss loss) {
-                        return withoutDeleted.get().thenApply(read -> upToEndOf(loss, read));
-                    }
-                    return Causes.unwrap(failure) instanceof LogUnavailable unavailable
-                            ? onUnavailable(unavailable, withoutDeleted.get())
-                            : CompletableFuture.failedFuture(failure);
-                });
-    }
-
-    private CompletionStage<LogBatch> onUnavailable(
-            LogUnavailable unavailable, CompletionStage<LogBatch> withoutDeleted) {
-        // Without the timeout, the reads of several attempts would succeed together when their bookies return.
-        return Stages.withTimeout(outage.readTimeout(), withoutDeleted, () -> unavailable)
-                .handle((read, failure) -> {
-                    if (failure != null) {
-                        outage.reset();
-                    } else if (outage.onOnlyDeletedUnavailable()) {
-                        LOG.warn(
-                                "Deleted records of a coordinator stay unavailable, ended transactions may open again: {}",
-                                unavailable.getMessage());
-                        return read;
-                    }
-                    throw new CompletionException(unavailable);
-                });
+        return withDeleted
+                .read(from, maxEntries, maxBytes)
+                .exceptionallyCompose(failure -> Causes.unwrap(failure) instanceof LogLoss loss
+                        ? super.read(from, maxEntries, maxBytes).thenApply(read -> upToEndOf(loss, read))
+                        : CompletableFuture.failedFuture(failure));
     }
 
     private LogBatch upToEndOf(LogLoss loss, LogBatch read) {

@@ -30,7 +30,6 @@ import java.util.regex.Pattern;
  *
  * @param config the merged configuration of all modules
  * @param watchInterval how often to check whether a handle, or the broker, was closed
- * @param deletedRecordsTimeout how long a coordinator waits for records that Pulsar would not read
  * @param keepIdleLogsClosed whether an idle log is opened only when a transaction needs it
  */
 public record BrokerSettings(
@@ -42,7 +41,6 @@ public record BrokerSettings(
         DiscoverySettings discovery,
         CheckpointSettings checkpoints,
         Duration watchInterval,
-        Duration deletedRecordsTimeout,
         GuardSettings guards,
         boolean replayOnly,
         boolean keepIdleLogsClosed) {
@@ -96,7 +94,6 @@ public record BrokerSettings(
                 plugin.discovery,
                 mayCheckpoint ? checkpoints : checkpoints.disabled(),
                 plugin.watchInterval,
-                plugin.deletedRecordsTimeout,
                 new GuardSettings(
                         plugin.replayOnly ? Set.of() : guards, plugin.markDeleteTimeout, plugin.conflictCheckInterval),
                 plugin.replayOnly,
@@ -108,7 +105,6 @@ public record BrokerSettings(
             @Bounds(min = "10ms", max = "1m") Duration watchInterval,
             @Bounds(min = "1s", max = "1h") Duration markDeleteTimeout,
             @Bounds(min = "100ms", max = "1h") Duration conflictCheckInterval,
-            @Bounds(min = "1s", max = "24h") Duration deletedRecordsTimeout,
             boolean keepIdleLogsClosed,
             boolean replayOnly,
             List<String> disabledGuards,
@@ -119,7 +115,6 @@ public record BrokerSettings(
                     watchInterval,
                     markDeleteTimeout,
                     conflictCheckInterval,
-                    deletedRecordsTimeout,
                     keepIdleLogsClosed,
                     replayOnly,
                     disabledGuards,

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.Coordinators;
 import io.ackrecovery.it.support.Interception;
-import io.ackrecovery.it.support.LogLines;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.SharedCluster;
@@ -44,7 +43,6 @@ class BatchedCoordinatorIT {
             conf.setTransactionLogBatchedWriteEnabled(true);
             conf.setTransactionLogBatchedWriteMaxDelayInMillis(20);
             conf.setManagedLedgerDefaultMarkDeleteRateLimit(0);
-            conf.getProperties().setProperty("ackRecoverySupervisorBackoffMax", "1s");
         });
         coordinators = Coordinators.of(broker.broker());
     }
@@ -82,23 +80,6 @@ class BatchedCoordinatorIT {
         coordinators.unload(id);
         coordinators.loadEventually(id);
         assertThat(coordinators.unfinished(id)).isEqualTo(open);
-    }
-
-    @Test
-    void aLongOutageOfDeletedEntriesDoesNotKeepTheCoordinatorDown() throws Exception {
-        long id = 705;
-        List<Long> open = commitEverySecond(id);
-        broker.tap().failReads(coordinators.ledgers(id).get(1), Integer.MAX_VALUE);
-        coordinators.unload(id);
-
-        try (LogLines lines = new LogLines()) {
-            coordinators.loadEventually(id);
-
-            assertThat(lines.all())
-                    .filteredOn(line -> line.contains("coordinator stay unavailable"))
-                    .hasSize(1);
-        }
-        assertThat(coordinators.unfinished(id)).containsAll(open);
     }
 
     @Test
