@@ -1,6 +1,7 @@
 package io.ackrecovery.it.support;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.bookkeeper.mledger.impl.ManagedLedgerImpl;
@@ -11,14 +12,17 @@ import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl
 public final class HeldAppends {
     private final PersistentSubscription subscription;
     private final ManagedLedgerImpl log;
+    private final Executor logThread;
     private final CompletableFuture<Void> released = new CompletableFuture<>();
 
     public HeldAppends(RunningBroker broker, String topic) throws Exception {
         subscription = broker.subscription(topic);
         log = (ManagedLedgerImpl) broker.cursorOfLog(topic).getManagedLedger();
+        // Each Pulsar line has another return type.
+        logThread = (Executor) ManagedLedgerImpl.class.getMethod("getExecutor").invoke(log);
         // A callback of the last append may still be running, and would see the test's next request.
-        CompletableFuture.runAsync(() -> {}, log.getExecutor()).get(15, TimeUnit.SECONDS);
-        log.getExecutor().execute(released::join);
+        CompletableFuture.runAsync(() -> {}, logThread).get(15, TimeUnit.SECONDS);
+        logThread.execute(released::join);
     }
 
     /** The appends complete after the handle has taken up all requests so far. */
@@ -40,7 +44,7 @@ public final class HeldAppends {
                 released.complete(null);
                 Pause.until(() -> log.getEntriesAddedCounter() == entries);
                 // The log's thread also runs the callbacks.
-                CompletableFuture.runAsync(() -> {}, log.getExecutor()).get(15, TimeUnit.SECONDS);
+                CompletableFuture.runAsync(() -> {}, logThread).get(15, TimeUnit.SECONDS);
             }
             return Interception.proceed(store, method, arguments);
         });
