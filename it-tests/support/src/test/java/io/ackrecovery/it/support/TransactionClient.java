@@ -2,6 +2,8 @@ package io.ackrecovery.it.support;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.channel.EventLoopGroup;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -22,7 +24,9 @@ import org.apache.pulsar.client.api.SubscriptionType;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.client.api.transaction.TransactionCoordinatorClient;
 import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.client.impl.ClientBuilderImpl;
 import org.apache.pulsar.client.impl.PulsarClientImpl;
+import org.apache.pulsar.common.util.netty.EventLoopUtil;
 
 /** A Pulsar client that acknowledges messages in transactions. Blocking; every call has a timeout. */
 public final class TransactionClient implements AutoCloseable {
@@ -30,6 +34,10 @@ public final class TransactionClient implements AutoCloseable {
     public static final String SUBSCRIPTION = "sub";
 
     private static final int NEXT = -1;
+
+    /** A client that has created its own waits two seconds for them when it is closed. */
+    private final EventLoopGroup eventLoops =
+            EventLoopUtil.newEventLoopGroup(2, false, new DefaultThreadFactory("pulsar-client-io"));
 
     private final PulsarClient client;
 
@@ -44,13 +52,18 @@ public final class TransactionClient implements AutoCloseable {
 
     /** @param timeout of subscribe and other operations */
     public TransactionClient(String serviceUrl, Duration timeout) throws PulsarClientException {
-        client = PulsarClient.builder()
+        ClientBuilderImpl builder = (ClientBuilderImpl) PulsarClient.builder()
                 .serviceUrl(serviceUrl)
                 .enableTransaction(true)
                 .operationTimeout((int) timeout.toSeconds(), TimeUnit.SECONDS)
                 // By default, a client whose attempts were refused during unloads pauses for up to a minute.
-                .maxBackoffInterval(200, TimeUnit.MILLISECONDS)
-                .build();
+                .maxBackoffInterval(200, TimeUnit.MILLISECONDS);
+        try {
+            client = new PulsarClientImpl(builder.getClientConfigurationData(), eventLoops);
+        } catch (PulsarClientException | RuntimeException failed) {
+            eventLoops.shutdownGracefully();
+            throw failed;
+        }
     }
 
     public Consumer<Integer> subscribe(String topic) throws PulsarClientException {
@@ -233,6 +246,12 @@ public final class TransactionClient implements AutoCloseable {
 
     @Override
     public void close() throws PulsarClientException {
-        client.shutdown();
+        try {
+            client.shutdown();
+        } finally {
+            eventLoops
+                    .shutdownGracefully(50, 2_000, TimeUnit.MILLISECONDS)
+                    .awaitUninterruptibly(Pause.TIMEOUT.toMillis());
+        }
     }
 }
