@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # Sourced by the scripts that run a program of it-tests on each Pulsar line. Call the functions in the project's root.
 
 # Takes the lines.
@@ -10,9 +11,10 @@ check_lines() {
 
 # Takes the lines. Leaves target/test-classes and target/lib in the module of each.
 build_lines() {
-  local modules
+  local modules maven_options
+  read -ra maven_options <<<"${MVN_OPTIONS:-}"
   modules=$(printf ',it-tests/lines/pulsar-%s' "$@")
-  mvn ${MVN_OPTIONS:-} -B -q -P long-tests,pulsar-5.0,benchmark -pl "${modules:1}" -am package -DskipTests >&2
+  mvn "${maven_options[@]}" -B -q -P long-tests,pulsar-5.0,benchmark -pl "${modules:1}" -am package -DskipTests >&2
 }
 
 # Takes a line, and sets the array "java" to the command for its JVM.
@@ -29,7 +31,7 @@ choose_java() {
     done
   fi
   # Servers are restarted often, so the -XX options favour a fast start.
-  java+=(-XX:TieredStopAtLevel=1 -XX:+UseSerialGC
+  java+=(-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC
     -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:-UsePerfData
     -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:-PrintWarnings
     --add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/java.io=ALL-UNNAMED

@@ -32,7 +32,7 @@ final class FakeStorage implements LogStorage {
 
     @Override
     public long entries() {
-        return written.size() - trimmed;
+        return (long) written.size() - trimmed;
     }
 
     @Override

@@ -58,7 +58,7 @@ public final class DifferentialRun {
             System.err.println(usage.getMessage());
             status = 2;
         } catch (RuntimeException | Error broken) {
-            broken.printStackTrace();
+            broken.printStackTrace(System.err);
         }
         System.exit(status);
     }

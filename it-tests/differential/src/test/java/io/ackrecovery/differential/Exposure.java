@@ -233,6 +233,7 @@ final class Exposure {
                 .filter(request -> !request.cumulative() && request.messages().intersects(overlapping))));
     }
 
+    @SuppressWarnings("ReferenceEquality") // A repeated request is equal, and counts as another one.
     private boolean meetsOtherAck(Request request) {
         if (request.cumulative()) {
             return request.messages().intersects(refusedCumulatively)

@@ -8,6 +8,7 @@ import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -18,7 +19,6 @@ import org.apache.bookkeeper.mledger.Position;
 import org.apache.bookkeeper.mledger.PositionFactory;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.api.proto.BaseCommand;
-import org.apache.pulsar.common.api.proto.BaseCommand.Type;
 import org.apache.pulsar.common.api.proto.CommandAck;
 import org.apache.pulsar.common.api.proto.CommandAck.AckType;
 import org.apache.pulsar.common.api.proto.CommandAckResponse;
@@ -47,15 +47,15 @@ final class WireConsumer implements Closeable {
     private long requests;
 
     WireConsumer(int port) throws IOException {
-        socket = new Socket("127.0.0.1", port);
+        socket = new Socket(InetAddress.getLoopbackAddress(), port);
         socket.setTcpNoDelay(true);
         in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
     }
 
     void subscribe(String topic, String subscription, SubType type) throws IOException {
         send(Commands.newConnect("none", "", "differential-test"));
-        await(Type.CONNECTED);
-        BaseCommand command = new BaseCommand().setType(Type.SUBSCRIBE);
+        await(BaseCommand.Type.CONNECTED);
+        BaseCommand command = new BaseCommand().setType(BaseCommand.Type.SUBSCRIBE);
         command.setSubscribe()
                 .setTopic(topic)
                 .setSubscription(subscription)
@@ -65,11 +65,11 @@ final class WireConsumer implements Closeable {
                 .setRequestId(++requests)
                 .setInitialPosition(InitialPosition.Earliest);
         send(Commands.serializeWithSize(command));
-        await(Type.SUCCESS);
+        await(BaseCommand.Type.SUCCESS);
     }
 
     Answer acknowledge(AckType type, List<MessageIdData> ids, Optional<TxnID> transaction) throws IOException {
-        BaseCommand command = new BaseCommand().setType(Type.ACK);
+        BaseCommand command = new BaseCommand().setType(BaseCommand.Type.ACK);
         CommandAck ack = command.setAck()
                 .setConsumerId(CONSUMER)
                 .setRequestId(++requests)
@@ -77,7 +77,7 @@ final class WireConsumer implements Closeable {
         ack.addAllMessageIds(ids);
         transaction.ifPresent(id -> ack.setTxnidMostBits(id.getMostSigBits()).setTxnidLeastBits(id.getLeastSigBits()));
         send(Commands.serializeWithSize(command));
-        CommandAckResponse response = await(Type.ACK_RESPONSE).getAckResponse();
+        CommandAckResponse response = await(BaseCommand.Type.ACK_RESPONSE).getAckResponse();
         if (!response.hasError()) {
             return Answer.DONE;
         }
@@ -94,7 +94,7 @@ final class WireConsumer implements Closeable {
     /** The broker detaches the consumer. */
     void seek(Position position) throws IOException {
         send(Commands.newSeek(CONSUMER, ++requests, position.getLedgerId(), position.getEntryId(), new long[0]));
-        await(Type.SUCCESS);
+        await(BaseCommand.Type.SUCCESS);
     }
 
     /** Nothing is delivered before this call. */
@@ -105,7 +105,7 @@ final class WireConsumer implements Closeable {
 
     void awaitRedelivery(List<MessageIdData> ids) throws IOException {
         send(Commands.newRedeliverUnacknowledgedMessages(CONSUMER, ids));
-        await(Type.MESSAGE);
+        await(BaseCommand.Type.MESSAGE);
     }
 
     /** All that the dispatcher has passed to the connection. */
@@ -118,17 +118,17 @@ final class WireConsumer implements Closeable {
 
     /** When this returns, the subscription accepts another exclusive consumer. */
     void detach() throws IOException {
-        BaseCommand command = new BaseCommand().setType(Type.CLOSE_CONSUMER);
+        BaseCommand command = new BaseCommand().setType(BaseCommand.Type.CLOSE_CONSUMER);
         command.setCloseConsumer().setConsumerId(CONSUMER).setRequestId(++requests);
         send(Commands.serializeWithSize(command));
-        await(Type.SUCCESS);
+        await(BaseCommand.Type.SUCCESS);
     }
 
     private void roundTrip() throws IOException {
-        BaseCommand command = new BaseCommand().setType(Type.PING);
+        BaseCommand command = new BaseCommand().setType(BaseCommand.Type.PING);
         command.setPing();
         send(Commands.serializeWithSize(command));
-        await(Type.PONG);
+        await(BaseCommand.Type.PONG);
     }
 
     private void send(ByteBuf frame) throws IOException {
@@ -139,18 +139,18 @@ final class WireConsumer implements Closeable {
         }
     }
 
-    private BaseCommand await(Type expected) throws IOException {
+    private BaseCommand await(BaseCommand.Type expected) throws IOException {
         socket.setSoTimeout((int) Wait.LIMIT.toMillis());
         long start = System.nanoTime();
         while (System.nanoTime() - start < Wait.LIMIT.toNanos()) {
             ByteBuf frame = Unpooled.wrappedBuffer(in.readNBytes(in.readInt()));
             BaseCommand command = new BaseCommand();
             command.parseFrom(frame, frame.readInt());
-            if (command.getType() == Type.ERROR) {
+            if (command.getType() == BaseCommand.Type.ERROR) {
                 throw new IOException(command.getError().getError() + ": "
                         + command.getError().getMessage());
             }
-            if (command.getType() == Type.MESSAGE) {
+            if (command.getType() == BaseCommand.Type.MESSAGE) {
                 deliveries.add(delivery(command.getMessage()));
             }
             if (command.getType() == expected) {
