@@ -65,16 +65,22 @@
     <axe-core.version>4.10.2</axe-core.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
 
-    <!-- Tests with the tag "long" only run in the profile long-tests, which also tries more seeds. .ci/long uses it. -->
+    <!-- Tests with the tag "long" only run in the profile long-tests, which also tries more seeds. -->
     <excluded.tests>long</excluded.tests>
     <long.tests>false</long.tests>
+    <skipTests>false</skipTests>
+    <!-- The profiles test-4.0, test-4.2, test-5.0 and test-peer run the ITs of one module in spite of -DskipTests. -->
+    <skip.module.its>${skipTests}</skip.module.its>
     <!-- What BookKeeper, Netty and RocksDB need of the JVM. -->
     <test.jvm.opens>--add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/java.io=ALL-UNNAMED
       --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED --add-opens=java.base/java.util.zip=ALL-UNNAMED
       -Dio.netty.tryReflectionSetAccessible=true -Dotel.sdk.disabled=true -Dzookeeper.admin.enableServer=false</test.jvm.opens>
     <test.jvm.memory>-Xmx1g -XX:MaxDirectMemorySize=512m</test.jvm.memory>
-    <!-- Modules with brokers set -XX:TieredStopAtLevel=1: these end before the optimizing compiler has paid off. -->
-    <test.jvm.compiler/>
+    <!-- For a fast start: tests end before the optimizing compiler has paid off. Without that compiler, the code cache
+      would have 48 MB, which a broker fills. -->
+    <test.jvm.compiler>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -XX:MetaspaceSize=256m
+      -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Dzookeeper.forceSync=no ${test.jvm.verifier}</test.jvm.compiler>
+    <test.jvm.verifier>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.jvm.verifier>
   </properties>
 
   <dependencyManagement>
@@ -388,6 +394,7 @@
           <configuration>
             <argLine>${test.jvm.memory} ${test.jvm.compiler} ${test.jvm.opens}</argLine>
             <excludedGroups>${excluded.tests}</excludedGroups>
+            <skipTests>${skip.module.its}</skipTests>
             <!-- Tests share clusters. The default order is that of the file system, which differs between machines. -->
             <runOrder>alphabetical</runOrder>
           </configuration>
@@ -404,6 +411,14 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
           <version>3.5.1</version>
+          <configuration>
+            <archive>
+              <manifest>
+                <!-- They name Maven's JDK, so that a run with another one would build all modules again. -->
+                <addDefaultEntries>false</addDefaultEntries>
+              </manifest>
+            </archive>
+          </configuration>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>

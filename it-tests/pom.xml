@@ -23,10 +23,6 @@
     <module>integration</module>
   </modules>
 
-  <properties>
-    <test.jvm.compiler>-XX:TieredStopAtLevel=1</test.jvm.compiler>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.ackrecovery</groupId>

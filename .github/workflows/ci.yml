@@ -21,7 +21,20 @@ jobs:
       options: --shm-size=1g
     timeout-minutes: 120
     steps:
+      # Without git, the checkout has no history, from which .ci/compatibility builds the last release.
+      - run: apt-get update -q && apt-get install -q -y --no-install-recommends git ca-certificates procps
       - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+      - run: git config --global --add safe.directory "$PWD"
+      # Pulsar 5.0 needs the JDK 21, which Debian 12 does not have. The last one runs Maven.
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: |
+            21
+            17
+      - run: mkdir -p /usr/lib/jvm && ln -s "$JAVA_HOME_21_X64" /usr/lib/jvm/temurin-21
       - uses: actions/cache@v4
         with:
           path: ~/.m2/repository

@@ -52,6 +52,7 @@
           <forkCount>2</forkCount>
           <!-- All ITs share these two processes. With more brokers at once, tests time out on two cores. -->
           <dependenciesToScan>
+            <dependency>io.ackrecovery:ack-recovery-it-support</dependency>
             <dependency>io.ackrecovery:ack-recovery-it-faults</dependency>
             <dependency>io.ackrecovery:ack-recovery-it-differential</dependency>
           </dependenciesToScan>

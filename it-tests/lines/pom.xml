@@ -25,7 +25,8 @@
     <forks>2</forks>
     <!-- The version whose data the upgrade test continues with. -->
     <upgrade.from>none</upgrade.from>
-    <test.jvm.compiler>-XX:TieredStopAtLevel=1</test.jvm.compiler>
+    <!-- The JVM verifies here that the plug-in's classes fit those of the line. -->
+    <test.jvm.verifier/>
     <it-tests>${project.basedir}/../..</it-tests>
   </properties>
 

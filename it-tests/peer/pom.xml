@@ -21,7 +21,6 @@
     <byte-buddy.version>1.17.7</byte-buddy.version>
     <!-- The mock BookKeeper is not published for 4.2.4. -->
     <testmocks.version>5.0.0-M1</testmocks.version>
-    <test.jvm.compiler>-XX:TieredStopAtLevel=1</test.jvm.compiler>
 
     <!-- Like in the other modules, plus OpenTelemetry, whose metrics are tested, and access for Mockito, for rewriting classes, and for the
       clean-up between test classes. -->
@@ -223,6 +222,12 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>test-peer</id>
+      <properties>
+        <skip.module.its>false</skip.module.its>
+      </properties>
+    </profile>
     <profile>
       <!-- Runs the tests of Pulsar 4.0. Those of 5.0 need modules that are not published. -->
       <id>peer-4.0</id>

@@ -59,4 +59,13 @@
       </exclusions>
     </dependency>
   </dependencies>
+
+  <profiles>
+    <profile>
+      <id>test-4.0</id>
+      <properties>
+        <skip.module.its>false</skip.module.its>
+      </properties>
+    </profile>
+  </profiles>
 </project>

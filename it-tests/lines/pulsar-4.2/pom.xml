@@ -37,4 +37,13 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <profiles>
+    <profile>
+      <id>test-4.2</id>
+      <properties>
+        <skip.module.its>false</skip.module.its>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -154,4 +154,13 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>test-5.0</id>
+      <properties>
+        <skip.module.its>false</skip.module.its>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -1,0 +1,81 @@
+# shellcheck shell=bash
+# What the scripts of this folder share. Source it in the project's root.
+
+# The tests of it-tests/lines that .ci/run has. .ci/long has all others.
+short_set=AcknowledgementsIT,AutoSkipIT,CompatibilityTableIT,FixturesLinkIT,LostLedgerIT,OutageIT,UnloadIT,WebPortIT
+
+maven() {
+  mvn -B --no-transfer-progress "$@"
+}
+
+# Prints the home of a JDK that can run Pulsar 5.0, or fails.
+later_jdk() {
+  local home version
+  for home in "${JAVA_HOME:-}" /usr/lib/jvm/*; do
+    [[ -x $home/bin/javac && -f $home/release ]] || continue
+    version=$(sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$home/release")
+    if [ "${version:-0}" -ge 21 ]; then
+      echo "$home"
+      return
+    fi
+  done
+  echo "Pulsar 5.0 needs a JDK 21 or later: install one in /usr/lib/jvm" >&2
+  return 1
+}
+
+# Builds all modules, and leaves the class path of each in its target/class-path.
+build() {
+  maven -q -P long-tests,pulsar-5.0 -DskipTests package dependency:build-classpath -Dmdep.outputFile=target/class-path
+}
+
+# Prints the class path of Error Prone, NullAway and japicmp.
+tools() {
+  if ! [ .ci/tools/target/class-path -nt .ci/tools/pom.xml ]; then
+    maven -q -f .ci/tools dependency:build-classpath -Dmdep.outputFile=target/class-path -Dmdep.regenerateFile >&2 || return
+  fi
+  cat .ci/tools/target/class-path
+}
+
+# Takes a Pulsar line, and "short" or "rest". Needs a build.
+test_line() {
+  local tests=$short_set
+  [ "$2" = short ] || tests="*IT,!${short_set//,/,!}"
+  if [ "$1" = 5.0 ]; then
+    # Maven can divide the tests between two processes only if it can load them.
+    JAVA_HOME=$(later_jdk)
+    export JAVA_HOME
+  fi
+  maven verify -P "long-tests,pulsar-5.0,test-$1" -pl "it-tests/lines/pulsar-$1" -am -DskipTests \
+    -Dspotless.check.skip -Dmaven.compiler.useIncrementalCompilation=false -Dforks=2 "-Dit.test=$tests"
+}
+
+# Takes "stop" or "continue" for what follows a failed stage, and the stages to run, by default all of the array
+# "stages". Passes each to the caller's function "stage". Nothing follows a failure of "install" or "build".
+# shellcheck disable=SC2154
+run_stages() {
+  local after_failure=$1 name start status result failed=0 summary=()
+  shift
+  [ $# -gt 0 ] || set -- "${stages[@]}"
+  for name in "$@"; do
+    [[ " ${stages[*]} " == *" $name "* ]] || { echo "There is no stage '$name'. Stages: ${stages[*]}" >&2; exit 2; }
+  done
+  for name in "$@"; do
+    echo "=== $name"
+    start=$SECONDS
+    # Not in a condition, where Bash would ignore -e.
+    set +e
+    (set -e; stage "$name")
+    status=$?
+    set -e
+    result=ok
+    [ "$status" = 0 ] || { result=FAILED; failed=1; }
+    summary+=("$(printf '%-14s %-6s %5d s' "$name" "$result" $((SECONDS - start)))")
+    echo "=== ${summary[-1]}"
+    if [[ $status != 0 && ($after_failure == stop || $name == install || $name == build) ]]; then
+      break
+    fi
+  done
+  printf '%s\n' "" "${summary[@]}"
+  printf '%-21s %5d s\n' total "$SECONDS"
+  return "$failed"
+}
