@@ -15,7 +15,7 @@ record CheckReport(int version, boolean passed, List<Finding> findings) {
     /** A finding has the status ok, off (not configured), warning or error. */
     record Finding(String status, String message) {
 
-        static Finding.ofError(String message) {
+        static Finding ofError(String message) {
             return new Finding("error", message);
         }
     }
