@@ -80,6 +80,8 @@ final class BrokerConfFile {
     /** Pulsar runs in the folder above {@code conf}. A copy of the file elsewhere does not show where that is. */
     private static Path home(Path file) {
         Path folder = file.toAbsolutePath().normalize().getParent();
-        return folder.endsWith("conf") ? folder.getParent() : Path.of("").toAbsolutePath();
+        return folder != null && folder.endsWith("conf")
+                ? folder.resolve("..").normalize()
+                : Path.of("").toAbsolutePath();
     }
 }

@@ -4,6 +4,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.function.Consumer;
@@ -65,7 +66,8 @@ final class LegacyOptions {
     }
 
     private static void preprocess(CommandLine root, String command, Consumer<List<String>> change) {
-        root.getSubcommands().get(command).getCommandSpec().preprocessor((args, spec, option, info) -> {
+        CommandLine subcommand = Objects.requireNonNull(root.getSubcommands().get(command), command);
+        subcommand.getCommandSpec().preprocessor((args, spec, option, info) -> {
             change.accept(args);
             return false;
         });

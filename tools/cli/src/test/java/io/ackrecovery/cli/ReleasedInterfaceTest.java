@@ -37,8 +37,11 @@ class ReleasedInterfaceTest {
 
         Config loaded = Settings.load(file, List.of(), ConfigFactory.empty());
 
-        assertThat(loaded.entrySet())
-                .containsAll(ConfigFactory.parseFile(file.toFile()).entrySet());
+        Config released = ConfigFactory.parseFile(file.toFile());
+        assertThat(released.entrySet())
+                .hasSizeGreaterThan(60)
+                .extracting(setting -> setting.getKey())
+                .allSatisfy(key -> assertThat(loaded.getString(key)).isEqualTo(released.getString(key)));
         assertThat(Settings.recovery(loaded).store().openTimeout()).hasSeconds(30);
         assertThat(Settings.cluster(loaded).enabled()).isFalse();
     }
