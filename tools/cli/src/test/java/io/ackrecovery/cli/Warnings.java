@@ -1,5 +1,6 @@
 package io.ackrecovery.cli;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
@@ -13,6 +14,7 @@ final class Warnings implements AutoCloseable {
     private final ListAppender<ILoggingEvent> events = new ListAppender<>();
 
     Warnings() {
+        logger.setLevel(Level.WARN);
         events.start();
         logger.addAppender(events);
     }
@@ -24,5 +26,6 @@ final class Warnings implements AutoCloseable {
     @Override
     public void close() {
         logger.detachAppender(events);
+        logger.setLevel(null);
     }
 }
