@@ -101,8 +101,10 @@ final class InstallationCheck {
     private void checkSettings() {
         try {
             Object features = plugin.loadClass(FEATURES).getConstructor().newInstance();
-            String active = ((BiFunction<ServiceConfiguration, Consumer<String>, String>) features).apply(conf, warning -> print(out, "warning", warning));
-print(out, "ok", "Settings: " + active);} catch (IllegalArgumentException invalid) {
+            String active = ((BiFunction<ServiceConfiguration, Consumer<String>, String>) features)
+                    .apply(conf, warning -> print(out, "warning", warning));
+            print(out, "ok", "Settings: " + active);
+        } catch (IllegalArgumentException invalid) {
             print(out, "error", "Invalid setting: " + invalid.getMessage());
         } catch (ReflectiveOperationException | LinkageError broken) {
             print(out, "error", "Cannot check the settings: " + broken);

@@ -129,8 +129,9 @@ final class ScheduledLog {
         CompletableFuture<Boolean> repaired = seek().isEmpty()
                 ? CompletableFuture.completedFuture(true)
                 : attempt(left).thenApply(result -> !(result instanceof Postponed));
-        return repaired.thenCompose(
-                        isRepaired -> setup.ticker().nanos() - deadline >= 0 ? CompletableFuture.completedFuture(true) : log.repeatOvertaken(true).thenApply(repeated -> repeated && isRepaired))
+        return repaired.thenCompose(isRepaired -> setup.ticker().nanos() - deadline >= 0
+                        ? CompletableFuture.completedFuture(true)
+                        : log.repeatOvertaken(true).thenApply(repeated -> repeated && isRepaired))
                 .thenCompose(isDone -> finish(deadline, isDone ? 0 : attemptsLeft - 1));
     }
 

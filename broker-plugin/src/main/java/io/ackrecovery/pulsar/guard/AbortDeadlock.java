@@ -33,7 +33,7 @@ final class AbortDeadlock extends AppendGuard {
                     synchronized (owner) {
                         Dispatcher dispatcher = owner.getDispatcher();
                         synchronized (dispatcher == null ? owner : dispatcher) {
-                            callback.accept(none);
+                            callback.accept(null);
                         }
                     }
                 });

@@ -2,6 +2,7 @@ package io.ackrecovery.pulsar.guard;
 
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.supervisor.policy.Causes;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pulsar.broker.PulsarServerException;
 import org.apache.pulsar.broker.PulsarService;
@@ -32,13 +33,19 @@ record CoordinatorQueries(PulsarService broker) {
                 });
     }
 
-    /** A coordinator or topic that is not loaded has the same status code, so only the reason shows that the transaction itself is missing. */
+    /**
+     * A coordinator or topic that is not loaded has the same status code, so only the reason shows that the transaction
+     * itself is missing.
+     */
     private static boolean isNotFound(TxnID transaction, Throwable failure) {
         return FutureUtil.unwrapCompletionException(failure) instanceof NotFoundException missing
-                && new TransactionNotFoundException(transaction).getMessage().equals(missing.getHttpError());
+                && Objects.equals(new TransactionNotFoundException(transaction).getMessage(), missing.getHttpError());
     }
 
-    /** A coordinator that is closed has no transactions, and one that another broker has taken over lacks the newer ones. */
+    /**
+     * A coordinator that is closed has no transactions, and one that another broker has taken over lacks the newer
+     * ones.
+     */
     private static CompletableFuture<Boolean> wasAssigned(Transactions admin, TxnID transaction) {
         return admin.getCoordinatorStatsByIdAsync(Math.toIntExact(transaction.getMostSigBits()))
                 .thenApply(coordinator ->

@@ -18,6 +18,7 @@ import org.apache.pulsar.common.naming.TopicName;
 import org.apache.pulsar.transaction.coordinator.TransactionMetadataStore;
 import org.apache.pulsar.transaction.coordinator.TransactionSubscription;
 import org.apache.pulsar.transaction.coordinator.TxnMeta;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A coordinator treats a topic whose bundle is being unloaded as deleted, and skips its end-transaction request. The
@@ -40,7 +41,10 @@ public final class SkippedTopic {
         ending.put(transaction, coordinator.getTxnMeta(transaction).thenCompose(this::owners));
     }
 
-    /** Must be called when all requests have succeeded. Fails if a topic cannot be reached; the broker then retries all of them after a second. */
+    /**
+     * Must be called when all requests have succeeded. Fails if a topic cannot be reached; the broker then retries all
+     * of them after a second.
+     */
     public CompletableFuture<Void> confirm(TxnID id, boolean commit) {
         // Null after a restart of the coordinator, and after a confirmation has failed.
         CompletableFuture<Map<String, NamespaceEphemeralData>> earlier = ending.remove(id);
@@ -59,10 +63,12 @@ public final class SkippedTopic {
     }
 
     /**
-     * The ownership cache creates a new object whenever a bundle is acquired, so identity also shows that the same broker has loaded it again. The
-     * extensible load manager creates one for each lookup, where this would double every request.
+     * The ownership cache creates a new object whenever a bundle is acquired, so identity also shows that the same
+     * broker has loaded it again. The extensible load manager creates one for each lookup, where this would double
+     * every request.
      */
-    private boolean isSameOwnership(NamespaceEphemeralData before, NamespaceEphemeralData now) {
+    @SuppressWarnings("ReferenceEquality")
+    private boolean isSameOwnership(@Nullable NamespaceEphemeralData before, @Nullable NamespaceEphemeralData now) {
         return now != null
                 && (ExtensibleLoadManagerImpl.isLoadManagerExtensionEnabled(broker)
                         ? now.equals(before)
@@ -94,7 +100,10 @@ public final class SkippedTopic {
         return CompletableFuture.allOf(requests.toArray(CompletableFuture[]::new));
     }
 
-    /** The result of a skipped request is null. An unload can take any time, so only the metadata store can show that the topic was deleted. */
+    /**
+     * The result of a skipped request is null. An unload can take any time, so only the metadata store can show that
+     * the topic was deleted.
+     */
     private CompletableFuture<Void> deliveredOrDeleted(String topic, CompletableFuture<TxnID> request) {
         CompletableFuture<Void> delivered = request.thenCompose(result -> result == null
                 ? CompletableFuture.failedFuture(new ManagedLedgerException("topic " + topic + " is being moved"))

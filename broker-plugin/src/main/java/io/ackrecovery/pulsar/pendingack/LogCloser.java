@@ -34,8 +34,8 @@ record LogCloser(LogParts parts, Duration timeout) {
     }
 
     /**
-     * Closing fails if the cursor is switching to a new ledger, so it is retried once. The mark-delete position is already durable
-     * then.
+     * Closing fails if the cursor is switching to a new ledger, so it is retried once. The mark-delete position is
+     * already durable then.
      */
     private CompletableFuture<Void> closeCursor() {
         Supplier<CompletableFuture<Void>> close =

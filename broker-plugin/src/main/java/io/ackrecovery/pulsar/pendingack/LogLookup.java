@@ -33,9 +33,10 @@ public final class LogLookup {
     }
 
     /**
-     * The request of a transaction makes a handle load its log without waiting for the lookup. A failed lookup would then reset the handle, which would
-     * refuse the replay and stay failed, or replay its log twice. The state must be checked and the failure reported in one task of the handle, so the
-     * returned future, whose failure would arrive in a later one, is left incomplete.
+     * The request of a transaction makes a handle load its log without waiting for the lookup. A failed lookup would
+     * then reset the handle, which would refuse the replay and stay failed, or replay its log twice. The state must be
+     * checked and the failure reported in one task of the handle, so the returned future, whose failure would arrive in
+     * a later one, is left incomplete.
      */
     private static CompletableFuture<Boolean> failUnlessLoading(LiveSubscription live, Throwable failure) {
         PendingAckHandleImpl handle = live.handle();
@@ -51,8 +52,8 @@ public final class LogLookup {
     }
 
     /**
-     * A handle without a log is ready at once, and asks for its store with the first request of a transaction. This also suits an
-     * idle log, and saves its opening, which creates a ledger.
+     * A handle without a log is ready at once, and asks for its store with the first request of a transaction. This
+     * also suits an idle log, and saves its opening, which creates a ledger.
      */
     private static CompletableFuture<Optional<TopicLog>> withoutIdle(
             Optional<TopicLog> found, LiveSubscription live, BrokerSupervision recovery, boolean isNeeded) {

@@ -46,8 +46,10 @@ record BrokerActors(ActorSystem<Command> system, ActorRef<BrokerLogs.Command> lo
         } else {
             system = system(settings, logs, observer, PermitShare.UNLIMITED);
         }
-        logs.set(system.systemActorOf(logsBehavior(system, settings), "logs", Props.empty()));
-        return new BrokerActors(system, logs.get(), peers);
+        ActorRef<BrokerLogs.Command> parent =
+                system.systemActorOf(logsBehavior(system, settings), "logs", Props.empty());
+        logs.set(parent);
+        return new BrokerActors(system, parent, peers);
     }
 
     private static ActorSystem<Command> system(

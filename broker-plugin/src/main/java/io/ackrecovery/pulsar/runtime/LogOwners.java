@@ -42,8 +42,8 @@ final class LogOwners {
     }
 
     /**
-     * Finds the subscription that owns a log. The log name joins topic and subscription with a dash, and both may contain dashes, so this
-     * checks which combination exists in the topics that are loaded.
+     * Finds the subscription that owns a log. The log name joins topic and subscription with a dash, and both may
+     * contain dashes, so this checks which combination exists in the topics that are loaded.
      */
     private static Optional<Name> find(BrokerService broker, String log) {
         String name = TopicName.fromPersistenceNamingEncoding(log);
