@@ -98,9 +98,9 @@ class LinkCheckTest {
 
     @Test
     void findsAMemberThatIsNotPublicAndAnOverrideThatReplacesNothing() {
-        assertThat(new LinkCheck(TESTS, TESTS).missing(UsesInternals.class.getName()))
+        assertThat(new LinkCheck(TESTS, TESTS).missing("io.ackrecovery.pulsar.UsesInternals"))
                 .containsExactly(
-                        UsesInternals.class.getName() + ".maxAckPosition",
+                        "io.ackrecovery.pulsar.UsesInternals.maxAckPosition",
                         MLPendingAckStore.class.getName() + ".replayAsync");
     }
 

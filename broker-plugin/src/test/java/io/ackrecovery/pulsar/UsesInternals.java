@@ -2,7 +2,7 @@ package io.ackrecovery.pulsar;
 
 import org.apache.pulsar.broker.transaction.pendingack.impl.MLPendingAckStore;
 
-/** For {@code LinkCheckTest}. Not nested there, because the check follows all classes of a nest. */
+/** {@code LinkCheckTest} must not refer to this class, because the check follows all references of that test. */
 final class UsesInternals extends MLPendingAckStore {
     final Object notPublic = maxAckPosition;
 

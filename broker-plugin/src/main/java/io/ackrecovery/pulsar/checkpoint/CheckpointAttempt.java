@@ -123,8 +123,9 @@ final class CheckpointAttempt {
     }
 
     private SeekFilter filter() {
-        return seek.<SeekFilter>map(last -> (committedAt, ack) ->
-                        committedAt.isAfter(last.logEnd()) ? Optional.of(ack) : subscription.remaining(ack))
+        return seek.<SeekFilter>map(last -> (committedAt, ack) -> committedAt.isAfter(last.logEnd())
+                        ? Optional.of(ack)
+                        : subscription.remaining(ack, last.left()))
                 .orElse(SeekFilter.NONE);
     }
 

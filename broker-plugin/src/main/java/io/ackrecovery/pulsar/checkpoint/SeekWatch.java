@@ -1,6 +1,7 @@
 package io.ackrecovery.pulsar.checkpoint;
 
 import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.pulsar.checkpoint.SubscriptionCursor.Acknowledged;
 import io.ackrecovery.store.record.AckedPosition;
 import io.ackrecovery.store.record.TopicPosition;
 import java.util.Optional;
@@ -18,7 +19,7 @@ final class SeekWatch {
      * @param number counts the seeks of this subscription
      * @param logEnd commits after this entry came after the seek
      */
-    record Seek(long number, LogPosition logEnd) {}
+    record Seek(long number, LogPosition logEnd, Acknowledged left) {}
 
     private final SubscriptionCursor subscription;
     private final Supplier<LogPosition> logEnd;
@@ -53,7 +54,8 @@ final class SeekWatch {
         watch(highest.position());
         // The cursor refuses positions after the end of the topic.
         if (!isApplied(highest) && highest.position().compareTo(subscription.topicEnd()) <= 0) {
-            onSeek();
+            // There may be another reason, so all that the cursor has must stay.
+            onSeek(subscription::acknowledged);
         }
     }
 
@@ -73,16 +75,16 @@ final class SeekWatch {
      */
     synchronized Optional<Seek> check() {
         if (subscription.progress(watched) < progress) {
-            onSeek();
+            onSeek(subscription.upToFirstGap());
         }
         return Optional.ofNullable(unrepaired);
     }
 
-    private void onSeek() {
+    private void onSeek(Acknowledged left) {
         if (subscription.cursor().isClosed()) {
             return; // It has refused a commit, which only the log has now.
         }
-        unrepaired = new Seek(++seeks, logEnd.get());
+        unrepaired = new Seek(++seeks, logEnd.get(), left);
         writesAtSeek = OptionalLong.of(subscription.writes());
         watched = subscription.highestAcknowledged();
         progress = SubscriptionCursor.WHOLE_ENTRY;
@@ -91,7 +93,7 @@ final class SeekWatch {
     /** A checkpoint has repeated commits up to this entry, and a seek during its write may have undone them. */
     synchronized void repeatedUpTo(LogPosition entry) {
         check().filter(seek -> entry.isAfter(seek.logEnd()))
-                .ifPresent(seek -> unrepaired = new Seek(seek.number(), entry));
+                .ifPresent(seek -> unrepaired = new Seek(seek.number(), entry, seek.left()));
     }
 
     /** The repair of this seek is done or impossible. Has no effect after a later seek. */

@@ -28,6 +28,11 @@ record SubscriptionCursor(ManagedCursor cursor) {
 
     static final int WHOLE_ENTRY = Integer.MAX_VALUE;
 
+    /** A state of the cursor. */
+    interface Acknowledged {
+        Optional<AckedPosition> of(TopicPosition entry);
+    }
+
     TopicPosition markDelete() {
         return TopicPositions.fromPulsar(cursor.getMarkDeletedPosition());
     }
@@ -72,8 +77,21 @@ record SubscriptionCursor(ManagedCursor cursor) {
                 : AckSets.of(acked).nextSetBit(0);
     }
 
-    /** The part of a committed acknowledgement that the cursor still has. */
-    Optional<PendingAckRecord> remaining(PendingAckRecord record) {
+    /**
+     * What is acknowledged now, up to the first gap. That is all that a seek leaves: the cursor has later entries from
+     * new acknowledgements. If the old records stayed because of them, a replay would drop the new ones as conflicts.
+     */
+    Acknowledged upToFirstGap() {
+        TopicPosition last = markDelete();
+        Optional<AckedPosition> next = acknowledged(TopicPositions.fromPulsar(
+                cursor.getManagedLedger().getNextValidPosition(TopicPositions.toPulsar(last))));
+        return entry -> entry.compareTo(last) <= 0
+                ? Optional.of(new AckedPosition(entry.ledgerId(), entry.entryId()))
+                : next.filter(part -> part.position().equals(entry));
+    }
+
+    /** The part of a committed acknowledgement that a seek has left. */
+    Optional<PendingAckRecord> remaining(PendingAckRecord record, Acknowledged afterSeek) {
         if (record instanceof CumulativeAck ack) {
             if (progress(ack.position().position()) == WHOLE_ENTRY
                     ? ack.position().position().compareTo(markDelete()) <= 0
@@ -87,28 +105,20 @@ record SubscriptionCursor(ManagedCursor cursor) {
                             new CumulativeAck(ack.txnId(), new AckedPosition(reached.ledgerId(), reached.entryId())));
         }
         List<AckedPosition> left = AckSets.positionsOf(record).stream()
-                .flatMap(position -> remaining(position).stream())
+                .flatMap(position -> remaining(position, afterSeek).stream())
                 .toList();
-        if (!left.equals(AckSets.positionsOf(record))) {
-            // The seek has cleared all later entries, so the cursor has them from other acknowledgements. A replay of
-            // only those would undo the next seek, where it drops the original list because of its first entry.
-            left = left.stream().filter(this::hasNoGapBefore).toList();
-        }
         return left.isEmpty() ? Optional.empty() : Optional.of(new IndividualAck(record.txnId(), left));
     }
 
     /** Whether this is a part of the first unacknowledged entry, and the cursor has it. */
     private boolean isNext(AckedPosition part) {
-        return progress(part.position()) >= progressOf(part) && hasNoGapBefore(part);
+        Position previous = cursor.getManagedLedger().getPreviousPosition(TopicPositions.toPulsar(part.position()));
+        return progress(part.position()) >= progressOf(part)
+                && previous.compareTo(cursor.getMarkDeletedPosition()) <= 0;
     }
 
-    private boolean hasNoGapBefore(AckedPosition entry) {
-        Position previous = cursor.getManagedLedger().getPreviousPosition(TopicPositions.toPulsar(entry.position()));
-        return previous.compareTo(cursor.getMarkDeletedPosition()) <= 0;
-    }
-
-    private Optional<AckedPosition> remaining(AckedPosition committed) {
-        return acknowledged(committed.position()).flatMap(known -> {
+    private static Optional<AckedPosition> remaining(AckedPosition committed, Acknowledged afterSeek) {
+        return afterSeek.of(committed.position()).flatMap(known -> {
             if (AckSets.covers(known, committed)) {
                 return Optional.of(committed);
             }

@@ -143,25 +143,14 @@ class LogSummaryTest {
     void aSeekRemovesCommittedPositionsFromItsTargetOn() throws Exception {
         FakeCursor cursor = new FakeCursor();
         cursor.markDelete = 3;
-        summary = summary(-1, (at, ack) -> new SubscriptionCursor(cursor.cursor()).remaining(ack));
+        SubscriptionCursor subscription = new SubscriptionCursor(cursor.cursor());
+        summary = summary(-1, (at, ack) -> subscription.remaining(ack, subscription.upToFirstGap()));
 
         add(ack(A, 2, 4), part(A, 5, 2, 0b10), commit(A), upTo(B, 8), commitUpTo(B), ack(C, 9));
 
         assertThat(summary.hasUndone()).isTrue();
         assertThat(checkpoint())
                 .containsExactly(ack(own(1), 2), commit(own(1)), upTo(B, 3), commitUpTo(B), ack(C, 9), END);
-    }
-
-    @Test
-    void anOrdinaryAcknowledgementAfterASeekDoesNotKeepTheRestOfAList() {
-        FakeCursor cursor = new FakeCursor();
-        cursor.markDelete = 1;
-        cursor.ackSets.put(5L, new long[0]);
-        SubscriptionCursor subscription = new SubscriptionCursor(cursor.cursor());
-
-        assertThat(subscription.remaining(ack(A, 3, 5))).isEmpty();
-        assertThat(subscription.remaining(ack(A, 1, 3, 5))).contains(ack(A, 1));
-        assertThat(subscription.remaining(ack(A, 1, 5))).contains(ack(A, 1, 5));
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.ackrecovery.pulsar.checkpoint;
 
+import static io.ackrecovery.pulsar.checkpoint.TestRecords.ack;
+import static io.ackrecovery.pulsar.checkpoint.TestRecords.txn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ackrecovery.log.LogPosition;
@@ -61,5 +63,16 @@ class SeekWatchTest {
         watch.committed(new AckedPosition(1, 10));
 
         assertThat(watch.check()).isEmpty();
+    }
+
+    @Test
+    void acknowledgementsAfterASeekDoNotKeepTheRecordsFromBeforeIt() {
+        cursor.markDelete = 2;
+        cursor.ackSets.put(7L, new long[0]);
+        Seek seek = watch.check().orElseThrow();
+        cursor.markDelete = 5;
+
+        assertThat(new SubscriptionCursor(cursor.cursor()).remaining(ack(txn(1), 1, 3, 7), seek.left()))
+                .contains(ack(txn(1), 1));
     }
 }
