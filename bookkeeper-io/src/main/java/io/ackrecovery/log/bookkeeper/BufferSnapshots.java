@@ -66,6 +66,14 @@ public final class BufferSnapshots {
                                 || listing.properties().containsKey(HAD_TRANSACTIONS));
     }
 
+    /** Like {@link #hasTransactions}, but fails if the answer depends on snapshots that are unavailable. */
+    public CompletableFuture<Boolean> checkForTransactions(String topic) {
+        return stored.properties(topic)
+                .thenCompose(properties -> properties.containsKey(HAD_TRANSACTIONS)
+                        ? CompletableFuture.completedFuture(true)
+                        : ofNamespace(topic).thenApply(snapshots -> snapshots.containsKey(topic)));
+    }
+
     /**
      * Reads the entries of a system topic that a broker's reader needs. Fails with a {@link LogLoss} only if one of
      * them is lost.

@@ -1,10 +1,10 @@
 package io.ackrecovery.log.bookkeeper;
 
 import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.TopicNames;
 import io.netty.buffer.ByteBuf;
 import java.util.Map;
 import org.apache.pulsar.common.api.proto.MessageMetadata;
-import org.apache.pulsar.common.naming.TopicName;
 import org.apache.pulsar.common.protocol.Commands;
 
 /**
@@ -29,7 +29,7 @@ record SnapshotDecoder(boolean indexes, Map<String, LogPosition> snapshots) {
 
     void add(ByteBuf message) {
         MessageMetadata metadata = Commands.parseMessageMetadata(message);
-        String topic = TopicName.get(metadata.getPartitionKey()).getPersistenceNamingEncoding();
+        String topic = TopicNames.managedLedgerOf(metadata.getPartitionKey());
         if (metadata.isNullValue() || !message.isReadable()) {
             snapshots.remove(topic);
         } else {

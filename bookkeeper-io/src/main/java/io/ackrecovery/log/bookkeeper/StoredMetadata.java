@@ -56,6 +56,11 @@ public record StoredMetadata(MetaStore metaStore, BookKeeper client, ManagedLedg
         return listed(metaStore, log).thenApply(Listing::ledgers);
     }
 
+    /** The properties of a managed ledger; empty if it does not exist. */
+    public CompletableFuture<Map<String, String>> properties(String log) {
+        return listing(log).thenApply(Listing::properties);
+    }
+
     /** Empty if the log does not exist. */
     CompletableFuture<Listing> listing(String log) {
         return orIfAbsent(listed(metaStore, log), new Listing(List.of(), Map.of()));

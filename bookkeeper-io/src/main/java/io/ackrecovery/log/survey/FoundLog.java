@@ -1,9 +1,9 @@
 package io.ackrecovery.log.survey;
 
 import io.ackrecovery.log.LogKind;
+import io.ackrecovery.log.TopicNames;
 import java.util.List;
 import java.util.Optional;
-import org.apache.pulsar.common.util.Codec;
 
 /**
  * A log, or a managed ledger with the name of one.
@@ -48,7 +48,6 @@ public record FoundLog(String name, Optional<Subscription> subscription, List<St
 
     /** The name under which Pulsar's tools address the managed ledger, as {@code persistent://tenant/namespace/name}. */
     public String asTopic() {
-        String[] parts = LogKind.managedLedgerOf(name).split("/", 4);
-        return parts[2] + "://" + parts[0] + "/" + parts[1] + "/" + Codec.decode(parts[3]);
+        return TopicNames.topicOf(LogKind.managedLedgerOf(name)).orElse(name);
     }
 }

@@ -1,20 +1,21 @@
 package io.ackrecovery.log.survey;
 
 import io.ackrecovery.log.LogKind;
+import io.ackrecovery.log.LogNaming;
+import io.ackrecovery.log.LogNaming.Owner;
+import io.ackrecovery.log.TopicNames;
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.log.bookkeeper.StoredMetadata;
 import io.ackrecovery.log.survey.FoundLog.Subscription;
-import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.apache.pulsar.common.naming.TopicName;
-import org.apache.pulsar.common.util.Codec;
 import org.apache.pulsar.metadata.api.MetadataStore;
 
 /**
@@ -26,41 +27,29 @@ final class LogDirectory {
     static final String ROOT = "/managed-ledgers";
 
     private static final String DOMAIN = "persistent";
-    private static final String SUFFIX = "__transaction_pending_ack";
-
-    /** What {@link Codec#encode} can return. */
-    private static final Pattern ENCODED = Pattern.compile("[\\w.*+%-]+");
 
     /** Parallel reads from the metadata store. */
     private static final int MAX_PARALLEL = 64;
 
     private final MetadataStore store;
+    private final StoredMetadata stored;
     private final Predicate<String> tenants;
     private final Predicate<String> namespaces;
     private final Predicate<String> topics;
 
-    LogDirectory(MetadataStore store, LogFilter filter) {
+    LogDirectory(MetadataStore store, StoredMetadata stored, LogFilter filter) {
         this.store = store;
+        this.stored = stored;
         tenants = LogFilter.glob(filter.tenant());
         namespaces = LogFilter.glob(filter.namespace());
         topics = LogFilter.glob(filter.topic());
     }
 
-    private record Namespace(String tenant, String name) {
-        String path() {
-            return ROOT + "/" + tenant + "/" + name + "/" + DOMAIN;
-        }
-
-        String log(String encoded) {
-            return tenant + "/" + name + "/" + DOMAIN + "/" + encoded;
-        }
-    }
-
     /** All matching logs of these kinds, ordered by name. Every other topic counts as the log of its transactions. */
     CompletableFuture<List<FoundLog>> find(Set<LogKind> kinds) {
         return store.getChildren(ROOT)
-                .thenCompose(names ->
-                        Stages.forEach(names.stream().filter(tenants).toList(), MAX_PARALLEL, this::namespaces))
+                .thenCompose(names -> Stages.forEach(
+                        names.stream().filter(tenants).toList(), MAX_PARALLEL, tenant -> children(tenant, namespaces)))
                 .thenApply(LogDirectory::flatten)
                 .thenCompose(
                         namespaces -> Stages.forEach(namespaces, MAX_PARALLEL, namespace -> logs(namespace, kinds)))
@@ -70,116 +59,128 @@ final class LogDirectory {
     /** The log with this name; empty if it does not exist, or if this is not the name of a log. */
     CompletableFuture<Optional<FoundLog>> find(String name) {
         String managedLedger = LogKind.managedLedgerOf(name);
-        String[] parts = managedLedger.split("/");
-        if (parts.length != 4
-                || !parts[2].equals(DOMAIN)
-                || !logIn(managedLedger).equals(name)) {
+        if (TopicNames.topicOf(managedLedger).isEmpty() || !logIn(managedLedger).equals(name)) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        Namespace namespace = new Namespace(parts[0], parts[1]);
-        return store.getChildren(namespace.path())
-                .thenCompose(names -> names.contains(parts[3])
-                        ? find(namespace, new HashSet<>(names), name).thenApply(Optional::of)
+        String[] parts = managedLedger.split("/");
+        return managedLedgers(parts[0] + "/" + parts[1])
+                .thenCompose(all -> all.contains(managedLedger)
+                        ? find(all, name)
                         : CompletableFuture.completedFuture(Optional.empty()));
-    }
-
-    /** See {@link ReadOnlyCluster#logNames}. */
-    static List<String> names(String topic, String subscription) {
-        String start = TopicName.get(topic).getPersistenceNamingEncoding() + "-";
-        String cursor = Codec.encode(subscription);
-        return Stream.of(Codec.encode(cursor), cursor)
-                .distinct()
-                .map(name -> start + name + SUFFIX)
-                .toList();
     }
 
     private static <T> List<T> flatten(List<List<T>> lists) {
         return lists.stream().flatMap(Collection::stream).toList();
     }
 
-    private CompletableFuture<List<Namespace>> namespaces(String tenant) {
-        return store.getChildren(ROOT + "/" + tenant)
+    /** Paths are relative to {@link #ROOT}. */
+    private CompletableFuture<List<String>> children(String path, Predicate<String> selected) {
+        return store.getChildren(ROOT + "/" + path)
                 .thenApply(names -> names.stream()
-                        .filter(namespaces)
-                        .map(name -> new Namespace(tenant, name))
+                        .filter(selected)
+                        .map(name -> path + "/" + name)
                         .toList());
     }
 
-    private CompletableFuture<List<FoundLog>> logs(Namespace namespace, Set<LogKind> kinds) {
-        return store.getChildren(namespace.path()).thenCompose(names -> {
-            Set<String> managedLedgers = new HashSet<>(names);
-            List<String> logs = names.stream()
-                    .map(name -> logIn(namespace.log(name)))
+    /** Includes the additional level of {@link LogNaming#PLAIN}. */
+    private CompletableFuture<Set<String>> managedLedgers(String namespace) {
+        return children(namespace, name -> !name.equals(DOMAIN))
+                .thenCompose(levels -> Stages.forEach(
+                        flatten(List.of(List.of(namespace), levels)),
+                        MAX_PARALLEL,
+                        level -> children(level + "/" + DOMAIN, name -> true)))
+                .thenApply(names -> new HashSet<>(flatten(names)));
+    }
+
+    private CompletableFuture<List<FoundLog>> logs(String namespace, Set<LogKind> kinds) {
+        return managedLedgers(namespace).thenCompose(all -> {
+            List<String> logs = all.stream()
+                    .map(LogDirectory::logIn)
                     .filter(log -> kinds.contains(LogKind.of(log)))
                     .sorted()
                     .toList();
-            return Stages.forEach(logs, MAX_PARALLEL, log -> find(namespace, managedLedgers, log))
-                    .thenApply(
-                            found -> found.stream().filter(this::matchesTopic).toList());
+            return Stages.forEach(logs, MAX_PARALLEL, log -> find(all, log))
+                    .thenApply(found -> found.stream().flatMap(Optional::stream).toList());
         });
     }
 
     /** The name of the log in this managed ledger. A topic is the log of its transactions. */
     private static String logIn(String managedLedger) {
-        return managedLedger.endsWith(SUFFIX) || LogKind.of(managedLedger) == LogKind.COORDINATOR
+        return managedLedger.endsWith(LogNaming.SUFFIX) || LogKind.of(managedLedger) == LogKind.COORDINATOR
                 ? managedLedger
                 : LogKind.bufferOf(managedLedger);
     }
 
-    private boolean matchesTopic(FoundLog log) {
-        String topic = log.topic().orElseGet(() -> withoutSuffix(log.asTopic()));
-        return topics.test(topic.substring(topic.lastIndexOf('/') + 1));
+    /** Empty if the filter selects none of the log's topics. */
+    private CompletableFuture<Optional<FoundLog>> find(Set<String> managedLedgers, String log) {
+        return existingOwners(managedLedgers, log).thenCompose(owners -> {
+            if (!isSelected(log, owners)) {
+                return CompletableFuture.completedFuture(Optional.empty());
+            }
+            CompletableFuture<List<String>> cursors = LogKind.of(log) == LogKind.TRANSACTION_BUFFER
+                    ? CompletableFuture.completedFuture(List.of())
+                    : store.getChildren(ROOT + "/" + log);
+            return user(managedLedgers, log, owners)
+                    .thenCombine(
+                            cursors,
+                            (user, names) ->
+                                    Optional.of(new FoundLog(log, user.map(LogDirectory::subscription), names)));
+        });
     }
 
-    private static String withoutSuffix(String name) {
-        return name.endsWith(SUFFIX) ? name.substring(0, name.length() - SUFFIX.length()) : name;
-    }
-
-    private CompletableFuture<FoundLog> find(Namespace namespace, Set<String> topics, String log) {
-        if (LogKind.of(log) == LogKind.TRANSACTION_BUFFER) {
-            return CompletableFuture.completedFuture(new FoundLog(log, Optional.empty(), List.of()));
+    private boolean isSelected(String log, List<Owner> owners) {
+        if (!owners.isEmpty()) {
+            return owners.stream().map(Owner::topic).anyMatch(this::isSelected);
         }
-        String name = log.substring(log.lastIndexOf('/') + 1);
-        return Stages.forEach(
-                        candidates(topics, withoutSuffix(name)), 1, candidate -> findSubscription(namespace, candidate))
-                .thenCombine(
-                        store.getChildren(ROOT + "/" + log),
-                        (existing, cursors) -> new FoundLog(
-                                log, existing.stream().flatMap(Optional::stream).findFirst(), cursors));
+        if (LogKind.of(log) == LogKind.COORDINATOR && isSelected(LogNaming.coordinatorTopic(log))) {
+            return true;
+        }
+        return TopicNames.topicOf(LogKind.managedLedgerOf(log))
+                .map(name -> isSelected(name.replace(LogNaming.SUFFIX, "")))
+                .orElseGet(() -> topics.test(log));
     }
 
-    /** Encoded names of a topic and of a cursor that may exist. */
-    private record Candidate(String topic, String cursor) {}
+    private boolean isSelected(String topic) {
+        return Stream.of(TopicNames.localName(topic), topic.substring(topic.lastIndexOf('/') + 1))
+                .anyMatch(name -> topics.test(name) || topics.test(TopicNames.withoutPartition(name)));
+    }
+
+    private CompletableFuture<List<Owner>> existingOwners(Set<String> managedLedgers, String log) {
+        List<Owner> possible = LogNaming.possibleOwners(log).stream()
+                .filter(owner -> managedLedgers.contains(TopicNames.managedLedgerOf(owner.topic())))
+                .toList();
+        return Stages.forEach(
+                        possible,
+                        1,
+                        owner -> store.exists(owner.cursorPath())
+                                .thenApply(exists -> exists ? List.of(owner) : List.<Owner>of()))
+                .thenApply(LogDirectory::flatten);
+    }
 
     /**
-     * Topic and subscription are joined by a dash. Both may contain dashes, so every dash is a candidate. Pulsar 4.2 and
-     * later encode the name of the cursor once more.
+     * Prefers the topic that the plug-in has stored, then a subscription without another log: "a b" has the same log
+     * in Pulsar 4.2 as "a+b" in 4.0.
      */
-    private static List<Candidate> candidates(Set<String> topics, String joined) {
-        List<Candidate> candidates = new ArrayList<>();
-        for (int dash = joined.indexOf('-'); dash >= 0; dash = joined.indexOf('-', dash + 1)) {
-            String topic = joined.substring(0, dash);
-            String cursor = joined.substring(dash + 1);
-            if (topics.contains(topic)) {
-                Stream.of(Codec.decode(cursor), cursor)
-                        .distinct()
-                        .filter(name -> ENCODED.matcher(name).matches())
-                        .forEach(name -> candidates.add(new Candidate(topic, name)));
-            }
+    private CompletableFuture<Optional<Owner>> user(Set<String> managedLedgers, String log, List<Owner> owners) {
+        if (owners.size() < 2) {
+            return CompletableFuture.completedFuture(owners.stream().findFirst());
         }
-        return candidates;
+        return stored.properties(log).thenApply(properties -> {
+            String claimed = properties.get(LogNaming.OWNER_PROPERTY);
+            Comparator<Owner> byClaim =
+                    Comparator.comparing(owner -> !owner.topic().equals(claimed));
+            return owners.stream().min(byClaim.thenComparingLong(owner -> countLogs(managedLedgers, owner)));
+        });
     }
 
-    private CompletableFuture<Optional<Subscription>> findSubscription(Namespace namespace, Candidate candidate) {
-        String topicLog = namespace.log(candidate.topic());
-        return store.exists(ROOT + "/" + topicLog + "/" + candidate.cursor())
-                .thenApply(exists -> exists
-                        ? Optional.of(new Subscription(
-                                DOMAIN + "://" + namespace.tenant() + "/" + namespace.name() + "/"
-                                        + Codec.decode(candidate.topic()),
-                                Codec.decode(candidate.cursor()),
-                                topicLog,
-                                candidate.cursor()))
-                        : Optional.empty());
+    private static long countLogs(Set<String> managedLedgers, Owner owner) {
+        return LogNaming.possibleLogs(owner.topic(), owner.subscription()).stream()
+                .filter(managedLedgers::contains)
+                .count();
+    }
+
+    private static Subscription subscription(Owner owner) {
+        return new Subscription(
+                owner.topic(), owner.subscription(), TopicNames.managedLedgerOf(owner.topic()), owner.cursor());
     }
 }

@@ -1,12 +1,16 @@
 package io.ackrecovery.log.survey;
 
 import io.ackrecovery.log.LogEntry;
+import io.ackrecovery.log.LogException;
 import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogKind;
+import io.ackrecovery.log.LogNaming;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.PendingAckLogs;
+import io.ackrecovery.log.TopicNames;
 import io.ackrecovery.log.bookkeeper.BatchReads;
 import io.ackrecovery.log.bookkeeper.BufferSnapshots;
+import io.ackrecovery.log.bookkeeper.FailureClassifier;
 import io.ackrecovery.log.bookkeeper.FailureContext;
 import io.ackrecovery.log.bookkeeper.RawCopy;
 import io.ackrecovery.log.bookkeeper.ReadOnlyLogs;
@@ -15,20 +19,27 @@ import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.bookkeeper.StoredMetadata;
 import io.ackrecovery.log.bookkeeper.TopicApprovals;
 import io.ackrecovery.log.survey.FoundLog.Subscription;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.bookkeeper.common.util.OrderedExecutor;
+import org.apache.bookkeeper.discover.RegistrationClient;
 import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
 import org.apache.bookkeeper.mledger.impl.MetaStoreImpl;
-import org.apache.pulsar.common.naming.TopicName;
+import org.apache.bookkeeper.net.BookieId;
+import org.apache.bookkeeper.versioning.Versioned;
 import org.apache.pulsar.metadata.api.extended.MetadataStoreExtended;
 
 /**
@@ -39,6 +50,8 @@ public final class ReadOnlyCluster implements AutoCloseable {
 
     /** Parallel reads of the metadata of topics. */
     private static final int MAX_PARALLEL = 64;
+
+    private static final FailureContext LISTING = new FailureContext("cannot list the managed ledgers", null, null);
 
     private final MetadataStoreExtended store;
     private final BookKeeper client;
@@ -99,26 +112,64 @@ public final class ReadOnlyCluster implements AutoCloseable {
 
     /** All matching logs of these kinds, ordered by name. Omits topics that never had a transaction. */
     public CompletionStage<List<FoundLog>> find(LogFilter filter, Set<LogKind> kinds) {
+        return find(filter, kinds, log -> snapshots.hasTransactions(LogKind.topicOf(log)));
+    }
+
+    /** All matching logs. Unlike {@link #find(LogFilter, Set)}, includes topics whose snapshots are unavailable. */
+    public CompletionStage<LogListing> list(LogFilter filter) {
+        Map<String, LogException> undecided = new ConcurrentHashMap<>();
+        CompletionStage<List<FoundLog>> found = find(
+                filter,
+                EnumSet.allOf(LogKind.class),
+                log -> snapshots.checkForTransactions(LogKind.topicOf(log)).exceptionally(failure -> {
+                    undecided.put(
+                            log, FailureClassifier.classify(failure, FailureContext.of(log, "read its snapshot")));
+                    return true;
+                }));
+        return Stages.classified(found.thenApply(logs -> new LogListing(logs, undecided)), LISTING);
+    }
+
+    private CompletionStage<List<FoundLog>> find(
+            LogFilter filter, Set<LogKind> kinds, Function<String, CompletableFuture<Boolean>> hasTransactions) {
+        Function<FoundLog, CompletableFuture<Boolean>> isUsed = log -> log.kind() == LogKind.TRANSACTION_BUFFER
+                ? hasTransactions.apply(log.name())
+                : CompletableFuture.completedFuture(true);
         return Stages.classified(
-                Stages.call(() -> new LogDirectory(store, filter).find(kinds))
-                        .thenCompose(found -> Stages.forEach(found, MAX_PARALLEL, this::isUsed)
+                Stages.call(() -> new LogDirectory(store, stored, filter).find(kinds))
+                        .thenCompose(found -> Stages.forEach(found, MAX_PARALLEL, isUsed)
                                 .thenApply(used -> IntStream.range(0, found.size())
                                         .filter(used::get)
                                         .mapToObj(found::get)
                                         .toList())),
-                new FailureContext("cannot list the managed ledgers", null, null));
+                LISTING);
     }
 
-    private CompletableFuture<Boolean> isUsed(FoundLog log) {
-        return log.kind() == LogKind.TRANSACTION_BUFFER
-                ? snapshots.hasTransactions(LogKind.topicOf(log.name()))
-                : CompletableFuture.completedFuture(true);
+    /** The ids of the bookies that are running or have a cookie. */
+    public CompletionStage<Set<String>> bookies() {
+        RegistrationClient registry = client.getMetadataClientDriver().getRegistrationClient();
+        List<Supplier<CompletableFuture<Versioned<Set<BookieId>>>>> lists =
+                List.of(registry::getAllBookies, registry::getWritableBookies, registry::getReadOnlyBookies);
+        return Stages.classified(
+                Stages.forEach(lists, 1, Supplier::get)
+                        .thenApply(found -> found.stream()
+                                .flatMap(list -> list.getValue().stream())
+                                .map(BookieId::getId)
+                                .collect(Collectors.toSet())),
+                new FailureContext("cannot list the bookies", null, null));
+    }
+
+    /** The ids of the bookies that the ledgers of these logs name. Reads only the metadata store. */
+    public CompletionStage<Set<String>> bookiesOf(List<FoundLog> logs) {
+        return Stages.classified(
+                Stages.forEach(logs, MAX_PARALLEL, log -> new Surveyor(stored).bookies(log.name()))
+                        .thenApply(found -> found.stream().flatMap(Set::stream).collect(Collectors.toSet())),
+                new FailureContext("cannot list the bookies of the logs", null, null));
     }
 
     /** The log with this name; empty if there is none. */
     public CompletionStage<Optional<FoundLog>> find(String log) {
         return Stages.classified(
-                Stages.call(() -> new LogDirectory(store, LogFilter.ALL).find(log)),
+                Stages.call(() -> new LogDirectory(store, stored, LogFilter.ALL).find(log)),
                 FailureContext.of(log, "find its managed ledger"));
     }
 
@@ -129,7 +180,7 @@ public final class ReadOnlyCluster implements AutoCloseable {
      * @throws IllegalArgumentException if the topic name is invalid
      */
     public static List<String> logNames(String topic, String subscription) {
-        return LogDirectory.names(topic, subscription);
+        return LogNaming.possibleLogs(topic, subscription);
     }
 
     /**
@@ -138,7 +189,7 @@ public final class ReadOnlyCluster implements AutoCloseable {
      * @throws IllegalArgumentException if the topic name is invalid
      */
     public static String logName(String topic) {
-        return LogKind.bufferOf(TopicName.get(topic).getPersistenceNamingEncoding());
+        return LogKind.bufferOf(TopicNames.managedLedgerOf(topic));
     }
 
     /**

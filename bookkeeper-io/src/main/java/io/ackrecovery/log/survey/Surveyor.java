@@ -12,8 +12,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.bookkeeper.net.BookieId;
 
@@ -33,6 +35,15 @@ record Surveyor(StoredMetadata stored) {
                 .thenCompose(ledgers -> Stages.forEach(ledgers, MAX_PARALLEL, this::facts))
                 .thenCompose(ledgers -> cursor.thenCombine(
                         acknowledged, (found, topicPosition) -> new LogSurvey(ledgers, found, topicPosition)));
+    }
+
+    CompletableFuture<Set<String>> bookies(String log) {
+        return stored.ledgers(LogKind.managedLedgerOf(log))
+                .thenCompose(ledgers -> Stages.forEach(ledgers, MAX_PARALLEL, this::facts))
+                .thenApply(ledgers -> ledgers.stream()
+                        .flatMap(ledger -> ledger.ensembles().values().stream())
+                        .flatMap(List::stream)
+                        .collect(Collectors.toSet()));
     }
 
     private CompletableFuture<LedgerFacts> facts(Ledger ledger) {

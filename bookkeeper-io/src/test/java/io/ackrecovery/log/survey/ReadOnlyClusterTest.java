@@ -200,6 +200,27 @@ class ReadOnlyClusterTest {
     }
 
     @Test
+    void listsATopicAsUndecidedWhileItsSnapshotsAreUnavailable(@TempDir Path folder) throws Exception {
+        try (EmbeddedBookKeeper other =
+                EmbeddedBookKeeper.builder().bookies(2).dataDirectory(folder).start()) {
+            ManagedLedgerFactoryImpl ledgers = other.newManagedLedgerFactory(other.newClient());
+            for (String name : List.of(TOPIC, "tenant/ns/persistent/__transaction_buffer_snapshot")) {
+                try (Writer writer = new Writer(ledgers, name, other.config(100))) {
+                    writer.append(new byte[1]);
+                }
+            }
+            other.stopAllBookies();
+            try (ReadOnlyCluster now = connect(folder.resolve("metadata"))) {
+                LogListing listing = Answers.of(now.list(new LogFilter("*", "*", "a-topic")));
+
+                assertThat(listing.logs()).hasSize(1);
+                assertThat(listing.undecided().get(LogKind.bufferOf(TOPIC))).isInstanceOf(LogUnavailable.class);
+                assertThat(Answers.of(now.bookiesOf(listing.logs()))).containsOnly("bookie-0", "bookie-1");
+            }
+        }
+    }
+
+    @Test
     void readsALog() {
         PendingAckLog log = Answers.of(cluster.logs(READS).open(LOG, Set.of()));
 

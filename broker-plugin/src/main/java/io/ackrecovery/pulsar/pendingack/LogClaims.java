@@ -1,6 +1,7 @@
 package io.ackrecovery.pulsar.pendingack;
 
 import com.google.common.collect.MapMaker;
+import io.ackrecovery.log.LogNaming;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,7 +26,7 @@ public final class LogClaims {
     private static final Logger LOG = LoggerFactory.getLogger(LogClaims.class);
 
     /** The topic of the subscription that has claimed the log. */
-    private static final String PROPERTY = "ackRecoveryTopic";
+    private static final String PROPERTY = LogNaming.OWNER_PROPERTY;
 
     private final PulsarService broker;
 

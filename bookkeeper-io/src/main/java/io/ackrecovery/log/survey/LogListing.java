@@ -1,0 +1,19 @@
+package io.ackrecovery.log.survey;
+
+import io.ackrecovery.log.LogException;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The logs that match a filter.
+ *
+ * @param logs ordered by name, without topics that show no sign of transactions
+ * @param undecided the names of those logs that are topics which may or may not have transactions, with the reason
+ */
+public record LogListing(List<FoundLog> logs, Map<String, LogException> undecided) {
+
+    public LogListing {
+        logs = List.copyOf(logs);
+        undecided = Map.copyOf(undecided);
+    }
+}
