@@ -7,12 +7,16 @@ import java.util.List;
  *
  * @param gap the missing data, as the status shows it after the skip
  * @param transactions the transactions that may be affected, unordered, at most {@link #MOST_TRANSACTIONS}
- * @param transactionCount the number of affected transactions
+ * @param transactionCount the number of transactions that the preview has found
  * @param notes limitations of this preview, one sentence each
  */
 public record LossPreview(Gap gap, List<Affected> transactions, int transactionCount, List<String> notes) {
     public static final int MOST_TRANSACTIONS = 100;
     public static final int MOST_POSITIONS = 20;
+
+    /** A note for every preview that knows transactions only from the rest of the log. */
+    public static final String UNKNOWN_TRANSACTIONS =
+            "More transactions may be affected, also open ones: it is unknown which have records in the gap.";
 
     /** What the loss may do to a transaction. */
     public enum Effect {

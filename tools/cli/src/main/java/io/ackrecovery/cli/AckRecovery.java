@@ -8,6 +8,7 @@ import io.ackrecovery.cli.node.NodeCommand;
 import io.ackrecovery.cli.simulate.SimulateCommand;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Set;
 import java.util.function.Function;
 import picocli.AutoComplete;
@@ -49,6 +50,7 @@ public final class AckRecovery implements Runnable {
     private CommandLine.Model.CommandSpec spec;
 
     public static void main(String[] args) {
+        Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT);
         Logging.routeJavaUtilLogging();
         System.exit(run(args));
     }
@@ -69,6 +71,8 @@ public final class AckRecovery implements Runnable {
                 .registerConverter(int.class, integer(Integer::valueOf))
                 .registerConverter(long.class, integer(Long::valueOf))
                 .registerConverter(Duration.class, new TimeSpan())
+                .setOut(new PrintWriter(System.out, true, TerminalText.ENCODING))
+                .setErr(new PrintWriter(System.err, true, TerminalText.ENCODING))
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setParameterExceptionHandler(AckRecovery::onUsageError)
                 .setExecutionExceptionHandler(AckRecovery::onFailure);
@@ -138,7 +142,7 @@ public final class AckRecovery implements Runnable {
 
     private static void printError(CommandLine command, String message) {
         PrintWriter err = command.getErr();
-        err.println("ack-recovery: " + message);
+        err.println("ack-recovery: " + TerminalText.of(message));
         err.flush();
     }
 

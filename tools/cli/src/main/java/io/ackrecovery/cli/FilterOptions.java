@@ -13,14 +13,15 @@ public final class FilterOptions {
             names = "--namespace",
             paramLabel = "GLOB",
             defaultValue = "*",
-            description = "Only logs of matching namespaces. The pattern does not include the tenant.")
+            description = "Only logs of matching namespaces: NAMESPACE or TENANT/NAMESPACE.")
     private String namespace;
 
     @Option(
             names = "--topic",
             paramLabel = "GLOB",
             defaultValue = "*",
-            description = "Only logs of matching topics. The pattern does not include tenant or namespace.")
+            description = "Only logs of matching topics, with their partitions: TOPIC in any namespace, or"
+                    + " [persistent://]TENANT/NAMESPACE/TOPIC.")
     private String topic;
 
     /**
@@ -32,6 +33,11 @@ public final class FilterOptions {
         if (tenant.isEmpty() || namespace.isEmpty() || topic.isEmpty()) {
             throw CommandFailed.usage("--tenant, --namespace and --topic must not be empty");
         }
-        return new LogFilter(tenant, namespace, topic);
+        try {
+            return LogFilter.parse(tenant, namespace, topic);
+        } catch (IllegalArgumentException e) {
+            throw CommandFailed.usage("--tenant '%s' --namespace '%s' --topic '%s': %s"
+                    .formatted(tenant, namespace, topic, e.getMessage()));
+        }
     }
 }

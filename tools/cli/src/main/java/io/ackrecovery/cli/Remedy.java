@@ -35,7 +35,7 @@ public final class Remedy {
             return "restore access to the bookies and the metadata store, then retry";
         }
         if (cause instanceof LogRefused) {
-            return "correct the password, digest type or path in the configuration";
+            return "correct the password (managedLedgerPassword), digest type or path in the configuration";
         }
         return null;
     }

@@ -77,7 +77,10 @@ class AckRecoveryTest {
                         "ack-recovery.node.scan-interval=10ms"),
                 invalid("missing argument LOG", "inspect"),
                 invalid("missing option --broker-conf or --metadata-url", "inspect", "a__transaction_pending_ack"),
-                invalid("'a' must be a log name", "inspect", "a", ZK),
+                invalid("'a/b' is not a topic or a log", "inspect", "a/b", ZK),
+                invalid("'b' contradicts 'a'", "audit", ZK, "--tenant=a", "--namespace=b/n"),
+                invalid("the topic must be TOPIC or", "audit", ZK, "--topic=n/orders"),
+                invalid("the namespace must be NAMESPACE or", "audit", ZK, "--namespace=t/n/orders"),
                 invalid(
                         "--entry '1': must be LEDGER:ENTRY",
                         "inspect",

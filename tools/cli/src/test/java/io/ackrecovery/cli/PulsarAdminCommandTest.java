@@ -2,8 +2,11 @@ package io.ackrecovery.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code io.ackrecovery.lines.AuditIT} runs the commands on brokers of each Pulsar line. */
 class PulsarAdminCommandTest {
@@ -19,5 +22,18 @@ class PulsarAdminCommandTest {
             assertThat(shell.inputReader().lines()).containsExactly("pulsar-admin", "topics", "delete", topic);
         }
         assertThat(PulsarAdminCommand.delete("persistent://t/n/orders")).doesNotContain("'");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"müller-日本", "ü1 100% 'a' \"b\" \\n $HOME!", "a\nb\u001b[31m", "end\n", "-ü", "@file"})
+    void aCommandIsPrintableAndPassesTheExactName(String name) throws Exception {
+        String command = PulsarAdminCommand.skip("persistent://t/n/o", name);
+
+        Process shell =
+                new ProcessBuilder(name.endsWith("\n") ? "bash" : "sh", "-c", "printf '%s|' " + command).start();
+
+        assertThat(command).matches("[ -~]+");
+        assertThat(new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+                .endsWith("|--subscription" + (name.matches("[-@].*") ? "=" : "|") + name + "|--yes|");
     }
 }

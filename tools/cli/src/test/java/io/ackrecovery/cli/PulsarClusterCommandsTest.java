@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ackrecovery.log.LogKind;
+import io.ackrecovery.log.LogNaming;
+import io.ackrecovery.log.TopicNames;
 import io.ackrecovery.log.bookkeeper.ManagedLedgerLogs;
 import io.ackrecovery.log.embedded.EmbeddedBookKeeper;
 import io.ackrecovery.store.record.AckedPosition;
@@ -14,6 +16,7 @@ import io.ackrecovery.store.record.PendingAckRecordFormat;
 import io.ackrecovery.store.record.TxnId;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import java.net.URLEncoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
@@ -30,6 +33,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs {@code audit} and {@code inspect} on embedded bookies with metadata in RocksDB, like a standalone Pulsar. */
 class PulsarClusterCommandsTest {
@@ -72,6 +77,22 @@ class PulsarClusterCommandsTest {
                 new byte[] {8, 0, 16, 2, 24, 3});
         append("shop/n/persistent/sold", "sub", message(-1, 0), message(1, 0), message(1, COMMIT), message(2, 0));
         factory.open("shop/n/persistent/sold", config()).setProperty("ackRecoveryTransactions", "true");
+        subscribe("slash", "eu/billing", "nonsense".getBytes(UTF_8));
+        subscribe("parts-partition-0", "s", ack(1));
+        subscribe("parts-partition-1", "s", "nonsense".getBytes(UTF_8));
+        subscribe("twins", "a b", ack(1));
+        subscribe("twins", "a+b", "nonsense".getBytes(UTF_8));
+        subscribe("same", "eu-s", ack(1));
+        factory.open(subscribe("same-eu", "s", ack(2)), config())
+                .setProperty(LogNaming.OWNER_PROPERTY, "persistent://public/default/same-eu");
+    }
+
+    /** Writes a subscription and its log as Pulsar 4.0 does. Returns the name of the log. */
+    private static String subscribe(String topic, String subscription, byte[] entry) throws Exception {
+        String log = LogNaming.PLAIN.log(topic, subscription);
+        append(TopicNames.managedLedgerOf(topic), URLEncoder.encode(subscription, UTF_8));
+        append(log, ManagedLedgerLogs.CURSOR, entry);
+        return log;
     }
 
     /**
@@ -192,12 +213,74 @@ class PulsarClusterCommandsTest {
         assertThat(run("inspect", LOG).out()).doesNotContain("topics delete");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "--namespace=t/n, 4, 2",
+        "--topic=persistent://t/n/orders, 3, 2",
+        "--topic=public/default/slash, 1, 2",
+        "--topic=parts, 2, 2",
+        "--topic=persistent://public/default/parts-partition-0, 1, 0",
+        "--topic=transaction_coordinator_assign, 1, 0"
+    })
+    void auditTakesShortFullAndPartitionedNames(String filter, int logs, int code) throws Exception {
+        Ran ran = run("audit", filter, "--output=json");
+
+        assertThat(json(ran).get("logs")).hasSize(logs);
+        assertThat(ran.code()).isEqualTo(code);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--topic=odrers, no log matches persistent://*/*/odrers",
+        "--namespace=t/none, no log matches persistent://t/none/*",
+        "--bookie=bookie-9, '--bookie bookie-9: unknown bookie; known are bookie-0, bookie-1'"
+    })
+    void aFilterThatMatchesNothingIsNoSuccess(String filter, String message) {
+        Ran ran = run("audit", filter);
+
+        assertThat(ran.err()).singleElement().asString().contains(message);
+        assertThat(ran.code()).isEqualTo(1);
+        assertThat(ran.out()).isEmpty();
+    }
+
     @Test
-    void auditWithoutProblemsExitsWith0() {
-        Ran ran = run("audit", "--topic", "orders", "--tenant", "t", "--all", "--namespace", "none");
+    void anEmptyShardIsNoError() {
+        Ran ran = run("audit", "--topic=slash", "--shard=1/9999");
 
         assertThat(ran.code()).isZero();
-        assertThat(ran.out()).contains("0 logs", "Every log would load.");
+        assertThat(ran.out()).contains("Nothing was examined");
+    }
+
+    @Test
+    void aSharedLogIsFoundByEitherTopicAndShownWithItsUser() {
+        assertThat(run("audit", "--topic=same").out()).contains("persistent://public/default/same-eu s");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"slash, eu/billing, 2", "twins, a b, 0", "twins, a+b, 2"})
+    void inspectFindsTheLogsOfPulsar40(String topic, String subscription, int code) throws Exception {
+        Ran ran = run("inspect", topic, "--subscription", subscription, "--output=json");
+
+        assertThat(json(ran).get("subscription").asText()).isEqualTo(subscription);
+        assertThat(ran.code()).isEqualTo(code);
+    }
+
+    @Test
+    void inspectShowsAllPartitions() {
+        Ran ran = run("inspect", "parts", "--subscription=s");
+
+        assertThat(ran.out()).contains("parts-partition-0", "parts-partition-1", "2 logs of partitions: 1 with losses");
+        assertThat(ran.code()).isEqualTo(2);
+    }
+
+    @Test
+    void aWrongPasswordIsNotCalledAnOutage() throws Exception {
+        Path conf = Files.writeString(folder.resolve("broker.conf"), "managedLedgerPassword=other");
+
+        Ran ran = run("audit", "--broker-conf", conf.toString(), "--topic=parts");
+
+        assertThat(ran.out()).contains("wrong managedLedgerPassword").doesNotContain("unreachable");
+        assertThat(ran.code()).isEqualTo(3);
     }
 
     @Test
@@ -266,7 +349,11 @@ class PulsarClusterCommandsTest {
                 .contains("open transactions: 1\n(3,2), ")
                 .doesNotContain("without a transaction");
         assertThat(run("audit", "--tenant", "shop").out())
-                .contains("persistent://shop/n/sold (transactions)", "Every log would load.");
+                .contains(
+                        "persistent://shop/n/sold (transactions)",
+                        "Examined: 0 subscriptions, 0 coordinators, 1 topics; filter: persistent://shop/*/*",
+                        "Not examined: logs outside the filter",
+                        "Every examined log would load.");
     }
 
     @Test

@@ -2,11 +2,14 @@ package io.ackrecovery.cli.audit;
 
 import com.typesafe.config.Config;
 import io.ackrecovery.cli.Await;
+import io.ackrecovery.cli.CommandFailed;
 import io.ackrecovery.cli.MeteredLogs;
 import io.ackrecovery.cli.PulsarClusterOptions;
 import io.ackrecovery.cli.Replays;
-import io.ackrecovery.log.LogKind;
+import io.ackrecovery.log.LogException;
 import io.ackrecovery.log.survey.FoundLog;
+import io.ackrecovery.log.survey.LogFilter;
+import io.ackrecovery.log.survey.LogListing;
 import io.ackrecovery.log.survey.ReadOnlyCluster;
 import io.ackrecovery.store.PendingAckFailurePolicy;
 import io.ackrecovery.store.RecoverySettings;
@@ -15,9 +18,10 @@ import io.ackrecovery.supervisor.status.RecoveryObserver;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -40,19 +44,23 @@ record Audit(
     AuditReport run() throws InterruptedException {
         Instant started = clock.instant();
         try (ReadOnlyCluster cluster = PulsarClusterOptions.connect(options.address())) {
-            List<FoundLog> found =
-                    Await.result(cluster.find(options.filter(), EnumSet.allOf(LogKind.class)), LIST_TIMEOUT).stream()
-                            .filter(log -> options.shard().contains(log.name()))
-                            .toList();
+            LogListing listing = Await.result(cluster.list(options.filter()), LIST_TIMEOUT);
+            requireMatch(listing.logs());
+            requireKnownBookies(cluster, listing.logs());
+            List<FoundLog> found = listing.logs().stream()
+                    .filter(log -> options.shard().contains(log.name()))
+                    .toList();
             MeteredLogs logs = new MeteredLogs(cluster.logs(settings.log()), Ticker.system());
             try (Replays replays =
                     new Replays(config, logs, observer, options.logTimeout(), PendingAckFailurePolicy.standard())) {
                 List<LogReport> reports = examine(
                         found,
+                        listing.undecided(),
                         new LogExamination(cluster, logs, replays, options.skipLostData(), options.bookies(), clock));
                 return AuditReport.of(
                         options.address().metadataUrl(),
                         options.shard(),
+                        AuditScope.of(options.filter(), options.bookies()),
                         options.skipLostData(),
                         started,
                         Duration.between(started, clock.instant()),
@@ -63,11 +71,42 @@ record Audit(
         }
     }
 
-    private List<LogReport> examine(List<FoundLog> found, LogExamination examination) throws InterruptedException {
+    /** Takes the logs of all shards, because one shard may be empty. */
+    private void requireMatch(List<FoundLog> logs) {
+        if (logs.isEmpty() && !options.filter().equals(LogFilter.ALL)) {
+            throw CommandFailed.usage("no log matches " + options.filter().pattern()
+                    + ", so nothing was examined; check the names (only topics that had transactions have logs)");
+        }
+    }
+
+    /** Ledgers can still name a bookie that was removed from the Pulsar cluster. */
+    private void requireKnownBookies(ReadOnlyCluster cluster, List<FoundLog> logs) throws InterruptedException {
+        if (options.bookies().isEmpty()) {
+            return;
+        }
+        Set<String> known = new TreeSet<>(Await.result(cluster.bookies(), LIST_TIMEOUT));
+        if (!known.containsAll(options.bookies())) {
+            known.addAll(Await.result(cluster.bookiesOf(logs), LIST_TIMEOUT));
+        }
+        Set<String> unknown = new TreeSet<>(options.bookies());
+        unknown.removeAll(known);
+        if (!unknown.isEmpty()) {
+            throw CommandFailed.usage("--bookie " + String.join(", ", unknown) + ": unknown bookie; known are "
+                    + String.join(", ", known));
+        }
+    }
+
+    private List<LogReport> examine(
+            List<FoundLog> found, Map<String, LogException> undecided, LogExamination examination)
+            throws InterruptedException {
         Map<String, LogReport> reports = new ConcurrentSkipListMap<>();
         int maxConcurrent = options.parallelism() + AHEAD;
         Semaphore slots = new Semaphore(maxConcurrent);
         for (FoundLog log : found) {
+            if (undecided.containsKey(log.name())) {
+                reports.put(log.name(), examination.unreadable(log, undecided.get(log.name())));
+                continue;
+            }
             acquire(slots, 1, reports, found.size());
             examination.examine(log).whenComplete((report, failure) -> {
                 if (report != null) {

@@ -46,8 +46,8 @@ import picocli.CommandLine.Spec;
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:every log would load",
-            "1:invalid option or setting, or not a Pulsar cluster; nothing was started",
+            "0:every examined log would load",
+            "1:invalid option or setting, not a Pulsar cluster, or no log matches; nothing was examined",
             "2:at least one log would stop or be partial",
             "3:metadata unreachable, or some logs could not be read and no other log has a problem",
             "130:interrupted by Ctrl-C",

@@ -16,6 +16,7 @@ record AuditReport(
         int version,
         String metadataUrl,
         Shard shard,
+        AuditScope scope,
         String begun,
         double seconds,
         boolean skipLostData,
@@ -38,6 +39,7 @@ record AuditReport(
     static AuditReport of(
             String metadataUrl,
             Shard shard,
+            AuditScope scope,
             boolean skipLostData,
             Instant started,
             Duration duration,
@@ -57,6 +59,7 @@ record AuditReport(
                 VERSION,
                 metadataUrl,
                 shard,
+                scope,
                 started.toString(),
                 duration.toMillis() / MILLIS,
                 skipLostData,

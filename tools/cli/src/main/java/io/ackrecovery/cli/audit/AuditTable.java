@@ -2,7 +2,10 @@ package io.ackrecovery.cli.audit;
 
 import io.ackrecovery.cli.Colors;
 import io.ackrecovery.cli.PulsarAdminCommand;
+import io.ackrecovery.cli.TerminalText;
 import io.ackrecovery.cli.audit.LogReport.Kind;
+import io.ackrecovery.log.LogRefused;
+import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.supervisor.status.Gap;
 import java.io.PrintWriter;
 import java.util.List;
@@ -47,13 +50,18 @@ final class AuditTable {
                 .anyMatch(log -> log.shrinking() != null && log.shrinking().abortCommand() != null)) {
             out.println(PulsarAdminCommand.BEFORE_ABORT);
         }
+        if (report.logs().stream().anyMatch(log -> log.skipCommand() != null)) {
+            out.println(PulsarAdminCommand.BEFORE_SKIP);
+        }
         summary(report);
     }
 
     private static boolean hasProblem(LogReport log) {
-        boolean depends =
-                log.dependentLedgers() != null && !log.dependentLedgers().isEmpty();
-        return log.verdict() != LogVerdict.LOADS || !log.goneLedgers().isEmpty() || depends;
+        return log.verdict() != LogVerdict.LOADS || !log.goneLedgers().isEmpty() || isAtRisk(log);
+    }
+
+    private static boolean isAtRisk(LogReport log) {
+        return log.dependentLedgers() != null && !log.dependentLedgers().isEmpty();
     }
 
     private void print(LogReport log) {
@@ -66,14 +74,12 @@ final class AuditTable {
                 log.entries() == null ? bytes(log.storedBytes()) : bytes(log.bytes()),
                 log.estimatedReplayMillis() == null ? "-" : log.estimatedReplayMillis() + " ms",
                 log.entries() == null ? "-" : log.openTransactions(),
-                log.title());
+                TerminalText.of(log.title()));
         if (log.cause() != null) {
-            detail(
-                    "cause:",
-                    log.verdict().needsAction()
-                            ? paint.bad(log.cause().message())
-                            : log.cause().message());
+            String message = TerminalText.of(log.cause().message());
+            out.printf(DETAIL, "cause:", log.verdict().needsAction() ? paint.bad(message) : message);
             detail("remedy:", log.cause().remedy());
+            detail("skip:", log.skipCommand());
         }
         log.gaps().forEach(gap -> detail("gap:", describe(gap)));
         if (log.kind() == Kind.foreign) {
@@ -82,7 +88,7 @@ final class AuditTable {
         if (!log.goneLedgers().isEmpty()) {
             detail("missing:", (log.goneLedgers().size() == 1 ? "ledger " : "ledgers ") + list(log.goneLedgers()));
         }
-        if (log.dependentLedgers() != null && !log.dependentLedgers().isEmpty()) {
+        if (isAtRisk(log)) {
             detail("at risk:", "ledgers " + list(log.dependentLedgers()) + " would lose entries without these bookies");
         }
         detail("delete:", log.deleteCommand());
@@ -93,18 +99,20 @@ final class AuditTable {
             detail("trimming:", log.shrinking().why());
             detail(
                     "history:",
-                    "%d records of ended transactions; a checkpoint would leave about %d of %d entries"
-                            .formatted(
-                                    log.shrinking().endedRecords(),
-                                    log.shrinking().entriesAfterCheckpoint(),
-                                    log.entries()));
+                    log.shrinking().endedRecords() == null
+                            ? null
+                            : "%d records of ended transactions; a checkpoint would leave about %d of %d entries"
+                                    .formatted(
+                                            log.shrinking().endedRecords(),
+                                            log.shrinking().entriesAfterCheckpoint(),
+                                            log.entries()));
             detail("abort:", log.shrinking().abortCommand());
         }
     }
 
     private void detail(String what, String text) {
         if (text != null) {
-            out.printf(DETAIL, what, text);
+            out.printf(DETAIL, what, TerminalText.of(text));
         }
     }
 
@@ -129,16 +137,71 @@ final class AuditTable {
                     "Result of shard %s only. Use --merge to combine the JSON documents of all shards.%n",
                     report.shard());
         }
-        out.println(
-                switch (report.exitCode()) {
-                    case OK -> paint.good("Every log would load.");
-                    case UNREACHABLE ->
-                        paint.waiting("NOT every log could be read: bookies or metadata are unreachable.");
-                    default ->
-                        report.stops() == 0
-                                ? paint.waiting("Every log would load, but " + report.partial() + " without lost data.")
-                                : paint.bad("NOT every log would load.");
-                });
+        scope(report);
+        out.println(conclusion(report));
+    }
+
+    private void scope(AuditReport report) {
+        out.printf(
+                "Examined: %d subscriptions, %d coordinators, %d topics; filter: %s%n",
+                examined(report, Kind.subscription),
+                examined(report, Kind.coordinator),
+                examined(report, Kind.topic),
+                report.scope().coversAllTopics()
+                        ? "none"
+                        : TerminalText.of(report.scope().topics()));
+        report.scope().notExamined().forEach(what -> out.println("Not examined: " + TerminalText.of(what)));
+        if (!report.scope().bookies().isEmpty()) {
+            long atRisk = report.logs().stream().filter(AuditTable::isAtRisk).count();
+            String line = TerminalText.of(
+                    "Logs at risk without " + String.join(", ", report.scope().bookies()) + ": " + atRisk);
+            out.println(atRisk == 0 ? line : paint.bad(line));
+        }
+    }
+
+    private static long examined(AuditReport report, Kind kind) {
+        return report.logs().stream()
+                .filter(log -> log.kind() == kind && log.verdict() != LogVerdict.UNKNOWN)
+                .count();
+    }
+
+    private String conclusion(AuditReport report) {
+        if (report.stops() > 0) {
+            return paint.bad("NOT every log would load.");
+        }
+        if (report.unknown() > 0) {
+            return paint.waiting("NOT every log could be read: " + whyUnknown(report) + ".");
+        }
+        String every = report.scope().coversAllTopics() && report.shard().equals(Shard.ALL)
+                ? "Every log"
+                : "Every examined log";
+        if (report.partial() > 0) {
+            return paint.waiting(every + " would load, but " + report.partial() + " without lost data.");
+        }
+        if (report.loads() == 0) {
+            return paint.waiting("Nothing was examined: no log in use was found.");
+        }
+        return report.logs().stream().anyMatch(AuditTable::isAtRisk)
+                ? paint.waiting(every + " would load now, but some need these bookies.")
+                : paint.good(every + " would load.");
+    }
+
+    private static String whyUnknown(AuditReport report) {
+        return report.logs().stream()
+                .filter(log -> log.verdict() == LogVerdict.UNKNOWN)
+                .map(AuditTable::whyUnknown)
+                .distinct()
+                .sorted()
+                .collect(Collectors.joining("; "));
+    }
+
+    private static String whyUnknown(LogReport log) {
+        if (log.cause() != null && log.cause().is(LogRefused.class)) {
+            return "access was refused, as with a wrong managedLedgerPassword or a ledger in tiered storage";
+        }
+        return log.cause() != null && log.cause().is(LogUnavailable.class)
+                ? "bookies or metadata are unreachable"
+                : "see the causes above";
     }
 
     private static String age(TransactionAge age) {

@@ -1,9 +1,11 @@
 package io.ackrecovery.cli.audit;
 
 import io.ackrecovery.cli.Remedy;
+import io.ackrecovery.log.EntryLost;
 import io.ackrecovery.log.LedgerLost;
 import io.ackrecovery.log.LogLoss;
 import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.MalformedEntry;
 import io.ackrecovery.supervisor.policy.Causes;
 
 /**
@@ -32,5 +34,13 @@ record CauseReport(String kind, String message, Long ledger, Long entry, String 
 
     static CauseReport withoutKind(String message) {
         return new CauseReport("Unknown", message, null, null, null);
+    }
+
+    boolean suggestsSkip() {
+        return is(LedgerLost.class) || is(EntryLost.class) || is(MalformedEntry.class);
+    }
+
+    boolean is(Class<? extends Throwable> type) {
+        return Causes.nameOf(type).equals(kind);
     }
 }

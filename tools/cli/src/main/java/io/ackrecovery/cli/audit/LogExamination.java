@@ -139,11 +139,12 @@ final class LogExamination {
                 complete ? replayed.shrinking().apply(open) : null,
                 missing(survey),
                 null,
-                dependent(survey));
+                dependent(survey),
+                null);
     }
 
     /** Report of a log whose metadata could not be read. */
-    private LogReport unreadable(FoundLog log, Throwable failure) {
+    LogReport unreadable(FoundLog log, Throwable failure) {
         LogSurvey nothing = new LogSurvey(List.of(), StoredCursor.NONE, LogPosition.EARLIEST);
         return notReplayed(log, LogVerdict.UNKNOWN, CauseReport.of(failure), nothing);
     }
@@ -168,8 +169,11 @@ final class LogExamination {
                 null,
                 null,
                 missing(survey),
-                Kind.of(log) == Kind.orphan ? PulsarAdminCommand.delete(log.asTopic()) : null,
-                dependent(survey));
+                Kind.of(log) == Kind.orphan
+                        ? PulsarAdminCommand.deleteLog(log.name()).orElse(null)
+                        : null,
+                dependent(survey),
+                null);
     }
 
     private static List<Long> missing(LogSurvey survey) {

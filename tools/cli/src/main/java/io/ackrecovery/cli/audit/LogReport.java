@@ -1,9 +1,11 @@
 package io.ackrecovery.cli.audit;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import io.ackrecovery.cli.PulsarAdminCommand;
 import io.ackrecovery.log.survey.FoundLog;
 import io.ackrecovery.supervisor.status.Gap;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Report of one log; the components are fields of the JSON document, see {@code docs/audit.md}.
@@ -17,6 +19,7 @@ import java.util.List;
  * @param goneLedgers ledgers that the log lists but that no longer exist
  * @param deleteCommand command that deletes an orphan; null for other logs
  * @param dependentLedgers ledgers that would lose entries without the given bookies; null if none were given
+ * @param skipCommand command that skips the loss at which the log stops; null for other logs
  */
 record LogReport(
         String log,
@@ -37,7 +40,8 @@ record LogReport(
         Shrinking shrinking,
         List<Long> goneLedgers,
         String deleteCommand,
-        List<Long> dependentLedgers) {
+        List<Long> dependentLedgers,
+        String skipCommand) {
 
     /** What the log belongs to. */
     enum Kind {
@@ -63,6 +67,7 @@ record LogReport(
         }
     }
 
+    /** Also derives the commands from the names, so that those in older documents are replaced. */
     LogReport withEstimate(double entriesPerMilli) {
         boolean measured = replayMillis != null || entries == null || entriesPerMilli <= 0;
         Long estimate = measured ? replayMillis : (Long) Math.round(entries / entriesPerMilli);
@@ -84,8 +89,21 @@ record LogReport(
                 oldestTransaction,
                 shrinking,
                 goneLedgers,
-                deleteCommand,
-                dependentLedgers);
+                kind == Kind.orphan ? PulsarAdminCommand.deleteLog(log).orElse(null) : deleteCommand,
+                dependentLedgers,
+                skip().orElse(null));
+    }
+
+    private Optional<String> skip() {
+        if (verdict != LogVerdict.STOPS || cause == null || !cause.suggestsSkip()) {
+            return Optional.empty();
+        }
+        return switch (kind) {
+            case subscription -> Optional.of(PulsarAdminCommand.skip(topic, subscription));
+            case topic -> Optional.of(PulsarAdminCommand.skipInTopic(topic));
+            case coordinator -> Optional.of(PulsarAdminCommand.skipInCoordinator(log));
+            case orphan, foreign -> Optional.empty();
+        };
     }
 
     /** Topic and subscription if known, otherwise the name of the log. */

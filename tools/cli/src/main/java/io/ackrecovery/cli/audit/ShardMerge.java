@@ -1,9 +1,6 @@
 package io.ackrecovery.cli.audit;
 
-import com.fasterxml.jackson.core.JacksonException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ackrecovery.cli.CommandFailed;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,7 +14,6 @@ import java.util.stream.IntStream;
 
 /** Merges the JSON documents of all shards into the report of one audit. */
 final class ShardMerge {
-    private static final ObjectMapper MAPPER = new ObjectMapper();
     private static final double MILLIS = 1_000;
 
     private ShardMerge() {}
@@ -27,12 +23,19 @@ final class ShardMerge {
         Map<Shard, Path> found = new HashMap<>();
         List<AuditReport> reports = new ArrayList<>();
         for (Path file : files) {
-            AuditReport report = read(file);
+            AuditReport report = new AuditFile(file).read();
             if (!reports.isEmpty() && !isSameAudit(reports.get(0), report)) {
                 throw invalid(
                         file,
                         "belongs to a different audit than " + files.get(0)
                                 + "; the number of shards, metadataUrl and skipLostData must be equal");
+            }
+            String selection = report.scope().selection();
+            if (!reports.isEmpty() && !reports.get(0).scope().selection().equals(selection)) {
+                throw invalid(
+                        file,
+                        "has another filter (" + selection + ") than " + files.get(0) + " ("
+                                + reports.get(0).scope().selection() + ")");
             }
             Path other = found.put(report.shard(), file);
             if (other != null) {
@@ -49,21 +52,11 @@ final class ShardMerge {
         if (!missing.isEmpty()) {
             throw CommandFailed.usage("--merge: missing shards: " + missing);
         }
-        return merge(reports);
-    }
-
-    private static AuditReport read(Path file) {
-        try {
-            AuditReport report = MAPPER.readValue(file.toFile(), AuditReport.class);
-            if (report.version() == AuditReport.VERSION && report.shard() != null) {
-                return report;
-            }
-        } catch (JacksonException e) {
-            // Invalid JSON is reported like an unsupported version.
-        } catch (IOException e) {
-            throw invalid(file, "must be a readable file");
+        AuditReport merged = merge(reports);
+        if (merged.logs().isEmpty() && !merged.scope().coversAllTopics()) {
+            throw invalid(files.get(0), "this audit has examined no log; its filter may have matched nothing");
         }
-        throw invalid(file, "not a JSON document of an audit by this version");
+        return merged;
     }
 
     private static boolean isSameAudit(AuditReport one, AuditReport other) {
@@ -87,10 +80,16 @@ final class ShardMerge {
                 .toList();
         AuditReport any = shards.get(0);
         return AuditReport.of(
-                any.metadataUrl(), Shard.ALL, any.skipLostData(), started, Duration.between(started, ended), logs);
+                any.metadataUrl(),
+                Shard.ALL,
+                any.scope(),
+                any.skipLostData(),
+                started,
+                Duration.between(started, ended),
+                logs);
     }
 
     private static CommandFailed invalid(Path file, String why) {
-        return CommandFailed.usage("--merge " + file + ": " + why);
+        return new AuditFile(file).invalid(why);
     }
 }

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * @param heldBy open transaction that holds the lowest position after the mark-delete position; null for none
  * @param held that position; null for none
  * @param abortCommand command that aborts this transaction; null for none
- * @param endedRecords number of records that do not belong to an open transaction
+ * @param endedRecords number of records that do not belong to an open transaction; null in early documents
  * @param entriesAfterCheckpoint approximate number of entries that a checkpoint would leave
  * @param why explanation as text
  */
@@ -31,8 +31,8 @@ record Shrinking(
         String heldBy,
         String held,
         String abortCommand,
-        long endedRecords,
-        long entriesAfterCheckpoint,
+        Long endedRecords,
+        Long entriesAfterCheckpoint,
         String why) {
 
     private record Hold(OpenTransaction transaction, TopicPosition position) {}

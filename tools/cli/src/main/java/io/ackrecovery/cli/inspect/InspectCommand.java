@@ -10,14 +10,15 @@ import io.ackrecovery.cli.PulsarClusterOptions;
 import io.ackrecovery.cli.Replays;
 import io.ackrecovery.cli.Settings;
 import io.ackrecovery.cli.SettingsOptions;
-import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.LogPosition;
-import io.ackrecovery.log.survey.ReadOnlyCluster;
+import io.ackrecovery.log.survey.ClusterAddress;
 import io.ackrecovery.store.RecoverySettings;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -49,7 +50,6 @@ import picocli.CommandLine.Spec;
 public final class InspectCommand implements Callable<Integer> {
 
     private static final int MAX_RECORDS = 1_000_000;
-    private static final String SUFFIX = "__transaction_pending_ack";
 
     @Spec
     private CommandSpec spec;
@@ -60,7 +60,7 @@ public final class InspectCommand implements Callable<Integer> {
             paramLabel = "LOG",
             description =
                     "Name of the log as listed by audit, or a topic: shows its transactions or, with --subscription, the"
-                            + " acknowledgements of a subscription.")
+                            + " acknowledgements of a subscription. A partitioned topic includes its partitions.")
     private String log;
 
     @Option(names = "--subscription", paramLabel = "NAME", description = "The subscription of the topic.")
@@ -104,7 +104,7 @@ public final class InspectCommand implements Callable<Integer> {
             throw CommandFailed.usage("--limit " + limit + ": must be from 1 to " + MAX_RECORDS);
         }
         LogPosition start = from == null ? LogPosition.EARLIEST : position("--from", from);
-        RecordWindow window = new RecordWindow(start, records ? limit : 0);
+        Supplier<RecordWindow> window = () -> new RecordWindow(start, records ? limit : 0);
         Config loaded = settingsOptions.load(Replays.defaults(1));
         RecoverySettings settings = Settings.recovery(loaded);
         if (settingsOptions.isVerbose()) {
@@ -112,36 +112,22 @@ public final class InspectCommand implements Callable<Integer> {
         }
         if (file != null) {
             rejectOptionsWithFile();
-            return print(new FileInspection(file, window, records).run());
+            return print(new FileInspection(file, window.get(), records).run());
         }
         if (log == null) {
             throw CommandFailed.usage("missing argument LOG");
         }
-        Inspection inspection = new Inspection(cluster.address(), logNames(log, subscription));
+        ClusterAddress address = cluster.address();
+        LogSelection selection = LogSelection.of(log, Optional.ofNullable(subscription));
+        Inspection inspection = new Inspection(address, selection);
         if (entry != null) {
             LogPosition position = position("--entry", entry);
             return print(Await.interruptibly(() -> inspection.entry(position)));
         }
-        return print(Await.interruptibly(() -> inspection.run(loaded, settings, window, records)));
-    }
-
-    /** @param subscription null if {@code log} is the name of a log */
-    private static List<String> logNames(String log, String subscription) {
-        if (subscription == null && !log.contains("://")) {
-            if (!log.endsWith(SUFFIX) && LogKind.of(log) == LogKind.PENDING_ACKS) {
-                throw CommandFailed.usage(
-                        "'" + log
-                                + "' must be a log name as listed by audit, or a topic such as persistent://TENANT/NAMESPACE/NAME");
-            }
-            return List.of(log);
-        }
-        try {
-            return subscription == null
-                    ? List.of(ReadOnlyCluster.logName(log))
-                    : ReadOnlyCluster.logNames(log, subscription);
-        } catch (IllegalArgumentException e) {
-            throw CommandFailed.usage("'" + log + "' is not a topic: " + e.getMessage());
-        }
+        List<InspectReport> reports = Await.interruptibly(() -> inspection.run(loaded, settings, window, records));
+        return selection.names().contains(reports.get(0).source())
+                ? print(reports.get(0))
+                : print(new PartitionsReport(InspectReport.VERSION, reports));
     }
 
     private static LogPosition position(String option, String text) {
@@ -160,6 +146,12 @@ public final class InspectCommand implements Callable<Integer> {
     }
 
     private int print(InspectReport report) {
+        PrintWriter out = spec.commandLine().getOut();
+        output.write(out, report, paint -> new InspectTable(out, paint).print(report));
+        return report.exitCode().code();
+    }
+
+    private int print(PartitionsReport report) {
         PrintWriter out = spec.commandLine().getOut();
         output.write(out, report, paint -> new InspectTable(out, paint).print(report));
         return report.exitCode().code();

@@ -1,7 +1,9 @@
 package io.ackrecovery.cli.inspect;
 
 import io.ackrecovery.cli.Colors;
+import io.ackrecovery.cli.ExitCode;
 import io.ackrecovery.cli.PulsarAdminCommand;
+import io.ackrecovery.cli.TerminalText;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -23,6 +25,16 @@ final class InspectTable {
     InspectTable(PrintWriter out, Colors paint) {
         this.out = out;
         this.paint = paint;
+    }
+
+    void print(PartitionsReport report) {
+        for (InspectReport partition : report.partitions()) {
+            print(partition);
+            out.println();
+        }
+        out.printf(
+                "%d logs of partitions: %d with losses, %d not read completely%n",
+                report.partitions().size(), report.count(ExitCode.UNHEALTHY), report.count(ExitCode.UNREACHABLE));
     }
 
     void print(InspectReport report) {
@@ -54,7 +66,8 @@ final class InspectTable {
                 switch (report.exitCode()) {
                     case OK -> paint.good("The log can be replayed completely.");
                     case UNHEALTHY -> paint.bad("The log has losses.");
-                    default -> paint.waiting("The log could not be read completely: " + report.failure());
+                    default ->
+                        paint.waiting("The log could not be read completely: " + TerminalText.of(report.failure()));
                 });
         if (report.deleteCommand() != null) {
             out.println(PulsarAdminCommand.BEFORE_DELETE);
@@ -81,7 +94,7 @@ final class InspectTable {
 
     private void fact(String name, String value) {
         if (value != null) {
-            out.printf(FACT, name, value);
+            out.printf(FACT, name, TerminalText.of(value));
         }
     }
 
@@ -119,7 +132,7 @@ final class InspectTable {
     private void print(Loss loss) {
         String count = loss.entries() < 0 ? "unknown number of entries" : loss.entries() + " entries";
         out.println(paint.bad("from " + loss.first() + ", " + count + "; the log continues at " + loss.resumeAt()));
-        out.printf("    cause:  %s%n", loss.message());
+        out.printf("    cause:  %s%n", TerminalText.of(loss.message()));
         if (loss.bytes() != null) {
             out.printf("    bytes:  %s%n", loss.bytes());
         }
@@ -138,7 +151,7 @@ final class InspectTable {
             report.records().forEach(record -> out.println("    " + record));
         }
         if (report.failure() != null) {
-            out.println("    failure: " + report.failure());
+            out.println("    failure: " + TerminalText.of(report.failure()));
         }
         if (report.copies() != null) {
             report.copies().forEach(copy -> {

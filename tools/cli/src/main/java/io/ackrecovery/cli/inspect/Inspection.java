@@ -31,58 +31,64 @@ import io.ackrecovery.supervisor.status.Outcome;
 import io.ackrecovery.supervisor.status.RecoveryObserver;
 import io.ackrecovery.supervisor.status.RecoveryPhase;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 
-/**
- * Inspects a log of a Pulsar cluster or one of its entries. Blocks.
- *
- * @param names possible names of the log; the first that exists is used
- */
-record Inspection(ClusterAddress address, List<String> names) {
+/** Inspects a log of a Pulsar cluster or one of its entries. Blocks. */
+record Inspection(ClusterAddress address, LogSelection selection) {
 
     private static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration REPLAY_TIMEOUT = Duration.ofHours(24);
 
-    /** Replays the whole log and skips all losses. */
-    InspectReport run(Config config, RecoverySettings settings, RecordWindow window, boolean withRecords)
+    /** Returns one report for each selected log, and at least one. */
+    List<InspectReport> run(
+            Config config, RecoverySettings settings, Supplier<RecordWindow> window, boolean withRecords)
             throws InterruptedException {
         try (ReadOnlyCluster cluster = PulsarClusterOptions.connect(address)) {
-            FoundLog found = find(cluster);
-            LogSurvey survey = Await.result(cluster.survey(found.name(), found.subscription()), REQUEST_TIMEOUT);
             MeteredLogs logs = new MeteredLogs(cluster.logs(settings.log()), Ticker.system());
-            Losses losses = new Losses();
-            TransactionReplay replay = found.kind() == LogKind.PENDING_ACKS
-                    ? new TransactionReplay(new PendingAckRecovery(found.name(), window), window::open)
-                    : TransactionReplay.of(found.name(), survey.cursor(), window::add);
-            try (Replays replays =
-                    new Replays(config, logs, losses, REPLAY_TIMEOUT, PendingAckFailurePolicy.skippingAnyLoss())) {
-                Outcome outcome = Await.result(replays.replay(replay.recovery(), true), REPLAY_TIMEOUT.plusMinutes(1));
-                List<InspectReport.EntryRecords> records = withRecords ? window.records() : null;
-                return report(
-                        found,
-                        survey,
-                        logs.take(found.name()),
-                        outcome,
-                        losses.skipped,
-                        found.kind() == LogKind.PENDING_ACKS ? window.state() : null,
-                        replay.open().get(),
-                        records);
+            List<InspectReport> reports = new ArrayList<>();
+            for (FoundLog found : find(cluster)) {
+                reports.add(replay(cluster, logs, found, config, window.get(), withRecords));
             }
+            return reports;
+        }
+    }
+
+    /** Replays the whole log and skips all losses. */
+    private static InspectReport replay(
+            ReadOnlyCluster cluster,
+            MeteredLogs logs,
+            FoundLog found,
+            Config config,
+            RecordWindow window,
+            boolean withRecords)
+            throws InterruptedException {
+        LogSurvey survey = Await.result(cluster.survey(found.name(), found.subscription()), REQUEST_TIMEOUT);
+        Losses losses = new Losses();
+        TransactionReplay replay = found.kind() == LogKind.PENDING_ACKS
+                ? new TransactionReplay(new PendingAckRecovery(found.name(), window), window::open)
+                : TransactionReplay.of(found.name(), survey.cursor(), window::add);
+        try (Replays replays =
+                new Replays(config, logs, losses, REPLAY_TIMEOUT, PendingAckFailurePolicy.skippingAnyLoss())) {
+            Outcome outcome = Await.result(replays.replay(replay.recovery(), true), REPLAY_TIMEOUT.plusMinutes(1));
+            List<InspectReport.EntryRecords> records = withRecords ? window.records() : null;
+            return report(
+                    found,
+                    survey,
+                    logs.take(found.name()),
+                    outcome,
+                    losses.skipped,
+                    found.kind() == LogKind.PENDING_ACKS ? window.state() : null,
+                    replay.open().get(),
+                    records);
         }
     }
 
     EntryReport entry(LogPosition position) throws InterruptedException {
         try (ReadOnlyCluster cluster = PulsarClusterOptions.connect(address)) {
-            FoundLog found = find(cluster);
-            LogSurvey survey = Await.result(cluster.survey(found.name(), found.subscription()), REQUEST_TIMEOUT);
-            List<Long> ledgers =
-                    survey.ledgers().stream().map(ledger -> ledger.id()).toList();
-            if (!ledgers.contains(position.ledgerId())) {
-                throw CommandFailed.usage("--entry " + position + ": log " + found.name()
-                        + " does not contain this ledger; its ledgers are " + ledgers);
-            }
+            FoundLog found = findWith(cluster, position);
             try {
                 return EntryReport.of(found.kind(), Await.result(cluster.entry(position), REQUEST_TIMEOUT));
             } catch (CommandFailed e) {
@@ -100,15 +106,28 @@ record Inspection(ClusterAddress address, List<String> names) {
         }
     }
 
-    private FoundLog find(ReadOnlyCluster cluster) throws InterruptedException {
-        for (String name : names) {
-            Optional<FoundLog> found = Await.result(cluster.find(name), REQUEST_TIMEOUT);
-            if (found.isPresent()) {
-                return found.get();
+    private FoundLog findWith(ReadOnlyCluster cluster, LogPosition position) throws InterruptedException {
+        List<FoundLog> logs = find(cluster);
+        List<Long> ledgers = new ArrayList<>();
+        for (FoundLog log : logs) {
+            LogSurvey survey = Await.result(cluster.survey(log.name(), log.subscription()), REQUEST_TIMEOUT);
+            survey.ledgers().forEach(ledger -> ledgers.add(ledger.id()));
+            if (ledgers.contains(position.ledgerId())) {
+                return log;
             }
         }
-        throw CommandFailed.usage("log " + names.get(0) + " does not exist in the Pulsar cluster at "
-                + address.metadataUrl() + "; use audit to list all logs");
+        String searched = logs.size() == 1 ? "log " + logs.get(0).name() : "the partitioned topic";
+        throw CommandFailed.usage(
+                "--entry " + position + ": " + searched + " does not contain this ledger; its ledgers are " + ledgers);
+    }
+
+    private List<FoundLog> find(ReadOnlyCluster cluster) throws InterruptedException {
+        List<FoundLog> found = selection.find(cluster, REQUEST_TIMEOUT);
+        if (found.isEmpty()) {
+            throw CommandFailed.usage("log " + selection.names().get(0) + " does not exist in the Pulsar cluster at "
+                    + address.metadataUrl() + "; use audit to list all logs");
+        }
+        return found;
     }
 
     /** Collects the losses that the replay skips. */
@@ -139,7 +158,9 @@ record Inspection(ClusterAddress address, List<String> names) {
                 log.topic().orElse(null),
                 log.subscription().map(Subscription::name).orElse(null),
                 log.isForeign(),
-                log.isUsed() || log.isForeign() ? null : PulsarAdminCommand.delete(log.asTopic()),
+                log.isUsed() || log.isForeign()
+                        ? null
+                        : PulsarAdminCommand.deleteLog(log.name()).orElse(null),
                 text(survey.cursor().markDelete()),
                 text(survey.subscription()),
                 survey.ledgers().stream().map(LedgerReport::of).toList(),

@@ -2,6 +2,7 @@ package io.ackrecovery.cli.node;
 
 import io.ackrecovery.admin.SubscriptionNames.Kind;
 import io.ackrecovery.admin.SubscriptionNames.Name;
+import io.ackrecovery.cli.TerminalText;
 import io.ackrecovery.cli.TransactionReplay;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.bookkeeper.StoredCursor;
@@ -17,8 +18,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The logs of the subscriptions and transaction coordinators of a Pulsar cluster. Without transaction buffers: each replay would read all messages of a
@@ -26,10 +30,12 @@ import java.util.stream.Collectors;
  */
 final class ClusterLogs {
 
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterLogs.class);
     private static final Set<LogKind> WATCHED = EnumSet.of(LogKind.PENDING_ACKS, LogKind.COORDINATOR);
 
     private final ReadOnlyCluster cluster;
     private final LogFilter filter;
+    private final AtomicBoolean wasEmpty = new AtomicBoolean();
     private volatile Map<String, FoundLog> listed = Map.of();
 
     ClusterLogs(ReadOnlyCluster cluster, LogFilter filter) {
@@ -45,6 +51,9 @@ final class ClusterLogs {
     CompletionStage<List<String>> names() {
         return cluster.find(filter, WATCHED).thenApply(found -> {
             List<FoundLog> logs = found.stream().filter(log -> !log.isForeign()).toList();
+            if (!wasEmpty.getAndSet(logs.isEmpty()) && logs.isEmpty() && !filter.equals(LogFilter.ALL)) {
+                LOG.warn("No log matches the filter, so nothing is watched: {}", TerminalText.of(filter.pattern()));
+            }
             listed = logs.stream().collect(Collectors.toMap(FoundLog::name, Function.identity()));
             return logs.stream().map(FoundLog::name).toList();
         });

@@ -119,8 +119,8 @@ public final class LogWatchNode implements AutoCloseable {
         public CompletionStage<Optional<LossPreview>> of(String id) {
             return LogKind.of(id) == LogKind.PENDING_ACKS
                     ? pendingAcks.of(id)
-                    : CompletableFuture.completedFuture(
-                            gap(id).map(gap -> new LossPreview(gap, List.of(), 0, List.of(SKIP_NOTE, IN_DOUBT))));
+                    : CompletableFuture.completedFuture(gap(id).map(gap -> new LossPreview(
+                            gap, List.of(), 0, List.of(SKIP_NOTE, IN_DOUBT, LossPreview.UNKNOWN_TRANSACTIONS))));
         }
     }
 

@@ -22,6 +22,8 @@ class AuditDocumentationTest {
     static Stream<Arguments> documents() throws ClassNotFoundException {
         return Stream.of(
                 Arguments.of("audit", AuditReport.class),
+                Arguments.of("audit: scope", AuditScope.class),
+                Arguments.of("inspect: partitions", of("PartitionsReport")),
                 Arguments.of("audit: log", LogReport.class),
                 Arguments.of("audit: cause", CauseReport.class),
                 Arguments.of("audit: gap", Gap.class),

@@ -9,12 +9,14 @@ import io.ackrecovery.cli.audit.LogReport.Kind;
 import io.ackrecovery.log.LedgerLost;
 import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.survey.LogFilter;
 import io.ackrecovery.supervisor.status.Gap;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -47,11 +49,19 @@ class AuditReportTest {
                 null,
                 List.of(),
                 null,
+                null,
                 null);
     }
 
     private static AuditReport report(LogReport... logs) {
-        return AuditReport.of("zk:x", Shard.ALL, false, Instant.EPOCH, Duration.ofMillis(1_500), List.of(logs));
+        return AuditReport.of(
+                "zk:x",
+                Shard.ALL,
+                AuditScope.of(LogFilter.ALL, Set.of()),
+                false,
+                Instant.EPOCH,
+                Duration.ofMillis(1_500),
+                List.of(logs));
     }
 
     @Test
@@ -102,6 +112,16 @@ class AuditReportTest {
                         "pulsar-admin ack-recovery skip",
                         "1 load, 0 partial, 1 would stop")
                 .contains("NOT every log would load.");
+    }
+
+    @Test
+    void givesNoAllClearForWhatWasNotRead() {
+        assertThat(table(report(), false)).contains("Nothing was examined").doesNotContain("would load");
+        assertThat(table(
+                        report(log("a", LogVerdict.PARTIAL, 5L, null), log("b", LogVerdict.UNKNOWN, null, null)),
+                        false))
+                .contains("Examined: 1 subscriptions", "NOT every log could be read")
+                .doesNotContain("would load");
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ackrecovery.cli.CommandFailed;
 import io.ackrecovery.cli.JsonOutput;
+import io.ackrecovery.log.survey.LogFilter;
 import io.ackrecovery.supervisor.status.Gap;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -59,6 +61,19 @@ class ShardMergeTest {
     }
 
     @Test
+    void rejectsShardsWithDifferentFilters() throws IOException {
+        Path one = file("one", report("1/2"));
+        for (AuditScope scope : List.of(
+                AuditScope.of(new LogFilter("t", "*", "*"), Set.of()),
+                AuditScope.of(LogFilter.ALL, Set.of("b:3181")),
+                AuditScope.UNRECORDED)) {
+            Path file = file(
+                    "other", AuditReport.of("zk:x", Shard.parse("2/2"), scope, false, BEGUN, Duration.ZERO, List.of()));
+            assertRejected("--merge " + file + ": has another filter", one, file);
+        }
+    }
+
+    @Test
     void rejectsFilesThatAreNotAudits() throws IOException {
         for (String text : List.of("", "{}", "[]", "nonsense", "{\"version\": 1, \"shard\": \"3/2\"}")) {
             Path file = Files.writeString(folder.resolve("file"), text);
@@ -83,7 +98,14 @@ class ShardMergeTest {
     }
 
     private static AuditReport report(String url, String shard, Instant begun, int seconds, LogReport... logs) {
-        return AuditReport.of(url, Shard.parse(shard), false, begun, Duration.ofSeconds(seconds), List.of(logs));
+        return AuditReport.of(
+                url,
+                Shard.parse(shard),
+                AuditScope.of(LogFilter.ALL, Set.of()),
+                false,
+                begun,
+                Duration.ofSeconds(seconds),
+                List.of(logs));
     }
 
     /** Sets most fields, so that a field lost in serialization is detected. */
@@ -104,9 +126,10 @@ class ShardMergeTest {
                 null,
                 1,
                 new TransactionAge("(1,2)", "5:1", 0, 7L),
-                new Shrinking("5:1", "9:1", "at 3:1", "(1,2)", "8:1", "abort it", 7, 1, "why"),
+                new Shrinking("5:1", "9:1", "at 3:1", "(1,2)", "8:1", "abort it", 7L, 1L, "why"),
                 List.of(5L),
                 "delete it",
-                List.of());
+                List.of(),
+                null);
     }
 }

@@ -1,0 +1,143 @@
+package io.ackrecovery.cli.audit;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.ackrecovery.cli.CommandFailed;
+import io.ackrecovery.cli.TextFile;
+import io.ackrecovery.cli.audit.LogReport.Kind;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.stream.Collectors;
+
+/** A file with the JSON document of an audit by this version, an earlier one, or a later one with more fields. */
+record AuditFile(Path file) {
+
+    /** Decoding needs about five times as much of the command's 1 GiB of heap. */
+    static final int MAX_BYTES = 128 * TextFile.MIB;
+
+    private static final long MAX_SECONDS = Duration.ofDays(365).toSeconds();
+    private static final double MILLIS = 1_000;
+    private static final JsonMapper MAPPER = JsonMapper.builder()
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .enable(DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
+            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .build();
+
+    private record Header(int version) {}
+
+    /** @throws CommandFailed naming the file and the cause */
+    AuditReport read() {
+        String text = TextFile.read("--merge", file, MAX_BYTES);
+        int version = parse(text, Header.class).version();
+        require(version > 0, "version");
+        if (version != AuditReport.VERSION) {
+            throw invalid("the document has version " + version + "; merge it with the release that wrote it");
+        }
+        AuditReport report = parse(text, AuditReport.class);
+        check(report);
+        AuditScope unrecorded = report.shard() == null ? AuditScope.SUBSCRIPTIONS_ONLY : AuditScope.UNRECORDED;
+        return AuditReport.of(
+                report.metadataUrl(),
+                Objects.requireNonNullElse(report.shard(), Shard.ALL),
+                Objects.requireNonNullElse(report.scope(), unrecorded),
+                report.skipLostData(),
+                Instant.parse(report.begun()),
+                Duration.ofMillis(Math.round(report.seconds() * MILLIS)),
+                report.logs());
+    }
+
+    private <T> T parse(String text, Class<T> type) {
+        try (JsonParser parser = MAPPER.createParser(text)) {
+            if (parser.nextToken() == null) {
+                throw malformed("the file is empty");
+            }
+            if (!parser.isExpectedStartObjectToken()) {
+                throw malformed("it must be an object");
+            }
+            T document = MAPPER.readValue(parser, type);
+            if (parser.nextToken() != null) {
+                throw invalid("a second document begins in line "
+                        + parser.currentLocation().getLineNr() + "; write each audit to a file of its own");
+            }
+            return document;
+        } catch (JsonMappingException e) {
+            throw malformed(field(e) + " is invalid" + line(e));
+        } catch (JsonProcessingException e) {
+            throw malformed("the JSON is invalid or incomplete" + line(e));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static String field(JsonMappingException failure) {
+        return failure.getPath().stream()
+                .map(step -> step.getFieldName() == null ? "[" + step.getIndex() + "]" : "." + step.getFieldName())
+                .collect(Collectors.joining())
+                .replaceFirst("^\\.", "");
+    }
+
+    private static String line(JsonProcessingException failure) {
+        return failure.getLocation() == null
+                ? ""
+                : " in line " + failure.getLocation().getLineNr();
+    }
+
+    private void check(AuditReport report) {
+        require(report.metadataUrl() != null, "metadataUrl");
+        require(report.shard() != null || report.scope() == null, "shard");
+        require(report.begun() != null && isTime(report.begun()), "begun");
+        require(report.seconds() >= 0 && report.seconds() <= MAX_SECONDS, "seconds");
+        require(report.logs() != null, "logs");
+        if (report.logCount() != report.logs().size()) {
+            throw malformed("logCount is " + report.logCount() + ", but logs has "
+                    + report.logs().size());
+        }
+        for (int i = 0; i < report.logs().size(); i++) {
+            require(report.logs().get(i) != null, "logs[" + i + "]");
+            check(report.logs().get(i), "logs[" + i + "].");
+        }
+    }
+
+    private void check(LogReport log, String path) {
+        require(log.log() != null, path + "log");
+        require(log.kind() != null, path + "kind");
+        require(log.verdict() != null, path + "verdict");
+        require(log.topic() != null || (log.kind() != Kind.subscription && log.kind() != Kind.topic), path + "topic");
+        require(log.subscription() != null || log.kind() != Kind.subscription, path + "subscription");
+        require(log.cause() == null || log.cause().message() != null, path + "cause.message");
+        require(log.gaps() != null && !log.gaps().contains(null), path + "gaps");
+        require(log.entries() != null || log.replayMillis() == null, path + "entries");
+        require(log.goneLedgers() != null, path + "goneLedgers");
+    }
+
+    private static boolean isTime(String text) {
+        try {
+            return Instant.parse(text).toEpochMilli() >= 0;
+        } catch (DateTimeException | ArithmeticException e) {
+            return false;
+        }
+    }
+
+    private void require(boolean valid, String field) {
+        if (!valid) {
+            throw malformed(field + " is missing or invalid");
+        }
+    }
+
+    private CommandFailed malformed(String why) {
+        return invalid("not a JSON document of an audit: " + why);
+    }
+
+    CommandFailed invalid(String why) {
+        return CommandFailed.usage("--merge " + file + ": " + why);
+    }
+}

@@ -1,0 +1,52 @@
+package io.ackrecovery.cli.audit;
+
+import io.ackrecovery.log.survey.LogFilter;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * What an audit has examined; the components are fields of the JSON document, see {@code docs/audit.md}.
+ *
+ * @param topics the filter as a pattern for full topic names, or {@link #UNKNOWN}
+ * @param bookies those of {@code --bookie}, sorted
+ */
+record AuditScope(String topics, List<String> bookies, List<String> notExamined) {
+
+    private static final String UNKNOWN = "unknown";
+    private static final String UNKNOWN_FILTER =
+            "logs outside the filter, which this document of an earlier version does not name";
+    private static final String SLASHES = "subscriptions of Pulsar 4.0 with a slash in their name";
+    private static final String OTHER_TOPICS = "topics without a sign of transactions, and scalable topics";
+
+    /** Of a document with a shard, but without a scope. */
+    static final AuditScope UNRECORDED =
+            new AuditScope(UNKNOWN, List.of(), List.of(UNKNOWN_FILTER, SLASHES, OTHER_TOPICS));
+
+    /** Of a document with neither. */
+    static final AuditScope SUBSCRIPTIONS_ONLY =
+            new AuditScope(UNKNOWN, List.of(), List.of(UNKNOWN_FILTER, SLASHES, "transaction coordinators and topics"));
+
+    AuditScope {
+        Objects.requireNonNull(topics, "topics");
+        bookies = List.copyOf(new TreeSet<>(bookies));
+        notExamined = List.copyOf(notExamined);
+    }
+
+    static AuditScope of(LogFilter filter, Set<String> bookies) {
+        List<String> notExamined = filter.equals(LogFilter.ALL)
+                ? List.of(OTHER_TOPICS)
+                : List.of("logs outside the filter; those of coordinators are in pulsar/system", OTHER_TOPICS);
+        return new AuditScope(filter.pattern(), List.copyOf(bookies), notExamined);
+    }
+
+    boolean coversAllTopics() {
+        return topics.equals(LogFilter.ALL.pattern());
+    }
+
+    /** Equal for the shards of one audit. */
+    String selection() {
+        return "topics " + topics + (bookies.isEmpty() ? "" : ", bookies " + String.join(", ", bookies));
+    }
+}
