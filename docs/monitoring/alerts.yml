@@ -2,6 +2,14 @@
 groups:
   - name: ack-recovery
     rules:
+      - alert: AckRecoveryNotActive
+        expr: min by (instance) (ack_recovery_active) == 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Ack Recovery is configured on {{ $labels.instance }}, but not active"
+          runbook: docs/operations.md#ackrecoverynotactive
       - alert: AckRecoveryStopped
         expr: sum by (instance, ack_recovery_kind) (ack_recovery_recoveries{ack_recovery_phase="stopped"}) > 0
         for: 1m
@@ -18,8 +26,17 @@ groups:
         annotations:
           summary: "Many recoveries fail at the same time on {{ $labels.instance }}"
           runbook: docs/operations.md#ackrecoveryoutage
+      # increase() misses what was counted before the first scrape of a new series or a restarted process.
       - alert: AckRecoveryDataSkipped
-        expr: sum by (instance) (increase(ack_recovery_gaps_total[15m])) > 0
+        expr: >-
+          sum by (instance) (
+            ack_recovery_gaps_total > 0
+            and (
+              increase(ack_recovery_gaps_total[15m]) > 0
+              or (ack_recovery_gaps_total unless last_over_time(ack_recovery_gaps_total[1h] offset 15m))
+              or (ack_recovery_gaps_total and on (instance) (time() - process_start_time_seconds < 900))
+            )
+          )
         labels:
           severity: warning
         annotations:
@@ -37,7 +54,14 @@ groups:
           runbook: docs/operations.md#ackrecoverystuck
       - alert: AckRecoveryUnforeseenFailure
         expr: >-
-          sum by (instance, error_type) (increase(ack_recovery_failures_total{ack_recovery_verdict="stop",error_type!~"LedgerLost|EntryLost|DigestMismatch|MalformedEntry|LogRefused|LogUnavailable"}[15m])) > 0
+          sum by (instance, error_type) (
+            ack_recovery_failures_total{ack_recovery_verdict="stop",error_type!~"LedgerLost|EntryLost|DigestMismatch|MalformedEntry|LogRefused|LogUnavailable"} > 0
+            and (
+              increase(ack_recovery_failures_total[15m]) > 0
+              or (ack_recovery_failures_total unless last_over_time(ack_recovery_failures_total[1h] offset 15m))
+              or (ack_recovery_failures_total and on (instance) (time() - process_start_time_seconds < 900))
+            )
+          )
         labels:
           severity: warning
         annotations:

@@ -2,6 +2,7 @@ package io.ackrecovery.pulsar;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.stream.Stream;
 import javax.servlet.GenericServlet;
 import javax.servlet.ServletException;
 import javax.servlet.ServletRequest;
@@ -45,6 +46,20 @@ public final class AckRecoveryServlet extends GenericServlet implements Addition
     public void setPulsarService(PulsarService service) {
         broker = service;
         service.getWebService().addStaticResources(PATH, DASHBOARD);
+        if (!usesAProvider(service.getConfiguration())) {
+            service.addPrometheusRawMetricsProvider(
+                    out -> out.write("# TYPE ack_recovery_active gauge\nack_recovery_active 0\n"));
+        }
+    }
+
+    /** Otherwise no other code of the plug-in runs that could report it as inactive. */
+    private static boolean usesAProvider(ServiceConfiguration conf) {
+        return conf.isTransactionCoordinatorEnabled()
+                && Stream.of(
+                                conf.getTransactionPendingAckStoreProviderClassName(),
+                                conf.getTransactionMetadataStoreProviderClassName(),
+                                conf.getTransactionBufferProviderClassName())
+                        .anyMatch(name -> name != null && name.startsWith(AckRecoveryServlet.class.getPackageName()));
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.ackrecovery.pulsar.runtime;
 
+import io.ackrecovery.admin.ActiveMetric;
+import io.ackrecovery.admin.PrometheusText;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.guard.Guard;
 import io.ackrecovery.pulsar.pendingack.LogLookup;
@@ -11,6 +13,7 @@ import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.ServiceConfiguration;
 import org.slf4j.Logger;
@@ -31,6 +34,10 @@ public final class BrokerSupervisions {
 
     /** Brokers with an invalid setting. */
     private static final Set<PulsarService> INACTIVE =
+            Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
+    /** Brokers that have the {@link ActiveMetric}. */
+    private static final Set<PulsarService> MEASURED =
             Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
     private BrokerSupervisions() {}
@@ -74,6 +81,7 @@ public final class BrokerSupervisions {
         if (broker.getState() == PulsarService.State.Closed) {
             throw new IllegalStateException("The broker is closed");
         }
+        measure(broker);
         ServiceConfiguration conf = broker.getConfiguration();
         BrokerSettings settings = BrokerSettings.read(
                 conf.getProperties(),
@@ -91,6 +99,17 @@ public final class BrokerSupervisions {
         });
         supervision.whenEnded().thenRun(() -> onEnded(broker, supervision));
         return supervision;
+    }
+
+    /** Precedes the start, which may fail, and outlasts restarts. */
+    private static void measure(PulsarService broker) {
+        if (MEASURED.add(broker)) {
+            PrometheusText prometheus = new PrometheusText();
+            BooleanSupplier isActive = () -> BROKERS.containsKey(broker);
+            ActiveMetric.register(prometheus.meter(), isActive);
+            ActiveMetric.register(broker.getOpenTelemetry().getMeter(), isActive);
+            broker.addPrometheusRawMetricsProvider(new BrokerMetrics(prometheus));
+        }
     }
 
     /** Only a fatal error ends the actor system while its broker is open. The next load would also start a new one. */

@@ -1,5 +1,6 @@
 package io.ackrecovery.it;
 
+import org.apache.pulsar.broker.PulsarService;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -90,6 +91,17 @@ class BrokerStartIT {
             assertThat(lines.at(Level.ERROR))
                     .filteredOn(line -> line.startsWith("Invalid setting"))
                     .containsExactly("Invalid setting, Ack Recovery is not active: " + MISSPELLED);
+            assertThat(Metrics.ofPlugin(broker.broker().getWebServiceAddress())).isEqualTo(Map.of("ack_recovery_active", 0.0));
+        }
+    }
+
+    @Test
+    void aBrokerWithoutTransactionsReportsThePluginAsNotActive() throws Exception {
+        try (PulsarService broker = cluster.start(BrokerCluster.OURS, conf -> {
+            BrokerCluster.serveApi(conf);
+            conf.setTransactionCoordinatorEnabled(false);
+        })) {
+            assertThat(Metrics.ofPlugin(broker.getWebServiceAddress())).isEqualTo(Map.of("ack_recovery_active", 0.0));
         }
     }
 

@@ -1,5 +1,13 @@
 package io.ackrecovery.rules;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import io.ackrecovery.admin.ActiveMetric;
+import org.junit.jupiter.api.Timeout;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -59,6 +67,30 @@ class MonitoringTest {
     }
 
     @Test
+    void everyAlertHasATestInWhichItFiresAndOneInWhichItDoesNot() throws IOException {
+        JsonNode tests = new ObjectMapper(new YAMLFactory()).readTree(Project.read("docs/monitoring/alerts.test.yml"));
+        for (String alert : alerts().findValuesAsText("alert")) {
+            assertThat(tests.findParents("alertname"))
+                    .filteredOn(test -> test.get("alertname").asText().equals(alert))
+                    .extracting(test -> test.get("exp_alerts").isEmpty())
+                    .as(alert)
+                    .contains(true, false);
+        }
+    }
+
+    @Test
+    @Timeout(value = 2, unit = TimeUnit.MINUTES)
+    void theAlertsPassTheirTests() throws Exception {
+        assumeTrue(Stream.of(System.getenv("PATH").split(":")).anyMatch(folder -> Files.isExecutable(Path.of(folder, "promtool"))), "promtool is not installed");
+        Process promtool = new ProcessBuilder("promtool", "test", "rules", "alerts.test.yml")
+                .directory(Project.ROOT.resolve("docs/monitoring").toFile())
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(promtool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(promtool.waitFor()).as(output).isZero();
+    }
+
+    @Test
     void everyMetricIsOnTheDashboard() throws IOException {
         String dashboard = Project.read("docs/monitoring/grafana-dashboard.json");
         Set<String> families = SAMPLE.matcher(exposed)
@@ -66,7 +98,7 @@ class MonitoringTest {
                 .map(found -> found.group(1).replaceFirst("_(bucket|sum|count)$", ""))
                 .collect(Collectors.toCollection(TreeSet::new));
         assertThat(families)
-                .hasSize(11)
+                .hasSize(12)
                 .allSatisfy(family -> assertThat(dashboard).contains(family));
     }
 
@@ -102,6 +134,7 @@ class MonitoringTest {
     private static String exposed() {
         try (PrometheusText text = new PrometheusText()) {
             RecoveryMetrics metrics = RecoveryMetrics.create(text.meter());
+            ActiveMetric.register(text.meter(), () -> true);
             metrics.phaseChanged("a", null, RecoveryPhase.OPENING);
             metrics.attemptBegan("a", 1);
             metrics.attemptFailed(

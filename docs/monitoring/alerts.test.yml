@@ -1,0 +1,187 @@
+# Run with: promtool test rules alerts.test.yml
+rule_files: [alerts.yml]
+tests:
+  - name: a plug-in that is not active until a restart
+    interval: 1m
+    input_series:
+      - series: 'ack_recovery_active{instance="b"}'
+        values: '0+0x5 1+0x5'
+    alert_rule_test:
+      - {alertname: AckRecoveryNotActive, eval_time: 0m, exp_alerts: []}
+      - alertname: AckRecoveryNotActive
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {instance: b, severity: critical}
+            exp_annotations:
+              summary: "Ack Recovery is configured on b, but not active"
+              runbook: docs/operations.md#ackrecoverynotactive
+      - {alertname: AckRecoveryNotActive, eval_time: 7m, exp_alerts: []}
+  - name: stopped recoveries
+    interval: 1m
+    input_series:
+      - series: 'ack_recovery_recoveries{instance="b",ack_recovery_kind="subscription",ack_recovery_phase="stopped"}'
+        values: '0+0x4 2+0x4 0'
+      - series: 'ack_recovery_recoveries{instance="b",ack_recovery_kind="subscription",ack_recovery_phase="recovered"}'
+        values: '9+0x10'
+    alert_rule_test:
+      - {alertname: AckRecoveryStopped, eval_time: 4m, exp_alerts: []}
+      - alertname: AckRecoveryStopped
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {instance: b, severity: critical, ack_recovery_kind: subscription}
+            exp_annotations:
+              summary: "2 recoveries of type subscription have stopped on b"
+              runbook: docs/operations.md#ackrecoverystopped
+      - {alertname: AckRecoveryStopped, eval_time: 10m, exp_alerts: []}
+  - name: an outage of more than five minutes
+    interval: 1m
+    input_series:
+      - series: 'ack_recovery_outage{instance="b"}'
+        values: '1+0x9 0'
+    alert_rule_test:
+      - {alertname: AckRecoveryOutage, eval_time: 4m, exp_alerts: []}
+      - alertname: AckRecoveryOutage
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {instance: b, severity: critical}
+            exp_annotations:
+              summary: "Many recoveries fail at the same time on b"
+              runbook: docs/operations.md#ackrecoveryoutage
+      - {alertname: AckRecoveryOutage, eval_time: 10m, exp_alerts: []}
+  - name: a skip
+    interval: 1m
+    input_series:
+      - series: 'ack_recovery_gaps_total{instance="b"}'
+        values: '0+0x20 1+0x20'
+    alert_rule_test:
+      - {alertname: AckRecoveryDataSkipped, eval_time: 5m, exp_alerts: []}
+      - alertname: AckRecoveryDataSkipped
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {instance: b, severity: warning}
+            exp_annotations:
+              summary: "Lost data was skipped on b"
+              runbook: docs/operations.md#ackrecoverydataskipped
+      - {alertname: AckRecoveryDataSkipped, eval_time: 40m, exp_alerts: []}
+  - name: a skip before the first scrape, and failed scrapes later
+    interval: 1m
+    input_series:
+      - series: 'ack_recovery_gaps_total{instance="b"}'
+        values: '1+0x20 stale _x8 1+0x20'
+    alert_rule_test:
+      - alertname: AckRecoveryDataSkipped
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: {instance: b, severity: warning}
+            exp_annotations:
+              summary: "Lost data was skipped on b"
+              runbook: docs/operations.md#ackrecoverydataskipped
+      - {alertname: AckRecoveryDataSkipped, eval_time: 18m, exp_alerts: []}
+      - {alertname: AckRecoveryDataSkipped, eval_time: 32m, exp_alerts: []}
+      - {alertname: AckRecoveryDataSkipped, eval_time: 42m, exp_alerts: []}
+  - name: the same count after a restart
+    interval: 1m
+    input_series:
+      - series: 'ack_recovery_gaps_total{instance="b"}'
+        values: '1+0x29 stale 1+0x20'
+      - series: 'process_start_time_seconds{instance="b"}'
+        values: '0+0x29 stale 1800+0x20'
+    alert_rule_test:
+      - {alertname: AckRecoveryDataSkipped, eval_time: 25m, exp_alerts: []}
+      - alertname: AckRecoveryDataSkipped
+        eval_time: 32m
+        exp_alerts:
+          - exp_labels: {instance: b, severity: warning}
+            exp_annotations:
+              summary: "Lost data was skipped on b"
+              runbook: docs/operations.md#ackrecoverydataskipped
+      - {alertname: AckRecoveryDataSkipped, eval_time: 50m, exp_alerts: []}
+  - name: the first and the second unforeseen failure
+    interval: 1m
+    input_series:
+      - series: 'ack_recovery_failures_total{instance="b",ack_recovery_phase="recovering",ack_recovery_verdict="stop",error_type="ReplayTargetFailed"}'
+        values: '_x20 1+0x20 2+0x5'
+      - series: 'ack_recovery_failures_total{instance="b",ack_recovery_phase="recovering",ack_recovery_verdict="stop",error_type="LedgerLost"}'
+        values: '1+1x45'
+      - series: 'ack_recovery_failures_total{instance="b",ack_recovery_phase="recovering",ack_recovery_verdict="restart",error_type="ReplayTargetBusy"}'
+        values: '1+1x45'
+    alert_rule_test:
+      - {alertname: AckRecoveryUnforeseenFailure, eval_time: 10m, exp_alerts: []}
+      - alertname: AckRecoveryUnforeseenFailure
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {instance: b, severity: warning, error_type: ReplayTargetFailed}
+            exp_annotations:
+              summary: "A recovery on b stopped with ReplayTargetFailed"
+              runbook: docs/operations.md#ackrecoveryunforeseenfailure
+      - {alertname: AckRecoveryUnforeseenFailure, eval_time: 39m, exp_alerts: []}
+      - alertname: AckRecoveryUnforeseenFailure
+        eval_time: 43m
+        exp_alerts:
+          - exp_labels: {instance: b, severity: warning, error_type: ReplayTargetFailed}
+            exp_annotations:
+              summary: "A recovery on b stopped with ReplayTargetFailed"
+              runbook: docs/operations.md#ackrecoveryunforeseenfailure
+  - name: a recovery without progress
+    interval: 1m
+    input_series:
+      - series: 'ack_recovery_recoveries{instance="b",ack_recovery_phase="opening"}'
+        values: '1+0x30'
+      - series: 'ack_recovery_entries_applied_total{instance="b"}'
+        values: '0+0x20 5+5x9'
+    alert_rule_test:
+      - {alertname: AckRecoveryStuck, eval_time: 10m, exp_alerts: []}
+      - alertname: AckRecoveryStuck
+        eval_time: 18m
+        exp_alerts:
+          - exp_labels: {instance: b, severity: warning}
+            exp_annotations:
+              summary: "Recoveries are pending on b, but no entries are replayed"
+              runbook: docs/operations.md#ackrecoverystuck
+      - {alertname: AckRecoveryStuck, eval_time: 25m, exp_alerts: []}
+  - name: fast recoveries, then slow ones
+    interval: 1m
+    input_series:
+      - series: 'ack_recovery_replay_duration_seconds_bucket{instance="b",le="300.0"}'
+        values: '0+1x20 20+0x24'
+      - series: 'ack_recovery_replay_duration_seconds_bucket{instance="b",le="900.0"}'
+        values: '0+1x45'
+      - series: 'ack_recovery_replay_duration_seconds_bucket{instance="b",le="+Inf"}'
+        values: '0+1x45'
+    alert_rule_test:
+      - {alertname: AckRecoverySlow, eval_time: 20m, exp_alerts: []}
+      - alertname: AckRecoverySlow
+        eval_time: 45m
+        exp_alerts:
+          - exp_labels: {instance: b, severity: warning}
+            exp_annotations:
+              summary: "5 % of the recoveries on b take more than 5 minutes"
+              runbook: docs/operations.md#ackrecoveryslow
+  - name: a long recovery
+    interval: 1m
+    input_series:
+      - series: 'ack_recovery_replay_longest_seconds{instance="b"}'
+        values: '0+60x20'
+    alert_rule_test:
+      - {alertname: AckRecoveryLong, eval_time: 15m, exp_alerts: []}
+      - alertname: AckRecoveryLong
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: {instance: b, severity: warning}
+            exp_annotations:
+              summary: "A recovery on b has been in progress for 16m 0s"
+              runbook: docs/operations.md#ackrecoverylong
+  - name: a log that is not trimmed for a day
+    interval: 1m
+    input_series:
+      - series: 'ack_recovery_untrimmable_longest_seconds{instance="b"}'
+        values: '86400+60x2'
+    alert_rule_test:
+      - {alertname: AckRecoveryLogNotTrimmed, eval_time: 0m, exp_alerts: []}
+      - alertname: AckRecoveryLogNotTrimmed
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: {instance: b, severity: warning}
+            exp_annotations:
+              summary: "A log on b could not be trimmed for 1d 0h 1m 0s"
+              runbook: docs/operations.md#ackrecoverylognottrimmed
