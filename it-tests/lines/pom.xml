@@ -114,6 +114,20 @@
       </exclusions>
     </dependency>
     <dependency>
+      <!-- Likewise. -->
+      <groupId>io.ackrecovery</groupId>
+      <artifactId>ack-recovery-pulsar-admin</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
       <scope>test</scope>

@@ -39,6 +39,11 @@ public interface Recoveries {
      */
     CompletionStage<CommandReply> skip(String id, String lastCause);
 
+    /** False if {@link #close} is always rejected. */
+    default boolean canClose() {
+        return true;
+    }
+
     /** See {@link RecoverySupervisor.Close}. Completed when the recovery is closed. */
     CompletionStage<CommandReply> close(String id);
 

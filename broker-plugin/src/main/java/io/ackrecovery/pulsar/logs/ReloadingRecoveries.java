@@ -99,6 +99,11 @@ public record ReloadingRecoveries(Recoveries supervised, ActorRef<BrokerLogs.Com
                         reply.map(CompletableFuture::completedStage).orElseGet(() -> supervised.skip(log, lastCause)));
     }
 
+    @Override
+    public boolean canClose() {
+        return false;
+    }
+
     /** Rejected: closing only the recovery would leave the subscription's clients waiting. */
     @Override
     public CompletionStage<CommandReply> close(String log) {

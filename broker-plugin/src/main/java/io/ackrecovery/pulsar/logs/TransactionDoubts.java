@@ -66,7 +66,8 @@ public record TransactionDoubts(LossPreviews pendingAcks, ActorRef<BrokerLogs.Co
                     .limit(LossPreview.MOST_TRANSACTIONS)
                     .map(transaction -> new Affected(transaction.toString(), Effect.IN_DOUBT, List.of(), 0))
                     .toList();
-            List<String> notes = List.of(KEPT, kind == LogKind.COORDINATOR ? COORDINATOR : BUFFER);
+            List<String> notes =
+                    List.of(KEPT, LossPreview.UNKNOWN_TRANSACTIONS, kind == LogKind.COORDINATOR ? COORDINATOR : BUFFER);
             return Optional.of(new LossPreview(gap.get(), affected, transactions.size(), notes));
         });
     }

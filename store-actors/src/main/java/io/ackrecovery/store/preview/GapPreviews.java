@@ -112,7 +112,7 @@ public final class GapPreviews implements LossPreviews {
     }
 
     private List<String> notes(LogGap gap, boolean mayHeal) {
-        List<String> notes = new ArrayList<>(List.of(EFFECT_ON_MESSAGES));
+        List<String> notes = new ArrayList<>(List.of(LossPreview.UNKNOWN_TRANSACTIONS, EFFECT_ON_MESSAGES));
         if (mayHeal) {
             notes.add(0, MAY_HEAL);
         }

@@ -77,6 +77,19 @@ class GapPreviewsTest {
     }
 
     @Test
+    void declaresTransactionsInsideTheGapUnknown() {
+        append(ack(1, 1));
+        lose(ack(2, 5));
+
+        LossPreview preview = await(ask()).orElseThrow();
+
+        assertThat(preview.transactions())
+                .extracting(LossPreview.Affected::transaction)
+                .doesNotContain("(1,2)");
+        assertThat(preview.notes()).contains(LossPreview.UNKNOWN_TRANSACTIONS);
+    }
+
+    @Test
     void limitsTheListedTransactions() {
         int all = LossPreview.MOST_TRANSACTIONS + 1;
         LongStream.rangeClosed(1, all).forEach(transaction -> append(ack(transaction, transaction)));

@@ -9,7 +9,9 @@ import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.pulsar.admin.cli.extensions.CommandExecutionContext;
 import org.apache.pulsar.admin.cli.extensions.CustomCommand;
 import org.apache.pulsar.admin.cli.extensions.CustomCommandFactory;
@@ -29,7 +31,9 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
     private static final String TRANSACTION = "--transaction";
     private static final String COMMIT = "--commit";
     private static final String ABORT = "--abort";
-    private static final String STOPPED = "stopped";
+    private static final String KIND = "--kind";
+    private static final List<String> KINDS = List.of("subscription", "transaction_buffer", "transaction_coordinator");
+    private static final String NO_MATCH = "No recovery matches; a broker only has those of loaded topics";
     private static final String RECOVERED = "recovered";
 
     /** Options by name. The value of an option that is not given is null or false. */
@@ -98,7 +102,8 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
                         "Shows what a stopped recovery has lost and, with --yes, continues without it",
                         parameters(
                                 flag("Skip the lost data permanently", YES),
-                                flag("Skip only unavailable snapshots: read their whole topics instead", SNAPSHOT)),
+                                flag("Skip only unavailable snapshots: read their whole topics instead", SNAPSHOT),
+                                option("Only this kind: " + String.join(", ", KINDS), KIND)),
                         out,
                         AckRecoveryCommands::skip),
                 new Command(
@@ -142,7 +147,19 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
     }
 
     private static void list(Map<String, Object> options, Recoveries recoveries, Output out) throws Exception {
-        out.table(recoveries.find(RecoveryFilter.of(options), (String) options.get(PHASE)));
+        RecoveryFilter filter = RecoveryFilter.of(options);
+        List<JsonNode> found = recoveries.find(filter, (String) options.get(PHASE));
+        out.table(found);
+        if (found.isEmpty()) {
+            requireMatch(filter, recoveries);
+        }
+    }
+
+    /** A misspelled name must not look like a topic without stopped recoveries. */
+    private static void requireMatch(RecoveryFilter filter, Recoveries recoveries) throws Exception {
+        if (!filter.isEmpty() && recoveries.find(filter, null).isEmpty()) {
+            throw refusal(NO_MATCH);
+        }
     }
 
     private static void status(Map<String, Object> options, Recoveries recoveries, Output out) throws Exception {
@@ -155,7 +172,7 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
             details.add(recoveries.details(recovery));
         }
         if (details.isEmpty()) {
-            throw refusal("No recovery matches; a broker only has those of loaded topics");
+            throw refusal(NO_MATCH);
         }
         out.details(details);
     }
@@ -173,20 +190,21 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
         }
         out.retried(retried, refused);
         if (!refused.isEmpty()) {
-            throw refusal(refused.stream()
-                    .map(recovery -> Output.name(recovery) + ": "
-                            + recovery.path("error").asText())
-                    .collect(Collectors.joining(
-                            "\n",
-                            "%d of %d recoveries cannot be retried:\n"
-                                    .formatted(refused.size(), retried + refused.size()),
-                            "")));
+            List<String> lines = new ArrayList<>();
+            lines.add(refused.size() + " of " + (retried + refused.size()) + " recoveries cannot be retried:");
+            refused.forEach(recovery -> lines.add(
+                    Output.name(recovery) + ": " + recovery.path("error").asText()));
+            throw refusal(lines.toArray(String[]::new));
+        }
+        if (retried == 0) {
+            requireMatch(filter, recoveries);
         }
     }
 
     /** pulsar-admin prints both the message and the HTTP error, of which there is none. */
-    private static PulsarAdminException refusal(String message) {
-        return new PulsarAdminException(message, null, "", 0);
+    static PulsarAdminException refusal(String... lines) {
+        return new PulsarAdminException(
+                Stream.of(lines).map(Output::escaped).collect(Collectors.joining("\n")), null, "", 0);
     }
 
     private static void endTransaction(Map<String, Object> options, Recoveries recoveries, Output out)
@@ -241,12 +259,14 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
             skipSnapshots(options, recoveries, out);
             return;
         }
-        List<JsonNode> stopped = recoveries.find(RecoveryFilter.of(options), STOPPED);
-        if (stopped.isEmpty()) {
-            throw refusal("No stopped recovery matches; only a stopped recovery can skip lost data");
+        Optional<String> kind = Optional.ofNullable((String) options.get(KIND));
+        if (kind.isPresent() && !KINDS.contains(kind.get())) {
+            throw refusal("--kind must be one of " + String.join(", ", KINDS));
         }
+        List<JsonNode> stopped = recoveries.findStopped(RecoveryFilter.of(options), kind);
         if (stopped.size() > 1) {
-            throw refusal(stopped.size() + " stopped recoveries match; select one with --topic and --subscription");
+            throw refusal(stopped.size()
+                    + " stopped recoveries match; select one with --topic, and --subscription or --kind");
         }
         JsonNode recovery = stopped.get(0);
         JsonNode preview = recoveries.preview(recovery);

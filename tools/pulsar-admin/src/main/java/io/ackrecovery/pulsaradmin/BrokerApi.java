@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.lang.reflect.Field;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -74,7 +75,7 @@ final class BrokerApi {
     private JsonNode read(Response response) throws PulsarAdminException {
         JsonNode body;
         try {
-            body = JSON.readTree(response.getResponseBody());
+            body = JSON.readTree(response.getResponseBody(StandardCharsets.UTF_8));
         } catch (JsonProcessingException notFromAckRecovery) {
             body = JSON.createObjectNode();
         }
@@ -83,7 +84,7 @@ final class BrokerApi {
         }
         String reason = response.getStatusCode() == 404 && !body.has("error")
                 ? broker + " does not serve the API of Ack Recovery: install the plug-in and its servlet in the brokers"
-                : body.path("error").asText(response.getStatusText());
+                : Output.escaped(body.path("error").asText(response.getStatusText()));
         throw new PulsarAdminException(reason, null, reason, response.getStatusCode());
     }
 }

@@ -3,8 +3,12 @@ package io.ackrecovery.pulsaradmin;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.PrintStream;
+import java.nio.charset.Charset;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -13,6 +17,29 @@ record Output(PrintStream out, boolean json) {
 
     private static final List<String> COLUMNS =
             List.of("TOPIC", "SUBSCRIPTION", "PHASE", "ATTEMPTS", "ENTRIES", "LAST CAUSE");
+
+    private static final Pattern UNUSUAL = Pattern.compile("[^ -~]");
+    private static final Pattern NOT_ASCII = Pattern.compile("[^\\x00-~]");
+    private static final Pattern INVISIBLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");
+
+    /** What {@link #escaped} replaces. Java 17 has no property for the encoding of its standard output. */
+    private static final Pattern UNPRINTABLE =
+            System.getProperty("stdout.encoding", Charset.defaultCharset().name())
+                            .equals("UTF-8")
+                    ? INVISIBLE
+                    : UNUSUAL;
+
+    /** One line that a terminal shows as it is. Other characters are escaped as in JSON. */
+    static String escaped(String text) {
+        return escaped(text, UNPRINTABLE);
+    }
+
+    private static String escaped(String text, Pattern characters) {
+        return characters
+                .matcher(text)
+                .replaceAll(match -> Matcher.quoteReplacement(
+                        match.group().chars().mapToObj("\\u%04x"::formatted).collect(Collectors.joining())));
+    }
 
     /** The topic and the subscription, or the name of the log if they are unknown. */
     static String name(JsonNode recovery) {
@@ -35,6 +62,7 @@ record Output(PrintStream out, boolean json) {
         }
         List<List<String>> rows = Stream.concat(
                         Stream.of(COLUMNS), recoveries.stream().map(Output::row))
+                .map(row -> row.stream().map(Output::escaped).toList())
                 .toList();
         int[] widths = IntStream.range(0, COLUMNS.size())
                 .map(column -> rows.stream()
@@ -48,7 +76,7 @@ record Output(PrintStream out, boolean json) {
                 line.append(row.get(column))
                         .append(" ".repeat(widths[column] - row.get(column).length() + 2));
             }
-            out.println(line.toString().stripTrailing());
+            println(line.toString().stripTrailing());
         }
     }
 
@@ -72,10 +100,8 @@ record Output(PrintStream out, boolean json) {
         for (JsonNode recovery : recoveries) {
             table(List.of(recovery));
             recovery.path("gaps")
-                    .forEach(
-                            gap -> out.println("  skipped: " + gap.path("where").asText() + entries(gap)));
-            recovery.path("inDoubt")
-                    .forEach(transaction -> out.println("  in doubt: transaction " + transaction.asText()));
+                    .forEach(gap -> println("  skipped: " + gap.path("where").asText() + entries(gap)));
+            recovery.path("inDoubt").forEach(transaction -> println("  in doubt: transaction " + transaction.asText()));
             out.println();
         }
     }
@@ -85,7 +111,7 @@ record Output(PrintStream out, boolean json) {
             print(Map.of("retried", retried, "refused", refused));
             return;
         }
-        out.println("Retried: " + retried);
+        println("Retried: " + retried);
     }
 
     void preview(JsonNode recovery, JsonNode preview) {
@@ -93,22 +119,22 @@ record Output(PrintStream out, boolean json) {
             print(preview);
             return;
         }
-        out.println(name(recovery));
-        out.println("Cause: " + preview.path("lastCause").asText());
+        println(name(recovery));
+        println("Cause: " + preview.path("lastCause").asText());
         JsonNode gap = preview.path("gap");
-        out.println("Lost: " + (gap.isObject() ? gap.path("where").asText() + entries(gap) : "unknown"));
-        out.println("Transactions that may be affected: " + preview.path("transactionCount"));
+        println("Lost: " + (gap.isObject() ? gap.path("where").asText() + entries(gap) : "unknown"));
+        println("Transactions that may be affected: " + preview.path("transactionCount") + " found, others unknown");
         preview.path("transactions")
                 .forEach(transaction ->
-                        out.println("  " + transaction.path("transaction").asText() + " "
+                        println("  " + transaction.path("transaction").asText() + " "
                                 + transaction.path("effect").asText().replace('_', ' ')));
-        preview.path("notes").forEach(note -> out.println(note.asText()));
+        preview.path("notes").forEach(note -> println(note.asText()));
     }
 
     /** Is only printed as text. */
     void note(String text) {
         if (!json) {
-            out.println(text);
+            println(text);
         }
     }
 
@@ -116,7 +142,12 @@ record Output(PrintStream out, boolean json) {
         return gap.hasNonNull("entries") ? ", " + gap.get("entries") + " entries" : "";
     }
 
+    private void println(String line) {
+        out.println(escaped(line));
+    }
+
+    /** Writes ASCII, which is valid UTF-8 whatever the encoding of the locale. */
     private void print(Object document) {
-        out.println(new ObjectMapper().valueToTree(document).toPrettyString());
+        out.println(escaped(new ObjectMapper().valueToTree(document).toPrettyString(), NOT_ASCII));
     }
 }

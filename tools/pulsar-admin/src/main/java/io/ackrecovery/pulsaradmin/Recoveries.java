@@ -5,15 +5,19 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.pulsar.client.admin.PulsarAdmin;
 
 /** The recoveries of a broker and, if the brokers form a cluster, of all others. */
 final class Recoveries {
 
+    private final PulsarAdmin admin;
     private final BrokerApi api;
+    private Optional<Boolean> clustered = Optional.empty();
 
     Recoveries(PulsarAdmin admin) throws Exception {
+        this.admin = admin;
         api = new BrokerApi(admin);
     }
 
@@ -25,9 +29,23 @@ final class Recoveries {
         return found;
     }
 
+    /** See {@link StoppedRecoveries}. */
+    List<JsonNode> findStopped(RecoveryFilter filter, Optional<String> kind) throws Exception {
+        return new StoppedRecoveries(admin, this, filter, kind).find();
+    }
+
+    boolean isClustered() throws Exception {
+        if (clustered.isEmpty()) {
+            clustered = Optional.of(!api.get("cluster").path("state").asText().equals("none"));
+            if (!clustered.get()) {
+                System.err.println("Only the broker that answers is examined; select another with --admin-url");
+            }
+        }
+        return clustered.get();
+    }
+
     private String parameters(RecoveryFilter filter) throws Exception {
-        boolean clustered = !api.get("cluster").path("state").asText().equals("none");
-        return "?scope=" + (clustered ? "cluster" : "node") + filter.parameters();
+        return "?scope=" + (isClustered() ? "cluster" : "node") + filter.parameters();
     }
 
     private interface PageRequest {

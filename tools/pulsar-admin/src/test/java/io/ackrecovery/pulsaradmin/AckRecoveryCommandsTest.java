@@ -107,6 +107,39 @@ class AckRecoveryCommandsTest {
     }
 
     @Test
+    void skipSelectsTheTransactionBufferByItsKind() throws Exception {
+        scriptStopped("", recovery("orders", "billing", "stopped"), "{\"id\":\"b\",\"kind\":\"transaction_buffer\"}");
+        broker.on("GET recoveries/b/preview", 200, "{\"preview\":\"p\"}").on("POST recoveries/b/skip", 202, "{}");
+
+        run("skip", Map.of("--topic", TOPIC, "--kind", "transaction_buffer", "--yes", true));
+
+        assertThat(broker.commands()).singleElement().asString().startsWith("POST recoveries/b/skip");
+    }
+
+    @Test
+    void aFilterThatMatchesNothingIsNoSuccess() {
+        String filter = "?scope=node&topic=persistent%3A%2F%2Fpublic%2Fdefault%2Ftypo";
+        broker.on("GET recoveries" + filter, 200, page("null"))
+                .on("GET recoveries" + filter + "&phase=stopped", 200, page("null"))
+                .on("POST recoveries/retry" + filter, 200, "{\"retried\":0}");
+
+        assertFails("No recovery matches", "list", Map.of("--topic", "typo", "--phase", "stopped"));
+        assertFails("No recovery matches", "retry", Map.of("--topic", "typo"));
+        assertFails("Cannot load topic persistent://public/default/typo", "skip", Map.of("--topic", "typo"));
+    }
+
+    @Test
+    void namesStayText() throws Exception {
+        broker.on("GET recoveries?scope=node", 200, page("null", recovery("日本", "a\\nb\\u001b[31m", "stopped")));
+
+        assertThat(run("list", Map.of()))
+                .hasLineCount(2)
+                .contains("a\\u000ab\\u001b[31m")
+                .doesNotContain("?");
+        assertThat(run("list", Map.of("--json", true))).contains("persistent://t/n/\\u65e5\\u672c");
+    }
+
+    @Test
     void retryNeedsAFilter() {
         assertFails("or --all-stopped", "retry", Map.of());
         assertFails("or --all-stopped", "retry", Map.of("--topic", TOPIC, "--all-stopped", true));

@@ -25,7 +25,7 @@ public final class CommandAudit {
      * @param failure why it is unknown; null if there is no preview for this failure
      */
     static void skipped(String id, String from, LossPreview loss, Throwable failure) {
-        LOG.info("skip {} by {}: {}", oneLine(id), from, oneLine(effect(loss, failure)));
+        LOG.info("skip {} by {}: {}", oneLine(id), oneLine(from), oneLine(effect(loss, failure)));
     }
 
     private static String effect(LossPreview loss, Throwable failure) {
@@ -36,13 +36,13 @@ public final class CommandAudit {
         String affected = loss.transactions().stream()
                 .map(each -> "; " + each.transaction() + " " + TermNames.of(each.effect()))
                 .collect(Collectors.joining());
-        return "affected transactions: at most %d%s. %s"
+        return "affected transactions: %s found, others unknown%s. %s"
                 .formatted(loss.transactionCount(), affected, String.join(" ", loss.notes()));
     }
 
     /** Removes line breaks, so that a request cannot forge log lines. */
     private static String oneLine(String text) {
-        String line = text.replaceAll("[\\p{Cntrl}\\p{Zl}\\p{Zp}]", "?");
+        String line = text.replaceAll("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]", "?");
         return line.length() <= MAX_TEXT ? line : line.substring(0, MAX_TEXT - 3) + "...";
     }
 }

@@ -68,9 +68,12 @@ record RecoveryQuery(
         return new RecoveryQuery(after, limit, retried, text, topic, subscription, namespace, scope);
     }
 
-    /** The dashboard shows topics without their domain. */
+    /** Completes short names as Pulsar does. */
     private static String topic(String value) {
-        return value.isEmpty() || value.contains("://") ? value : "persistent://" + value;
+        if (value.isEmpty() || value.contains("://")) {
+            return value;
+        }
+        return "persistent://" + (value.contains("/") ? "" : "public/default/") + value;
     }
 
     private static int limit(String value, int max) {

@@ -6,6 +6,7 @@ import io.ackrecovery.admin.SubscriptionNames;
 import io.ackrecovery.admin.TermNames;
 import io.ackrecovery.supervisor.status.Gap;
 import io.ackrecovery.supervisor.status.Progress;
+import io.ackrecovery.supervisor.status.RecoveryPhase;
 import io.ackrecovery.supervisor.status.RecoveryStatus;
 import java.time.Duration;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.Optional;
  * @param kind what is recovered; omitted if unknown, like {@code topic} and {@code subscription}
  * @param gaps omitted in pages and events, because there may be many
  * @param inDoubt transactions that only an operator ends; omitted like {@code gaps}
+ * @param closable whether its node accepts the command to close it; omitted like {@code gaps}
  * @param history omitted like {@code gaps}
  * @param node the address of the node; omitted for the node that answers the request
  */
@@ -36,12 +38,18 @@ public record RecoveryView(
         Long timeLeftInMillis,
         boolean skippable,
         boolean skipAllowed,
+        @JsonInclude(JsonInclude.Include.NON_NULL) Boolean closable,
         @JsonInclude(JsonInclude.Include.NON_NULL) List<HistoryView.EventView> history,
         @JsonInclude(JsonInclude.Include.NON_NULL) String node) {
 
     record ProgressView(long handedOver, long applied, long expected) {
-        private static ProgressView of(Progress progress) {
-            return new ProgressView(progress.handedOver(), progress.applied(), progress.expected());
+        /** The size of a log includes deleted entries. Only a complete replay shows how many were left to apply. */
+        private static ProgressView of(RecoveryStatus status) {
+            Progress progress = status.progress();
+            boolean complete =
+                    status.phase() == RecoveryPhase.RECOVERED && status.gaps().isEmpty() && status.lastCause() == null;
+            return new ProgressView(
+                    progress.handedOver(), progress.applied(), complete ? progress.applied() : progress.expected());
         }
     }
 
@@ -58,11 +66,12 @@ public record RecoveryView(
                 node.subscriptions(),
                 status.gaps().stream().map(GapView::of).toList(),
                 inDoubt,
+                node.recoveries().canClose(),
                 HistoryView.ofRecovery(node, status.id()));
     }
 
     public static RecoveryView brief(RecoveryStatus status, SubscriptionNames subscriptions) {
-        return of(status, subscriptions, null, null, null);
+        return of(status, subscriptions, null, null, null, null);
     }
 
     RecoveryView withNode(String address) {
@@ -82,6 +91,7 @@ public record RecoveryView(
                 timeLeftInMillis,
                 skippable,
                 skipAllowed,
+                closable,
                 history,
                 address);
     }
@@ -91,6 +101,7 @@ public record RecoveryView(
             SubscriptionNames subscriptions,
             List<GapView> gaps,
             List<String> inDoubt,
+            Boolean closable,
             List<HistoryView.EventView> history) {
         Optional<SubscriptionNames.Name> name = subscriptions.find(status.id());
         return new RecoveryView(
@@ -100,7 +111,7 @@ public record RecoveryView(
                 name.map(SubscriptionNames.Name::subscription).orElse(null),
                 TermNames.of(status.phase()),
                 status.attempts(),
-                ProgressView.of(status.progress()),
+                ProgressView.of(status),
                 status.gaps().size(),
                 gaps,
                 inDoubt,
@@ -109,6 +120,7 @@ public record RecoveryView(
                 millis(status.timeLeft()),
                 status.skippable(),
                 status.skipAllowed(),
+                closable,
                 history,
                 null);
     }

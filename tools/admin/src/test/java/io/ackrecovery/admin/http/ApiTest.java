@@ -154,12 +154,18 @@ class ApiTest {
         "subscription=a, retry t/n-2/orders-a retry t/n/orders-a retry t/n/orders-eu-a retry t/n/orders-partition-1-a",
         "namespace=t/n&subscription=b, retry t/n/orders-b",
         "namespace=t/n-2, retry t/n-2/orders-a",
-        "topic=orders, ''"
+        "topic=orders, ''",
+        "topic=short, retry public/default/short-partition-0-c"
     })
     void retriesOnlyExactMatches(String filter, String expected) {
         ScriptedRecoveries stopped = new ScriptedRecoveries();
         for (String id : List.of(
-                "t/n/orders-a", "t/n/orders-b", "t/n/orders-eu-a", "t/n/orders-partition-1-a", "t/n-2/orders-a")) {
+                "t/n/orders-a",
+                "t/n/orders-b",
+                "t/n/orders-eu-a",
+                "t/n/orders-partition-1-a",
+                "t/n-2/orders-a",
+                "public/default/short-partition-0-c")) {
             stopped.add(id, RecoveryPhase.STOPPED);
         }
         SubscriptionNames names = id -> Optional.of(new SubscriptionNames.Name(

@@ -71,8 +71,10 @@ class CommandAuditTest {
         assertThat(lines.of(AUDIT))
                 .anyMatch(line -> line.matches("INFO skip orders by 127\\.0\\.0\\.1:\\d+: 202, "
                         + "skipping ledger 5 from entry 0: 10 entries"))
-                .anyMatch(line -> line.matches("INFO skip orders by 127\\.0\\.0\\.1:\\d+: "
-                        + "affected transactions: at most 3; \\(1,7\\) may_stay_pending\\. Looked at 20 entries\\."));
+                .anyMatch(
+                        line -> line.matches(
+                                "INFO skip orders by 127\\.0\\.0\\.1:\\d+: "
+                                        + "affected transactions: 3 found, others unknown; \\(1,7\\) may_stay_pending\\. Looked at 20 entries\\."));
     }
 
     @Test

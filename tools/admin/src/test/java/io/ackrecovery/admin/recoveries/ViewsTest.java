@@ -4,11 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ackrecovery.admin.Description;
+import io.ackrecovery.admin.SubscriptionNames;
 import io.ackrecovery.admin.TermNames;
+import io.ackrecovery.supervisor.status.Progress;
 import io.ackrecovery.supervisor.status.RecoveryPhase;
+import io.ackrecovery.supervisor.status.RecoveryStatus;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Compares the responses with openapi.json. */
 class ViewsTest {
@@ -37,5 +43,15 @@ class ViewsTest {
                 .extracting(JsonNode::asText)
                 .containsExactly(
                         Stream.of(RecoveryPhase.values()).map(TermNames::of).toArray(String[]::new));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"RECOVERED, , 304", "RECOVERING, , 904", "RECOVERED, LogFenced, 904"})
+    void onlyACompleteReplayHasNothingLeftToApply(RecoveryPhase phase, String cause, long expected) {
+        RecoveryStatus status = new RecoveryStatus(
+                "a", phase, 1, new Progress(304, 304, 904), List.of(), cause, null, null, false, false);
+
+        assertThat(RecoveryView.brief(status, SubscriptionNames.NONE).progress().expected())
+                .isEqualTo(expected);
     }
 }

@@ -37,6 +37,7 @@ export class Details {
     this.#clearPreview();
     this.#show(recovery);
     byId("details-gaps").replaceChildren();
+    byId("close-recovery").hidden = true;
     this.#showInDoubt([]);
     this.#showHistory([]);
     this.#dialog.showModal();
@@ -84,6 +85,7 @@ export class Details {
     const {body, ok} = await request(this.#access, "GET", this.#url(""));
     if (ok && key === this.#recovery.key) {
       byId("details-gaps").replaceChildren(...body.gaps.map((gap) => item(gapText(gap))));
+      byId("close-recovery").hidden = body.closable === false;
       this.#showInDoubt(body.inDoubt);
       this.#showHistory(body.history);
     }

@@ -40,6 +40,11 @@ export function subscriptionName({kind, subscription}) {
   return subscription ?? KINDS[kind] ?? "";
 }
 
+/** For a narrow column, which would cut off the word that distinguishes the kinds. */
+export function shortSubscriptionName(recovery) {
+  return recovery.subscription ?? subscriptionName(recovery).replace(/^transaction (.*)/, "($1)");
+}
+
 export function fullName(recovery) {
   const {subscription} = recovery;
   const name = subscription ? `subscription ${subscription}` : subscriptionName(recovery);

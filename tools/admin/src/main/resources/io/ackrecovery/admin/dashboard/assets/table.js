@@ -1,6 +1,6 @@
 // The table of recoveries. It only creates the rows that are visible.
 
-import {number, phase, progressText, share, shortCause, span, subscriptionName, timeLeft, topicName} from "./format.js";
+import {number, phase, progressText, share, shortCause, shortSubscriptionName, span, subscriptionName, timeLeft, topicName} from "./format.js";
 
 const OVERSCAN = 6;
 
@@ -172,7 +172,7 @@ function fill(row, recovery, index, height, now) {
   }
   set(cells.topic, topicName(recovery));
   cells.topic.title = recovery.id;
-  set(cells.subscription, subscriptionName(recovery));
+  set(cells.subscription, shortSubscriptionName(recovery));
   cells.subscription.title = subscriptionName(recovery);
   set(cells.address, recovery.node ?? "");
   const done = share(recovery.progress);

@@ -1,0 +1,107 @@
+package io.ackrecovery.pulsaradmin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import org.apache.pulsar.client.admin.PulsarAdmin;
+import org.apache.pulsar.client.admin.PulsarAdminException;
+
+/**
+ * Finds the recoveries that a skip refers to. A broker only has those of loaded topics, so this may load the topic and
+ * wait for its replays. Blocking.
+ *
+ * @param kind empty for any
+ */
+record StoppedRecoveries(PulsarAdmin admin, Recoveries recoveries, RecoveryFilter filter, Optional<String> kind) {
+
+    private static final Duration INTERVAL = Duration.ofMillis(250);
+    private static final int MAX_POLLS = 240;
+
+    /** A broker begins its recoveries shortly after it reports the topic as loaded. */
+    private static final int QUIET_POLLS = 20;
+
+    /** Returns at least one. */
+    List<JsonNode> find() throws Exception {
+        List<JsonNode> stopped = matching(recoveries.find(filter, "stopped"));
+        if (stopped.isEmpty() && filter.topic() != null && !isCoordinator()) {
+            stopped = load();
+        }
+        if (stopped.isEmpty()) {
+            throw AckRecoveryCommands.refusal("No stopped recovery matches; only a stopped recovery can skip lost data"
+                    + (isCoordinator() ? ". A coordinator loads when a client with transactions connects" : "")
+                    + owner());
+        }
+        return stopped;
+    }
+
+    private boolean isCoordinator() {
+        return filter.topic() != null
+                && filter.topic().startsWith("persistent://pulsar/system/transaction_coordinator_assign");
+    }
+
+    private List<JsonNode> load() throws Exception {
+        // Loads the topic or its partitions, and creates none.
+        CompletableFuture<List<String>> loaded = admin.topics().getSubscriptionsAsync(filter.topic());
+        int quiet = 0;
+        for (int poll = 0; poll < MAX_POLLS; poll++) {
+            Thread.sleep(INTERVAL.toMillis());
+            List<JsonNode> found = matching(recoveries.find(filter, null));
+            List<JsonNode> stopped =
+                    found.stream().filter(recovery -> isIn("stopped", recovery)).toList();
+            if (found.isEmpty() && loaded.isDone()) {
+                requireSubscription(loaded);
+            }
+            boolean ended =
+                    found.stream().allMatch(recovery -> isIn("stopped", recovery) || isIn("recovered", recovery));
+            quiet = ended && loaded.isDone() ? quiet + 1 : 0;
+            if (quiet >= QUIET_POLLS || (ended && found.stream().anyMatch(this::isTheOnlyPossible))) {
+                return stopped;
+            }
+        }
+        throw AckRecoveryCommands.refusal("Topic " + filter.topic()
+                + " is still being recovered; see 'ack-recovery status', and repeat the command when it has stopped");
+    }
+
+    private void requireSubscription(CompletableFuture<List<String>> loaded) throws Exception {
+        try {
+            List<String> subscriptions = loaded.get();
+            if (filter.subscription() != null && !subscriptions.contains(filter.subscription())) {
+                throw AckRecoveryCommands.refusal(
+                        "Topic " + filter.topic() + " has no subscription " + filter.subscription());
+            }
+        } catch (ExecutionException e) {
+            throw AckRecoveryCommands.refusal(
+                    "Cannot load topic " + filter.topic() + ": " + e.getCause().getMessage());
+        }
+    }
+
+    private boolean isTheOnlyPossible(JsonNode recovery) {
+        return recovery.path("topic").asText().equals(filter.topic())
+                && (filter.subscription() != null || (kind.isPresent() && !recovery.has("subscription")));
+    }
+
+    private String owner() throws Exception {
+        if (filter.topic() == null || recoveries.isClustered()) {
+            return "";
+        }
+        try {
+            return ". The owner of the topic is " + admin.lookups().lookupTopic(filter.topic());
+        } catch (PulsarAdminException unknown) {
+            return "";
+        }
+    }
+
+    private List<JsonNode> matching(List<JsonNode> found) {
+        return found.stream()
+                .filter(recovery -> kind.isEmpty()
+                        || kind.get().equals(recovery.path("kind").asText()))
+                .toList();
+    }
+
+    private static boolean isIn(String phase, JsonNode recovery) {
+        return recovery.path("phase").asText().equals(phase);
+    }
+}
