@@ -128,7 +128,8 @@ final class Exchange implements ReadListener, EventHub.Watcher {
         if (answer.body() instanceof EventHub events) {
             exchanges.streaming(this);
             cancelDeadline();
-            setHeaders(answer, Content.EVENTS);
+            // Otherwise Pulsar 4.0 compresses the stream for browsers, which holds the events back.
+            setHeaders(answer, Content.EVENTS).setHeader("Content-Encoding", "identity");
             hub = events;
             output.begin();
             events.join(this);

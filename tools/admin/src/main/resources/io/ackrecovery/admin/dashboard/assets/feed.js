@@ -130,7 +130,7 @@ async function* events(body, onData) {
       const blocks = rest.split("\n\n");
       rest = blocks.pop();
       for (const block of blocks) {
-        const found = /^event: (.*)\ndata: (.*)$/.exec(block);
+        const found = /^event: (.*)\ndata: ([^\n]*)$/.exec(block);
         if (found) {
           yield {event: found[1], data: found[2]};
         }
