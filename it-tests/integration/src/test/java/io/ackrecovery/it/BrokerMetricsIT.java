@@ -42,8 +42,8 @@ class BrokerMetricsIT {
                         metrics -> assertThat(metrics)
                                 .containsEntry(RECOVERED.formatted("subscription"), 1.0)
                                 .containsEntry(RECOVERED.formatted("transaction_coordinator"), 1.0)
-.containsEntry("ack_recovery_active", 1.0)
-.containsEntry("ack_recovery_entries_left", 0.0)
+                                .containsEntry("ack_recovery_active", 1.0)
+                                .containsEntry("ack_recovery_entries_left", 0.0)
                                 .containsEntry("ack_recovery_replay_longest_seconds", 0.0)
                                 .containsEntry("ack_recovery_untrimmable_logs", 1.0)
                                 .hasEntrySatisfying(

@@ -1,6 +1,5 @@
 package io.ackrecovery.it;
 
-import org.apache.pulsar.broker.PulsarService;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -33,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
+import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.client.api.AuthenticationFactory;
 import org.apache.pulsar.client.api.PulsarClient;
 import org.junit.jupiter.api.AutoClose;
@@ -91,7 +91,8 @@ class BrokerStartIT {
             assertThat(lines.at(Level.ERROR))
                     .filteredOn(line -> line.startsWith("Invalid setting"))
                     .containsExactly("Invalid setting, Ack Recovery is not active: " + MISSPELLED);
-            assertThat(Metrics.ofPlugin(broker.broker().getWebServiceAddress())).isEqualTo(Map.of("ack_recovery_active", 0.0));
+            assertThat(Metrics.ofPlugin(broker.broker().getWebServiceAddress()))
+                    .isEqualTo(Map.of("ack_recovery_active", 0.0));
         }
     }
 

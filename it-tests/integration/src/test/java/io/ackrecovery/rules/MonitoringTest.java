@@ -1,18 +1,12 @@
 package io.ackrecovery.rules;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-import io.ackrecovery.admin.ActiveMetric;
-import org.junit.jupiter.api.Timeout;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.charset.StandardCharsets;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
+import io.ackrecovery.admin.ActiveMetric;
 import io.ackrecovery.admin.PrometheusText;
 import io.ackrecovery.admin.RecoveryMetrics;
 import io.ackrecovery.supervisor.policy.Verdict;
@@ -21,14 +15,20 @@ import io.ackrecovery.supervisor.status.Outcome;
 import io.ackrecovery.supervisor.status.Progress;
 import io.ackrecovery.supervisor.status.RecoveryPhase;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Checks that the Grafana dashboard and the alerts use existing metrics, and that every alert has a runbook entry. */
 class MonitoringTest {
@@ -81,7 +81,10 @@ class MonitoringTest {
     @Test
     @Timeout(value = 2, unit = TimeUnit.MINUTES)
     void theAlertsPassTheirTests() throws Exception {
-        assumeTrue(Stream.of(System.getenv("PATH").split(":")).anyMatch(folder -> Files.isExecutable(Path.of(folder, "promtool"))), "promtool is not installed");
+        assumeTrue(
+                Stream.of(System.getenv("PATH").split(":"))
+                        .anyMatch(folder -> Files.isExecutable(Path.of(folder, "promtool"))),
+                "promtool is not installed");
         Process promtool = new ProcessBuilder("promtool", "test", "rules", "alerts.test.yml")
                 .directory(Project.ROOT.resolve("docs/monitoring").toFile())
                 .redirectErrorStream(true)

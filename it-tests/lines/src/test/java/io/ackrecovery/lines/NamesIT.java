@@ -1,37 +1,38 @@
 package io.ackrecovery.lines;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
-import io.ackrecovery.it.support.SubscriptionLogs;
-import io.ackrecovery.it.support.TransactionClient;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumingThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
 import io.ackrecovery.it.support.AuditDocument;
+import io.ackrecovery.it.support.BrokerCluster;
+import io.ackrecovery.it.support.Browser;
 import io.ackrecovery.it.support.JavaProcess;
 import io.ackrecovery.it.support.Pause;
-import io.ackrecovery.it.support.Browser;
 import io.ackrecovery.it.support.RunningBroker;
-import io.ackrecovery.it.support.BrokerCluster;
-import com.fasterxml.jackson.databind.JsonNode;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.Test;
-import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
-import java.util.stream.Collectors;
-import java.util.Random;
-import java.util.Optional;
-import java.util.HashSet;
-import java.util.Set;
-import java.util.Map;
-import java.util.ArrayList;
-import java.util.List;
-import static org.junit.jupiter.api.Assumptions.assumingThat;
+import io.ackrecovery.it.support.SharedCluster;
+import io.ackrecovery.it.support.SubscriptionLogs;
+import io.ackrecovery.it.support.TransactionClient;
 import java.lang.reflect.Method;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.pulsar.client.api.Consumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
-import io.ackrecovery.it.support.SharedCluster;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Subscriptions whose names have characters that logs, URLs or shells treat specially. */
 @ExtendWith(SharedCluster.class)
@@ -40,7 +41,24 @@ class NamesIT {
 
     private static final String TOPIC = "persistent://public/default/odd-names";
     private static final List<String> NAMES = List.of("eu/billing", "eu:billing", "my sub 100%", "müller-日本");
-    private static final List<String> PIECES = List.of("a", "b", "-", "-", "/", ":", " ", "%", "%2F", "+", ".x", "ü", "😀", "\n", "*", "persistent", "-partition-1");
+    private static final List<String> PIECES = List.of(
+            "a",
+            "b",
+            "-",
+            "-",
+            "/",
+            ":",
+            " ",
+            "%",
+            "%2F",
+            "+",
+            ".x",
+            "ü",
+            "😀",
+            "\n",
+            "*",
+            "persistent",
+            "-partition-1");
 
     private static RunningBroker broker;
 
@@ -70,11 +88,17 @@ class NamesIT {
             Optional<String> log = pulsarsLog(topic, subscription);
             if (log.isPresent()) {
                 Object name = type.getConstructor(String.class, String.class).newInstance(topic, subscription);
-                List<Object> owners = List.copyOf((List<?>) type.getMethod("withLog", String.class).invoke(null, log.get()));
+                List<Object> owners = List.copyOf(
+                        (List<?>) type.getMethod("withLog", String.class).invoke(null, log.get()));
 
                 assertThat(ourLog.invoke(name)).as("%s", name).isEqualTo(log.get());
-                assertThat(owners).contains(name).allSatisfy(owner -> assertThat(pulsarsLog(
-                        (String) type.getMethod("topic").invoke(owner), (String) type.getMethod("subscription").invoke(owner))).as("%s", owner).isEqualTo(log));
+                assertThat(owners)
+                        .contains(name)
+                        .allSatisfy(owner -> assertThat(pulsarsLog(
+                                        (String) type.getMethod("topic").invoke(owner),
+                                        (String) type.getMethod("subscription").invoke(owner)))
+                                .as("%s", owner)
+                                .isEqualTo(log));
                 compared++;
             }
         }
@@ -82,7 +106,9 @@ class NamesIT {
     }
 
     private static String name(Random random) {
-        return random.ints(1 + random.nextInt(5), 0, PIECES.size()).mapToObj(PIECES::get).collect(Collectors.joining());
+        return random.ints(1 + random.nextInt(5), 0, PIECES.size())
+                .mapToObj(PIECES::get)
+                .collect(Collectors.joining());
     }
 
     private static Optional<String> pulsarsLog(String topic, String subscription) {
@@ -110,7 +136,10 @@ class NamesIT {
             assertThat(shell.paste(logs.get(name).get("skipCommand").asText()))
                     .contains(TOPIC + " " + name, "Looked at", "others unknown", "continues without this data");
             try (Consumer<Integer> consumer = broker.client().subscribe(TOPIC, name)) {
-                assertThat(TransactionClient.delivered(consumer)).as(name).containsExactlyInAnyOrderElementsOf(IntStream.range(10, 20).boxed().toList());
+                assertThat(TransactionClient.delivered(consumer))
+                        .as(name)
+                        .containsExactlyInAnyOrderElementsOf(
+                                IntStream.range(10, 20).boxed().toList());
             }
         }
     }
@@ -125,8 +154,12 @@ class NamesIT {
         for (Consumer<Integer> consumer : consumers) {
             TransactionClient.ack(consumer, broker.client().begin(), 25);
             consumer.close();
-            List<Long> ledgers = List.copyOf(broker.loaded(TOPIC).getSubscription(consumer.getSubscription())
-                    .getPendingAckManageLedger().get(15, TimeUnit.SECONDS).getLedgersInfo().keySet());
+            List<Long> ledgers = List.copyOf(broker.loaded(TOPIC)
+                    .getSubscription(consumer.getSubscription())
+                    .getPendingAckManageLedger()
+                    .get(15, TimeUnit.SECONDS)
+                    .getLedgersInfo()
+                    .keySet());
             broker.broker().getBookKeeperClient().deleteLedger(ledgers.get(1));
         }
         broker.unload(TOPIC);
@@ -134,7 +167,8 @@ class NamesIT {
 
     private AuditDocument audit(BrokerCluster cluster) throws Exception {
         String bookie = cluster.bookies().get(0).getBookieId().getId();
-        try (JavaProcess process = JavaProcess.audit(folder, "--metadata-url", cluster.metadataUrl(), "--topic", TOPIC, "--bookie", bookie)) {
+        try (JavaProcess process = JavaProcess.audit(
+                folder, "--metadata-url", cluster.metadataUrl(), "--topic", TOPIC, "--bookie", bookie)) {
             assertThat(process.awaitExit()).as("%s", process.err()).isEqualTo(2);
             return AuditDocument.of(process.out());
         }
@@ -159,7 +193,8 @@ class NamesIT {
     private static Set<String> shown(Browser browser, String phase) {
         Set<String> names = new HashSet<>();
         String cells = ".row[data-phase=" + phase + "]:not([hidden]) .subscription";
-        browser.script("return [...document.querySelectorAll('" + cells + "')].map((cell) => cell.innerText)").forEach(name -> names.add(name.asText()));
+        browser.script("return [...document.querySelectorAll('" + cells + "')].map((cell) => cell.innerText)")
+                .forEach(name -> names.add(name.asText()));
         return names;
     }
 }

@@ -1,23 +1,30 @@
 package io.ackrecovery.lines;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.io.IOException;
-import java.util.concurrent.TimeUnit;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+
 /** A shell in an ASCII locale, in which {@code pulsar-admin} has our commands and addresses one broker. Blocking. */
 final class OperatorShell {
 
-    private static final Path BUILT = Path.of("../../../tools/pulsar-admin/target").toAbsolutePath();
+    private static final Path BUILT =
+            Path.of("../../../tools/pulsar-admin/target").toAbsolutePath();
     private static final String ARCHIVE = "ack-recovery-pulsar-admin.nar";
 
     private final Path folder;
 
     OperatorShell(Path folder, String webServiceUrl) throws IOException {
         this.folder = folder;
-        Files.copy(BUILT.resolve(ARCHIVE), Files.createDirectory(folder.resolve("cliextensions")).resolve(ARCHIVE));
-        Files.write(folder.resolve("client.conf"), List.of("webServiceUrl=" + webServiceUrl, "customCommandFactories=ack-recovery"));
+        Files.copy(
+                BUILT.resolve(ARCHIVE),
+                Files.createDirectory(folder.resolve("cliextensions")).resolve(ARCHIVE));
+        Files.write(
+                folder.resolve("client.conf"),
+                List.of("webServiceUrl=" + webServiceUrl, "customCommandFactories=ack-recovery"));
         Path script = Files.writeString(folder.resolve("pulsar-admin"), """
                 #!/bin/sh
                 exec "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 --add-opens=java.base/java.lang=ALL-UNNAMED \\
@@ -29,7 +36,10 @@ final class OperatorShell {
     /** Runs a command that must succeed, and returns its output. */
     String paste(String command) throws IOException, InterruptedException {
         Path out = folder.resolve("pasted");
-        ProcessBuilder shell = new ProcessBuilder("sh", "-c", command).directory(folder.toFile()).redirectErrorStream(true).redirectOutput(out.toFile());
+        ProcessBuilder shell = new ProcessBuilder("sh", "-c", command)
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(out.toFile());
         shell.environment().put("PATH", folder + ":" + System.getenv("PATH"));
         shell.environment().put("JAVA_HOME", System.getProperty("java.home"));
         shell.environment().put("CLASSPATH", Files.readString(BUILT.resolve("classpath")));
