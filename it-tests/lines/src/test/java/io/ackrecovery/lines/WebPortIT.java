@@ -37,7 +37,11 @@ class WebPortIT {
                             .POST(BodyPublishers.ofString("{\"preview\": \"a\"}"))))
                     .isEqualTo("404 {\"error\":\"no recovery with this id\"}");
             try (BufferedReader events = new BufferedReader(new InputStreamReader(
-                    http.send(request(broker, "/api/v1/events").header("Accept-Encoding", "gzip").build(), BodyHandlers.ofInputStream())
+                    http.send(
+                                    request(broker, "/api/v1/events")
+                                            .header("Accept-Encoding", "gzip")
+                                            .build(),
+                                    BodyHandlers.ofInputStream())
                             .body(),
                     StandardCharsets.UTF_8))) {
                 assertThat(events.readLine()).isEqualTo("event: hello");

@@ -63,7 +63,7 @@ record StoppedRecoveries(PulsarAdmin admin, Recoveries recoveries, RecoveryFilte
         }
         throw AckRecoveryCommands.refusal("Topic " + filter.topic()
                 + " is still being recovered; see 'ack-recovery status'. A ledger that stays unavailable"
- + " can be skipped on the dashboard or over HTTP");
+                + " can be skipped on the dashboard or over HTTP");
     }
 
     private void requireSubscription(CompletableFuture<List<String>> loaded) throws Exception {
