@@ -3,6 +3,7 @@ package io.ackrecovery.pulsaradmin;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -74,8 +75,8 @@ record StoppedRecoveries(PulsarAdmin admin, Recoveries recoveries, RecoveryFilte
                         "Topic " + filter.topic() + " has no subscription " + filter.subscription());
             }
         } catch (ExecutionException e) {
-            throw AckRecoveryCommands.refusal(
-                    "Cannot load topic " + filter.topic() + ": " + e.getCause().getMessage());
+            throw AckRecoveryCommands.refusal("Cannot load topic " + filter.topic() + ": "
+                    + Objects.requireNonNullElse(e.getCause(), e).getMessage());
         }
     }
 
