@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
+import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.client.api.AuthenticationFactory;
 import org.apache.pulsar.client.api.PulsarClient;
 import org.junit.jupiter.api.AutoClose;
@@ -90,6 +91,18 @@ class BrokerStartIT {
             assertThat(lines.at(Level.ERROR))
                     .filteredOn(line -> line.startsWith("Invalid setting"))
                     .containsExactly("Invalid setting, Ack Recovery is not active: " + MISSPELLED);
+            assertThat(Metrics.ofPlugin(broker.broker().getWebServiceAddress()))
+                    .isEqualTo(Map.of("ack_recovery_active", 0.0));
+        }
+    }
+
+    @Test
+    void aBrokerWithoutTransactionsReportsThePluginAsNotActive() throws Exception {
+        try (PulsarService broker = cluster.start(BrokerCluster.OURS, conf -> {
+            BrokerCluster.serveApi(conf);
+            conf.setTransactionCoordinatorEnabled(false);
+        })) {
+            assertThat(Metrics.ofPlugin(broker.getWebServiceAddress())).isEqualTo(Map.of("ack_recovery_active", 0.0));
         }
     }
 
