@@ -15,6 +15,7 @@ import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.ServiceConfiguration;
 import org.apache.pulsar.client.admin.PulsarAdmin;
 import org.apache.pulsar.client.api.PulsarClient;
+import org.apache.pulsar.client.api.PulsarClientException;
 import org.apache.pulsar.client.api.transaction.TransactionCoordinatorClient;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.client.impl.PulsarClientImpl;
@@ -40,8 +41,9 @@ final class Broker {
             .toList();
 
     private final PulsarService service;
-    private final PulsarClientImpl client;
     private final boolean plugin;
+    private PulsarClientImpl client;
+    private Outages outages;
 
     Broker(BrokerCluster cluster, boolean plugin, Map<String, String> settings) throws Exception {
         this.plugin = plugin;
@@ -49,11 +51,6 @@ final class Broker {
         service = cluster.start(plugin ? BrokerCluster.OURS : BrokerCluster.STOCK, conf -> configure(conf, settings));
         // Takes the bundle. A client's lookup could also load all its topics.
         admin().lookups().lookupTopic(NAMESPACE + "/any");
-        client = (PulsarClientImpl) PulsarClient.builder()
-                .serviceUrl(service.getBrokerServiceUrl())
-                .operationTimeout((int) Wait.LIMIT.toSeconds(), TimeUnit.SECONDS)
-                .enableTransaction(true)
-                .build();
     }
 
     private static void configure(ServiceConfiguration conf, Map<String, String> settings) {
@@ -83,16 +80,32 @@ final class Broker {
         return service;
     }
 
+    /** The first call begins the interception, which covers only logs that are opened later. */
+    synchronized Outages outages() throws ReflectiveOperationException {
+        if (outages == null) {
+            outages = new Outages(service);
+        }
+        return outages;
+    }
+
     PulsarAdmin admin() throws PulsarServerException {
         return service.getAdminClient();
     }
 
-    PulsarClient client() {
+    /** The first call loads a coordinator. */
+    synchronized PulsarClientImpl client() throws PulsarClientException {
+        if (client == null) {
+            client = (PulsarClientImpl) PulsarClient.builder()
+                    .serviceUrl(service.getBrokerServiceUrl())
+                    .operationTimeout((int) Wait.LIMIT.toSeconds(), TimeUnit.SECONDS)
+                    .enableTransaction(true)
+                    .build();
+        }
         return client;
     }
 
-    TransactionCoordinatorClient coordinator() {
-        return client.getTcClient();
+    TransactionCoordinatorClient coordinator() throws PulsarClientException {
+        return client().getTcClient();
     }
 
     TxnID begin() throws Exception {
@@ -117,7 +130,9 @@ final class Broker {
 
         service.getLocalMetadataStore().close();
         service.getBookKeeperClient().close();
-        client.closeAsync();
+        if (client != null) {
+            client.closeAsync();
+        }
         // Closing would wait five seconds for its retries.
         Object coordination = service.getCoordinationService();
         ((ExecutorService) Interception.field(coordination.getClass(), "executor", coordination)).shutdownNow();

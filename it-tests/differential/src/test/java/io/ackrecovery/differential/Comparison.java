@@ -15,11 +15,12 @@ import java.util.StringJoiner;
 import java.util.stream.IntStream;
 
 /** The answers of both brokers to a sequence. A list ends early after {@link Failed}. */
-record Comparison(Sequence sequence, List<Answer> stock, List<Answer> ours) {
+record Comparison(Sequence sequence, List<Answer> stock, List<Answer> ours) implements Outcome<Sequence> {
 
     private record Finding(int index, Deviation deviation, Set<Defect> causes, Messages cancelling) {}
 
-    Verdict verdict() {
+    @Override
+    public Verdict verdict() {
         List<Finding> ofStock = findings(stock);
         Set<Defect> defects = EnumSet.noneOf(Defect.class);
         for (Finding finding : findings(ours)) {
@@ -101,7 +102,8 @@ record Comparison(Sequence sequence, List<Answer> stock, List<Answer> ours) {
     }
 
     /** The steps up to the failure, if there is one, with the answers. */
-    String describe() {
+    @Override
+    public String describe() {
         Verdict verdict = verdict();
         StringJoiner lines = new StringJoiner("\n  ");
         lines.add("Seed " + sequence.seed() + ": " + verdict);

@@ -10,10 +10,20 @@ import java.util.List;
 record Deviation(Symptom symptom, Messages messages, boolean exact) {
 
     enum Symptom {
-        /** The broker treats a message as acknowledged or pending that is neither. */
+        /** The broker treats a message as acknowledged, pending or aborted that is not. */
         WITHHELD,
         /** The broker has forgotten that a message is acknowledged or pending. */
         FORGOTTEN,
+        /** A message is delivered although its transaction, or that of an earlier message, does not allow it. */
+        EXPOSED,
+        DUPLICATED,
+        /** Of deliveries, or of the answers to a producer. */
+        REORDERED,
+        REFUSED,
+        /** A coordinator has a transaction that has ended. The numbers are those of transactions. */
+        REOPENED,
+        /** A coordinator lacks an open transaction. The numbers are those of transactions. */
+        DROPPED,
         UNANSWERED
     }
 

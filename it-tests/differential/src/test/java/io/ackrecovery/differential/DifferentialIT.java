@@ -25,7 +25,7 @@ class DifferentialIT {
         Summary summary = new DifferentialRun(options, System.out).run();
 
         assertThat(summary.failures()).isEmpty();
-        assertThat(summary.checkpoints()).isPositive();
+        assertThat(summary.provoked()).isPositive();
     }
 
     @Test
@@ -37,7 +37,7 @@ class DifferentialIT {
         Summary summary = new DifferentialRun(options, System.out).run();
 
         assertThat(summary.failures()).isEmpty();
-        assertThat(summary.checkpoints()).isZero();
+        assertThat(summary.provoked()).isZero();
     }
 
     @Test

@@ -8,10 +8,12 @@ import io.ackrecovery.differential.Verdict.OnlyStockWrong;
 import java.io.PrintStream;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.EnumMap;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -26,17 +28,20 @@ public final class DifferentialRun {
     /** Without the options that {@link Options#repeat} adds. */
     private static final String COMMAND = System.getProperty("differential.command", "bin/differential-test");
 
-    /** @param failures each with its steps and its command */
-    record Summary(long checkpoints, List<String> failures) {}
+    /**
+     * @param provoked see {@link Subject#provoked}
+     * @param failures each with its steps and its command
+     */
+    record Summary(long provoked, List<String> failures) {}
 
-    private record Round(List<Comparison> comparisons, long checkpoints) {}
+    private record Round<S extends Steps<S>>(List<Outcome<S>> comparisons, long provoked) {}
 
     private final Options options;
     private final PrintStream out;
     private final List<Verdict> verdicts = new ArrayList<>();
     private final List<String> failures = new ArrayList<>();
-    private final Map<Defect, List<Long>> seedsByDefect = new EnumMap<>(Defect.class);
-    private long checkpoints;
+    private final Map<Enum<?>, List<Long>> seedsByDefect = new TreeMap<>();
+    private long provoked;
 
     DifferentialRun(Options options, PrintStream out) {
         this.options = options;
@@ -69,60 +74,63 @@ public final class DifferentialRun {
         long from = options.seed();
         while (from < end && Instant.now().isBefore(deadline)) {
             long to = Math.min(end, (from / Sequence.PER_ROUND + 1) * Sequence.PER_ROUND);
-            runRound(from, to);
+            runRound(options.subject(), from, to);
             from = to;
         }
         printTotals();
-        return new Summary(checkpoints, List.copyOf(failures));
+        return new Summary(provoked, List.copyOf(failures));
     }
 
-    private void runRound(long from, long to) {
-        List<Sequence> sequences = LongStream.range(from, to)
-                .mapToObj(this::sequence)
-                .filter(sequence -> sequence.topic().largestBatch() <= options.maxBatch())
+    private <S extends Steps<S>> void runRound(Subject<S, ?> subject, long from, long to) {
+        List<S> sequences = LongStream.range(from, to)
+                .mapToObj(subject::sequence)
+                .flatMap(Optional::stream)
+                .map(this::selectSteps)
                 .flatMap(sequence -> Stream.generate(() -> sequence).limit(options.copies()))
                 .toList();
         if (sequences.isEmpty()) {
             return;
         }
-        Round round = compare(sequences);
-        checkpoints += round.checkpoints();
+        Round<S> round = compare(subject, sequences);
+        provoked += round.provoked();
         Settings settings = sequences.get(0).settings();
-        out.printf("Seeds %d to %d: %d checkpoints, %s%n", from, to - 1, round.checkpoints(), settings);
-        round.comparisons().forEach(this::report);
+        out.printf("Seeds %d to %d: %d %s, %s%n", from, to - 1, round.provoked(), subject.unit(), settings);
+        round.comparisons().forEach(comparison -> report(subject, comparison));
     }
 
-    private Sequence sequence(long seed) {
-        Sequence whole = Generator.sequence(seed);
+    private <S extends Steps<S>> S selectSteps(S whole) {
         if (!whole.numbers().containsAll(options.steps())) {
             throw new IllegalArgumentException(
-                    "--steps: seed " + seed + " has 0 to " + whole.steps().lastKey());
+                    "--steps: seed " + whole.seed() + " has 0 to " + Collections.max(whole.numbers()));
         }
         return options.steps().isEmpty() ? whole : whole.only(options.steps());
     }
 
     /** @param sequences with the same settings */
-    private Round compare(List<Sequence> sequences) {
-        Map<String, String> settings = new HashMap<>(sequences.get(0).settings().lines());
+    private <S extends Steps<S>, P extends Side.Player> Round<S> compare(Subject<S, P> subject, List<S> sequences) {
+        Map<String, String> settings = new HashMap<>(subject.settings());
+        settings.putAll(sequences.get(0).settings().lines());
         settings.putAll(options.settings());
+        List<Integer> indexes = IntStream.range(0, sequences.size()).boxed().toList();
+        List<P> ours =
+                indexes.stream().map(i -> subject.player(sequences.get(i), i)).toList();
+        List<P> stock =
+                indexes.stream().map(i -> subject.player(sequences.get(i), i)).toList();
         try {
-            Side.Result ours = Side.run(true, settings, sequences);
-            Side.Result stock = Side.run(false, settings, sequences);
-            return new Round(
-                    IntStream.range(0, sequences.size())
-                            .mapToObj(i -> new Comparison(
-                                    sequences.get(i),
-                                    stock.answers().get(i),
-                                    ours.answers().get(i)))
+            long count = Side.run(subject, true, settings, ours);
+            Side.run(subject, false, settings, stock);
+            return new Round<>(
+                    indexes.stream()
+                            .map(i -> subject.compare(sequences.get(i), stock.get(i), ours.get(i)))
                             .toList(),
-                    ours.checkpoints());
+                    count);
         } catch (Exception failed) {
             throw new IllegalStateException(
                     "cannot run the round of seed " + sequences.get(0).seed(), failed);
         }
     }
 
-    private void report(Comparison comparison) {
+    private <S extends Steps<S>> void report(Subject<S, ?> subject, Outcome<S> comparison) {
         Verdict verdict = comparison.verdict();
         long seed = comparison.sequence().seed();
         verdicts.add(verdict);
@@ -134,8 +142,10 @@ public final class DifferentialRun {
         }
         if (verdict instanceof Failure) {
             int rounds = failures.size() < options.shrink() ? SHRINK_ROUNDS : 0;
-            Comparison shortest = Shrinker.shrink(
-                    comparison, rounds, candidates -> compare(candidates).comparisons());
+            Outcome<S> shortest = Shrinker.shrink(
+                    comparison,
+                    rounds,
+                    candidates -> compare(subject, candidates).comparisons());
             String text = shortest.describe() + "\n  " + COMMAND + " " + options.repeat(seed, Shrinker.steps(shortest));
             failures.add(text);
             out.println(text);
@@ -148,11 +158,12 @@ public final class DifferentialRun {
         seedsByDefect.forEach(
                 (defect, seeds) -> out.printf("%5d %s, first with seed %d%n", seeds.size(), defect, seeds.get(0)));
         out.printf(
-                "Pulsar %s: %d sequences, %d checkpoints; %d right on both, %d wrong only on stock, "
+                "Pulsar %s: %d sequences, %d %s; %d right on both, %d wrong only on stock, "
                         + "%d with named defects, %d with unnamed defects, %d worse than stock%n",
                 PulsarVersion.getVersion(),
                 verdicts.size(),
-                checkpoints,
+                provoked,
+                options.subject().unit(),
                 count(BothRight.class::isInstance),
                 count(OnlyStockWrong.class::isInstance),
                 count(KnownDefects.class::isInstance),

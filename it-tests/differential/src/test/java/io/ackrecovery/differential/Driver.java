@@ -34,7 +34,7 @@ import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.api.proto.TxnAction;
 
 /** Performs the operations of one sequence, one after the other, and records the answers without judging them. */
-final class Driver {
+final class Driver implements Side.Player {
 
     /** Short, because the plug-in may decline a checkpoint. */
     private static final Duration CHECKPOINT_WAIT = Duration.ofMillis(800);
@@ -62,16 +62,18 @@ final class Driver {
         return List.copyOf(answers);
     }
 
-    boolean hasNext() {
+    @Override
+    public boolean hasNext() {
         return answers.size() < operations.size() && answers.stream().noneMatch(Failed.class::isInstance);
     }
 
-    boolean hasReturnedToStock() {
+    @Override
+    public boolean hasReturnedToStock() {
         return operations.subList(0, answers.size()).contains(new ReturnToStock());
     }
 
-    /** @param next has not loaded the topic */
-    void moveTo(Broker next) throws Exception {
+    @Override
+    public void moveTo(Broker next) throws Exception {
         broker = next;
         for (Partition partition : partitions) {
             partition.moveTo(next);
@@ -81,8 +83,8 @@ final class Driver {
         }
     }
 
-    /** Continues until the sequence ends or needs another broker. */
-    void proceed() {
+    @Override
+    public void proceed() {
         try {
             if (answers.isEmpty()) {
                 createTopic();

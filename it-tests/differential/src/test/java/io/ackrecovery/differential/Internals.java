@@ -4,11 +4,15 @@ import io.ackrecovery.it.support.Interception;
 import io.ackrecovery.it.support.SubscriptionLogs;
 import java.util.Collection;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.bookkeeper.client.BKException;
+import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.bookkeeper.mledger.ManagedLedger;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.bookkeeper.mledger.PositionFactory;
 import org.apache.bookkeeper.mledger.impl.ManagedCursorImpl;
+import org.apache.bookkeeper.mledger.impl.ManagedLedgerImpl;
+import org.apache.bookkeeper.mledger.impl.ManagedLedgerImpl.State;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
 import org.apache.pulsar.common.naming.TopicName;
@@ -36,15 +40,31 @@ record Internals(PulsarService broker, String topic) {
     /** The broker answers before it writes the cursor, so the next step would race with that write. */
     void awaitCursorWrites() throws Exception {
         if (isLoaded()) {
-            ManagedCursorImpl cursor = cursor();
-            Collection<?> queued = (Collection<?>) field(cursor, "pendingMarkDeleteOps");
-            Wait.until("the cursor is written", () -> {
-                synchronized (queued) {
-                    return queued.isEmpty()
-                            && field(cursor, "pendingMarkDeletedSubmittedCount").equals(0);
-                }
-            });
+            awaitWrites(cursor());
         }
+    }
+
+    /** In Pulsar, a close races with the writes of cursors and with the creation of the next ledger. */
+    static void awaitIdle(ManagedLedger log) throws Exception {
+        for (ManagedCursor cursor : log.getCursors()) {
+            awaitWrites((ManagedCursorImpl) cursor);
+        }
+        Set<State> rolling = Set.of(State.ClosingLedger, State.CreatingLedger);
+        Wait.until("the next ledger is created", () -> {
+            synchronized (log) {
+                return !rolling.contains(((ManagedLedgerImpl) log).getState());
+            }
+        });
+    }
+
+    private static void awaitWrites(ManagedCursorImpl cursor) throws Exception {
+        Collection<?> queued = (Collection<?>) field(cursor, "pendingMarkDeleteOps");
+        Wait.until("the cursor is written", () -> {
+            synchronized (queued) {
+                return queued.isEmpty()
+                        && field(cursor, "pendingMarkDeletedSubmittedCount").equals(0);
+            }
+        });
     }
 
     /** Does what the periodic flush does. Lifts the rate limit, so only a kill may follow. */

@@ -13,23 +13,30 @@ import java.util.stream.Stream;
  *
  * @param time after which no further round starts
  * @param steps to keep of each sequence; empty for all
- * @param maxBatch seeds with a larger batch are left out
  * @param copies how often to run each sequence
  * @param shrink how many failures to shrink
  * @param settings further lines of {@code broker.conf}
  */
 record Options(
+        Subject<?, ?> subject,
         long seed,
         long sequences,
         Duration time,
         List<Integer> steps,
-        long maxBatch,
         long copies,
         long shrink,
         Map<String, String> settings) {
 
     private static final List<String> NAMES = List.of(
-            "--seed", "--sequences", "--minutes", "--steps", "--max-batch", "--copies", "--shrink", "--settings");
+            "--subject",
+            "--seed",
+            "--sequences",
+            "--minutes",
+            "--steps",
+            "--max-batch",
+            "--copies",
+            "--shrink",
+            "--settings");
 
     /** @throws IllegalArgumentException with a message for the user */
     static Options parse(String... arguments) {
@@ -45,13 +52,13 @@ record Options(
         long copies = number(values, "--copies", 1);
         require(sequences > 0 && minutes > 0 && copies > 0, "--sequences, --minutes and --copies must be above 0");
         return new Options(
+                subject(values),
                 number(values, "--seed", 0),
                 sequences,
                 Duration.ofMinutes(minutes),
                 list(values, "--steps", "[0-9]{1,9}", "numbers")
                         .map(Integer::valueOf)
                         .toList(),
-                number(values, "--max-batch", Integer.MAX_VALUE),
                 copies,
                 number(values, "--shrink", values.containsKey("--steps") ? 0 : 1),
                 list(values, "--settings", "[^=]+=.*", "key=value")
@@ -59,10 +66,20 @@ record Options(
                         .collect(Collectors.toMap(line -> line[0], line -> line[1], (first, last) -> last)));
     }
 
+    private static Subject<?, ?> subject(Map<String, String> values) {
+        String name = values.getOrDefault("--subject", "subscriptions");
+        if (name.equals("topics")) {
+            require(!values.containsKey("--max-batch"), "--max-batch is only valid with --subject subscriptions");
+            return new Topics();
+        }
+        require(name.equals("subscriptions"), "--subject " + name + ": use subscriptions or topics");
+        return new Subscriptions(number(values, "--max-batch", Integer.MAX_VALUE));
+    }
+
     /** The options that run these steps of a seed again. */
     String repeat(long failedSeed, List<Integer> failedSteps) {
-        return "--seed " + failedSeed + " --steps " + join(failedSteps)
-                + (settings.isEmpty() ? "" : " --settings " + join(settings.entrySet()));
+        return (subject instanceof Topics ? "--subject topics " : "") + "--seed " + failedSeed + " --steps "
+                + join(failedSteps) + (settings.isEmpty() ? "" : " --settings " + join(settings.entrySet()));
     }
 
     private static String join(Collection<?> values) {

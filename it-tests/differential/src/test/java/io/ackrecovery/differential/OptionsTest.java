@@ -19,8 +19,24 @@ class OptionsTest {
     }
 
     @Test
+    void thePrintedOptionsKeepTheSubject() {
+        String printed = Options.parse("--subject", "topics").repeat(71, List.of(2));
+
+        assertThat(Options.parse(printed.split(" ")).subject()).isInstanceOf(Topics.class);
+        assertThat(Options.parse().subject()).isInstanceOf(Subscriptions.class);
+    }
+
+    @Test
     void namesTheWrongOption() {
-        for (String wrong : List.of("--sead 1", "--seed", "--seed x", "--minutes 0", "--steps 1,", "--settings a")) {
+        for (String wrong : List.of(
+                "--sead 1",
+                "--seed",
+                "--seed x",
+                "--minutes 0",
+                "--steps 1,",
+                "--settings a",
+                "--subject x",
+                "--max-batch 1 --subject topics")) {
             String[] arguments = wrong.split(" ");
             assertThatThrownBy(() -> Options.parse(arguments))
                     .isInstanceOf(IllegalArgumentException.class)

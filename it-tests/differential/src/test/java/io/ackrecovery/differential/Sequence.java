@@ -18,7 +18,8 @@ record Sequence(
         Topic topic,
         SubType type,
         boolean sendsBatchSize,
-        SortedMap<Integer, Operation> steps) {
+        SortedMap<Integer, Operation> steps)
+        implements Steps<Sequence> {
 
     /** So many consecutive seeds have the same settings and share their brokers. */
     static final int PER_ROUND = 50;
@@ -27,11 +28,13 @@ record Sequence(
         return List.copyOf(steps.values());
     }
 
-    List<Integer> numbers() {
+    @Override
+    public List<Integer> numbers() {
         return List.copyOf(steps.keySet());
     }
 
-    Sequence only(Collection<Integer> numbers) {
+    @Override
+    public Sequence only(Collection<Integer> numbers) {
         SortedMap<Integer, Operation> kept = new TreeMap<>(steps);
         kept.keySet().retainAll(numbers);
         return new Sequence(seed, settings, topic, type, sendsBatchSize, kept);

@@ -11,15 +11,15 @@ import java.util.stream.Stream;
  * Leaves out the steps that a failure does not need. A round of brokers costs much more than one more sequence in it,
  * so each round tries many candidates.
  */
-final class Shrinker {
+final class Shrinker<S extends Steps<S>> {
 
-    private final Function<List<Sequence>, List<Comparison>> brokers;
-    private final Sequence original;
+    private final Function<List<S>, List<? extends Outcome<S>>> brokers;
+    private final S original;
     private final Failure failure;
     private int roundsLeft;
-    private Comparison shortest;
+    private Outcome<S> shortest;
 
-    private Shrinker(Comparison failed, int maxRounds, Function<List<Sequence>, List<Comparison>> brokers) {
+    private Shrinker(Outcome<S> failed, int maxRounds, Function<List<S>, List<? extends Outcome<S>>> brokers) {
         this.brokers = brokers;
         this.original = failed.sequence();
         this.failure = (Failure) failed.verdict();
@@ -28,16 +28,17 @@ final class Shrinker {
     }
 
     /** Returns the shortest run that has failed in the same way. */
-    static Comparison shrink(Comparison failed, int maxRounds, Function<List<Sequence>, List<Comparison>> brokers) {
-        return new Shrinker(failed, maxRounds, brokers).shrink();
+    static <S extends Steps<S>> Outcome<S> shrink(
+            Outcome<S> failed, int maxRounds, Function<List<S>, List<? extends Outcome<S>>> brokers) {
+        return new Shrinker<>(failed, maxRounds, brokers).shrink();
     }
 
     /** The numbers of the steps up to the failure. */
-    static List<Integer> steps(Comparison failed) {
+    static List<Integer> steps(Outcome<?> failed) {
         return failed.sequence().numbers().subList(0, ((Failure) failed.verdict()).index() + 1);
     }
 
-    private Comparison shrink() {
+    private Outcome<S> shrink() {
         List<List<Integer>> needless;
         do {
             List<Integer> steps = steps(shortest);
@@ -65,12 +66,12 @@ final class Shrinker {
             return List.of();
         }
         roundsLeft--;
-        List<Comparison> results = brokers.apply(omissions.stream()
+        List<? extends Outcome<S>> results = brokers.apply(omissions.stream()
                 .map(omitted -> original.only(without(steps, omitted)))
                 .toList());
         List<List<Integer>> harmless = new ArrayList<>();
         for (int i = 0; i < results.size(); i++) {
-            Comparison result = results.get(i);
+            Outcome<S> result = results.get(i);
             if (failure.isLike(result.verdict())) {
                 harmless.add(omissions.get(i));
                 if (steps(result).size() < steps(shortest).size()) {

@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.stream.IntStream;
 import org.apache.commons.io.FileUtils;
 
 /**
@@ -17,67 +16,74 @@ import org.apache.commons.io.FileUtils;
  */
 final class Side {
 
-    /** @param answers for each sequence */
-    record Result(List<List<Answer>> answers, long checkpoints) {}
+    /** Performs one sequence and keeps its answers. */
+    interface Player {
 
-    /** With more, logs would queue for their checkpoints for longer than a sequence waits. */
-    private static final int AT_ONCE = 16;
+        boolean hasNext();
 
+        boolean hasReturnedToStock();
+
+        /** @param next has not loaded the topic */
+        void moveTo(Broker next) throws Exception;
+
+        /** Continues until the sequence ends or needs another broker. */
+        void proceed();
+    }
+
+    private final Subject<?, ?> subject;
     private final BrokerCluster cluster;
     private final Map<String, String> settings;
     private final ExecutorService threads;
 
-    private Side(BrokerCluster cluster, Map<String, String> settings, ExecutorService threads) {
+    private Side(Subject<?, ?> subject, BrokerCluster cluster, Map<String, String> settings, ExecutorService threads) {
+        this.subject = subject;
         this.cluster = cluster;
         this.settings = settings;
         this.threads = threads;
     }
 
-    static Result run(boolean plugin, Map<String, String> settings, List<Sequence> sequences) throws Exception {
+    /** Returns the sum of {@link Subject#provoked}. */
+    static long run(Subject<?, ?> subject, boolean plugin, Map<String, String> settings, List<? extends Player> players)
+            throws Exception {
         Path folder = Files.createTempDirectory("differential-");
-        ExecutorService threads = Executors.newFixedThreadPool(AT_ONCE);
+        ExecutorService threads = Executors.newFixedThreadPool(subject.atOnce());
         try (BrokerCluster cluster = new BrokerCluster(1, folder.resolve("data"))) {
-            return new Side(cluster, settings, threads).run(plugin, sequences);
+            return new Side(subject, cluster, settings, threads).run(plugin, players);
         } finally {
             threads.shutdownNow();
             FileUtils.deleteQuietly(folder.toFile());
         }
     }
 
-    private Result run(boolean plugin, List<Sequence> sequences) throws Exception {
-        List<Driver> drivers = IntStream.range(0, sequences.size())
-                .mapToObj(i -> new Driver(sequences.get(i), "persistent://" + Broker.NAMESPACE + "/sequence" + i))
-                .toList();
-        long checkpoints = 0;
-        while (plugin && drivers.stream().anyMatch(Side::canUsePlugin)) {
-            checkpoints += runOnNewBroker(
-                    true, drivers.stream().filter(Side::canUsePlugin).toList());
+    private long run(boolean plugin, List<? extends Player> players) throws Exception {
+        long provoked = 0;
+        while (plugin && players.stream().anyMatch(Side::canUsePlugin)) {
+            provoked += runOnNewBroker(
+                    true, players.stream().filter(Side::canUsePlugin).toList());
         }
-        while (drivers.stream().anyMatch(Driver::hasNext)) {
-            runOnNewBroker(false, drivers.stream().filter(Driver::hasNext).toList());
+        while (players.stream().anyMatch(Player::hasNext)) {
+            runOnNewBroker(false, players.stream().filter(Player::hasNext).toList());
         }
-        return new Result(drivers.stream().map(Driver::answers).toList(), checkpoints);
+        return provoked;
     }
 
-    private static boolean canUsePlugin(Driver driver) {
-        return driver.hasNext() && !driver.hasReturnedToStock();
+    private static boolean canUsePlugin(Player player) {
+        return player.hasNext() && !player.hasReturnedToStock();
     }
 
-    /** Returns the number of checkpoints. */
-    private long runOnNewBroker(boolean plugin, List<Driver> drivers) throws Exception {
+    private long runOnNewBroker(boolean plugin, List<? extends Player> players) throws Exception {
         Broker broker = new Broker(cluster, plugin, settings);
         try {
-            // Stays open and holds the low-water mark, through which sequences would influence each other.
-            broker.begin();
-            for (Driver driver : drivers) {
-                driver.moveTo(broker);
+            subject.prepare(broker);
+            for (Player player : players) {
+                player.moveTo(broker);
             }
-            // Bounded, because each wait of a driver is.
-            CompletableFuture.allOf(drivers.stream()
-                            .map(driver -> CompletableFuture.runAsync(driver::proceed, threads))
+            // Bounded, because each wait of a player is.
+            CompletableFuture.allOf(players.stream()
+                            .map(player -> CompletableFuture.runAsync(player::proceed, threads))
                             .toArray(CompletableFuture<?>[]::new))
                     .get();
-            return plugin ? broker.checkpoints() : 0;
+            return plugin ? subject.provoked(broker) : 0;
         } finally {
             broker.kill();
         }

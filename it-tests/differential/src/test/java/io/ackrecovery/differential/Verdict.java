@@ -2,20 +2,20 @@ package io.ackrecovery.differential;
 
 import java.util.Set;
 
-/** The result of a {@link Comparison}. */
+/** The result of an {@link Outcome}. */
 sealed interface Verdict {
 
     record BothRight() implements Verdict {}
 
     record OnlyStockWrong() implements Verdict {}
 
-    record KnownDefects(Set<Defect> defects) implements Verdict {}
+    record KnownDefects(Set<? extends Enum<?>> defects) implements Verdict {}
 
     /**
      * @param index of the operation in the sequence
      * @param resembles the defects that would account for the deviation if the stock broker had it too
      */
-    record Failure(Kind kind, int index, Deviation deviation, Set<Defect> resembles) implements Verdict {
+    record Failure(Kind kind, int index, Deviation deviation, Set<? extends Enum<?>> resembles) implements Verdict {
 
         boolean isLike(Verdict other) {
             return other instanceof Failure failure

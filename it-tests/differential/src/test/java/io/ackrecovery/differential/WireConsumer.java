@@ -2,18 +2,13 @@ package io.ackrecovery.differential;
 
 import io.ackrecovery.differential.Answer.Failed;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
-import java.io.BufferedInputStream;
 import java.io.Closeable;
-import java.io.DataInputStream;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.bookkeeper.mledger.PositionFactory;
@@ -23,6 +18,7 @@ import org.apache.pulsar.common.api.proto.CommandAck;
 import org.apache.pulsar.common.api.proto.CommandAck.AckType;
 import org.apache.pulsar.common.api.proto.CommandAckResponse;
 import org.apache.pulsar.common.api.proto.CommandMessage;
+import org.apache.pulsar.common.api.proto.CommandSubscribe;
 import org.apache.pulsar.common.api.proto.CommandSubscribe.InitialPosition;
 import org.apache.pulsar.common.api.proto.CommandSubscribe.SubType;
 import org.apache.pulsar.common.api.proto.MessageIdData;
@@ -39,32 +35,43 @@ final class WireConsumer implements Closeable {
     private static final int PERMITS = 1_000_000;
 
     /** @param ackSet the batch indexes to pass to the application; empty for all */
-    record Delivery(Position position, BitSet ackSet) {}
+    record Delivery(Position position, BitSet ackSet, long sequenceId) {}
 
-    private final Socket socket;
-    private final DataInputStream in;
+    private final Wire wire;
     private final List<Delivery> deliveries = new ArrayList<>();
     private long requests;
 
     WireConsumer(int port) throws IOException {
-        socket = new Socket(InetAddress.getLoopbackAddress(), port);
-        socket.setTcpNoDelay(true);
-        in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
+        wire = new Wire(port);
     }
 
     void subscribe(String topic, String subscription, SubType type) throws IOException {
-        send(Commands.newConnect("none", "", "differential-test"));
-        await(BaseCommand.Type.CONNECTED);
+        subscribe(topic, subscription, request -> request.setSubType(type));
+    }
+
+    /** Subscribes as a reader does. The entry at the start may be delivered too. */
+    void read(String topic, String subscription, Position start) throws IOException {
+        subscribe(
+                topic,
+                subscription,
+                request -> request.setSubType(SubType.Exclusive)
+                        .setDurable(false)
+                        .setStartMessageId()
+                        .setLedgerId(start.getLedgerId())
+                        .setEntryId(start.getEntryId()));
+    }
+
+    private void subscribe(String topic, String subscription, Consumer<CommandSubscribe> kind) throws IOException {
+        wire.connect();
         BaseCommand command = new BaseCommand().setType(BaseCommand.Type.SUBSCRIBE);
-        command.setSubscribe()
+        kind.accept(command.setSubscribe()
                 .setTopic(topic)
                 .setSubscription(subscription)
-                .setSubType(type)
                 .setConsumerName("consumer")
                 .setConsumerId(CONSUMER)
                 .setRequestId(++requests)
-                .setInitialPosition(InitialPosition.Earliest);
-        send(Commands.serializeWithSize(command));
+                .setInitialPosition(InitialPosition.Earliest));
+        wire.send(Commands.serializeWithSize(command));
         await(BaseCommand.Type.SUCCESS);
     }
 
@@ -76,7 +83,7 @@ final class WireConsumer implements Closeable {
                 .setAckType(type);
         ack.addAllMessageIds(ids);
         transaction.ifPresent(id -> ack.setTxnidMostBits(id.getMostSigBits()).setTxnidLeastBits(id.getLeastSigBits()));
-        send(Commands.serializeWithSize(command));
+        wire.send(Commands.serializeWithSize(command));
         CommandAckResponse response = await(BaseCommand.Type.ACK_RESPONSE).getAckResponse();
         if (!response.hasError()) {
             return Answer.DONE;
@@ -93,18 +100,18 @@ final class WireConsumer implements Closeable {
 
     /** The broker detaches the consumer. */
     void seek(Position position) throws IOException {
-        send(Commands.newSeek(CONSUMER, ++requests, position.getLedgerId(), position.getEntryId(), new long[0]));
+        wire.send(Commands.newSeek(CONSUMER, ++requests, position.getLedgerId(), position.getEntryId(), new long[0]));
         await(BaseCommand.Type.SUCCESS);
     }
 
     /** Nothing is delivered before this call. */
     void grantPermits() throws IOException {
-        send(Commands.newFlow(CONSUMER, PERMITS));
+        wire.send(Commands.newFlow(CONSUMER, PERMITS));
         roundTrip();
     }
 
     void awaitRedelivery(List<MessageIdData> ids) throws IOException {
-        send(Commands.newRedeliverUnacknowledgedMessages(CONSUMER, ids));
+        wire.send(Commands.newRedeliverUnacknowledgedMessages(CONSUMER, ids));
         await(BaseCommand.Type.MESSAGE);
     }
 
@@ -120,38 +127,24 @@ final class WireConsumer implements Closeable {
     void detach() throws IOException {
         BaseCommand command = new BaseCommand().setType(BaseCommand.Type.CLOSE_CONSUMER);
         command.setCloseConsumer().setConsumerId(CONSUMER).setRequestId(++requests);
-        send(Commands.serializeWithSize(command));
+        wire.send(Commands.serializeWithSize(command));
         await(BaseCommand.Type.SUCCESS);
     }
 
     private void roundTrip() throws IOException {
         BaseCommand command = new BaseCommand().setType(BaseCommand.Type.PING);
         command.setPing();
-        send(Commands.serializeWithSize(command));
+        wire.send(Commands.serializeWithSize(command));
         await(BaseCommand.Type.PONG);
     }
 
-    private void send(ByteBuf frame) throws IOException {
-        try {
-            socket.getOutputStream().write(ByteBufUtil.getBytes(frame));
-        } finally {
-            frame.release();
-        }
-    }
-
     private BaseCommand await(BaseCommand.Type expected) throws IOException {
-        socket.setSoTimeout((int) Wait.LIMIT.toMillis());
         long start = System.nanoTime();
         while (System.nanoTime() - start < Wait.LIMIT.toNanos()) {
-            ByteBuf frame = Unpooled.wrappedBuffer(in.readNBytes(in.readInt()));
-            BaseCommand command = new BaseCommand();
-            command.parseFrom(frame, frame.readInt());
-            if (command.getType() == BaseCommand.Type.ERROR) {
-                throw new IOException(command.getError().getError() + ": "
-                        + command.getError().getMessage());
-            }
+            Wire.Frame frame = wire.read();
+            BaseCommand command = frame.command();
             if (command.getType() == BaseCommand.Type.MESSAGE) {
-                deliveries.add(delivery(command.getMessage()));
+                deliveries.add(delivery(command.getMessage(), frame.payload()));
             }
             if (command.getType() == expected) {
                 return command;
@@ -160,16 +153,19 @@ final class WireConsumer implements Closeable {
         throw new IOException("no " + expected + " within " + Wait.LIMIT.toSeconds() + " s");
     }
 
-    private static Delivery delivery(CommandMessage message) {
+    private static Delivery delivery(CommandMessage message, ByteBuf payload) {
         MessageIdData id = message.getMessageId();
         long[] ackSet = IntStream.range(0, message.getAckSetsCount())
                 .mapToLong(message::getAckSetAt)
                 .toArray();
-        return new Delivery(PositionFactory.create(id.getLedgerId(), id.getEntryId()), BitSet.valueOf(ackSet));
+        return new Delivery(
+                PositionFactory.create(id.getLedgerId(), id.getEntryId()),
+                BitSet.valueOf(ackSet),
+                Commands.parseMessageMetadata(payload).getSequenceId());
     }
 
     @Override
     public void close() throws IOException {
-        socket.close();
+        wire.close();
     }
 }

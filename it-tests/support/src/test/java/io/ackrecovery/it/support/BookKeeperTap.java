@@ -10,15 +10,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongFunction;
 import org.apache.bookkeeper.client.BKException;
 import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
+import org.apache.bookkeeper.meta.LedgerManager;
 import org.apache.pulsar.broker.PulsarService;
 
 /** Intercepts the requests of BookKeeper clients to their metadata and bookies: counts them, and lets some of them fail. */
 public final class BookKeeperTap {
 
     private static final int UNAVAILABLE = BKException.Code.BookieHandleNotAvailableException;
+    private static final CompletableFuture<Void> OPEN = CompletableFuture.completedFuture(null);
 
     /**
      * Argument indexes of a request's entry id and callback. The ledger id is the second argument, and the callback's context follows the
@@ -40,6 +43,8 @@ public final class BookKeeperTap {
     private final Map<Long, AtomicInteger> addsToFail = new ConcurrentHashMap<>();
     private final Map<String, AtomicInteger> creationsToFail = new ConcurrentHashMap<>();
     private final Set<Long> unconfirmed = ConcurrentHashMap.newKeySet();
+    private volatile LongFunction<CompletableFuture<Void>> readGates = ledger -> OPEN;
+    private volatile LongFunction<CompletableFuture<Void>> lookupGates = ledger -> OPEN;
 
     private BookKeeperTap(BookKeeper client) {
         this.client = client;
@@ -105,6 +110,12 @@ public final class BookKeeperTap {
         readsToFail.put(ledger, new AtomicInteger(times));
     }
 
+    /** Each read of entries, and of metadata, waits for the future of its ledger. It is unavailable if that fails. */
+    public void gate(LongFunction<CompletableFuture<Void>> entries, LongFunction<CompletableFuture<Void>> metadata) {
+        readGates = entries;
+        lookupGates = metadata;
+    }
+
     /** Lets the next add to this last ledger of the log, and the next creation of one, fail as if bookies were unavailable. */
     public void failAddAndCreation(String log, long ledger) {
         failCreations(log, 1);
@@ -128,6 +139,21 @@ public final class BookKeeperTap {
         if (method.getName().equals("readLedgerMetadata")) {
             lookups.computeIfAbsent((Long) arguments[0], first -> new AtomicInteger())
                     .incrementAndGet();
+            long ledger = (Long) arguments[0];
+            CompletableFuture<Void> gate = lookupGates.apply(ledger);
+            if (isClosed(gate)) {
+                CompletableFuture<Object> answer = new CompletableFuture<>();
+                gate.thenCompose(open -> ((LedgerManager) real).readLedgerMetadata(ledger))
+                        .whenComplete((metadata, failure) -> {
+                            if (failure == null) {
+                                answer.complete(metadata);
+                            } else {
+                                answer.completeExceptionally(
+                                        isClosed(gate) ? new BKException.ZKException() : failure.getCause());
+                            }
+                        });
+                return answer;
+            }
         } else if (method.getName().equals("writeLedgerMetadata") && unconfirmed.contains(arguments[0])) {
             if (((LedgerMetadata) arguments[1]).getState() != LedgerMetadata.State.IN_RECOVERY) {
                 return CompletableFuture.failedFuture(new BKException.ZKException());
@@ -164,12 +190,18 @@ public final class BookKeeperTap {
             arguments[request.callback()] =
                     Interception.wrap(answers, arguments[request.callback()], BookKeeperTap::loseResponse);
         }
-        if (!takeOne((add ? addsToFail : readsToFail).get(ledger))) {
+        boolean fails = takeOne((add ? addsToFail : readsToFail).get(ledger));
+        CompletableFuture<Void> gate = add ? OPEN : readGates.apply(ledger);
+        if (!fails && !isClosed(gate)) {
             return Interception.proceed(real, method, arguments);
         }
         Object bookie = add ? arguments[0] : null;
-        client.getMainWorkerPool().executeOrdered(ledger, () -> {
+        Runnable answer = () -> {
             try {
+                if (!fails && !isClosed(gate)) {
+                    method.invoke(real, arguments);
+                    return;
+                }
                 answers.getMethods()[0].invoke(
                         arguments[request.callback()],
                         UNAVAILABLE,
@@ -180,8 +212,13 @@ public final class BookKeeperTap {
             } catch (ReflectiveOperationException impossible) {
                 throw new LinkageError("unexpected callback of the BookKeeper client", impossible);
             }
-        });
+        };
+        gate.whenComplete((open, failure) -> client.getMainWorkerPool().executeOrdered(ledger, answer));
         return null;
+    }
+
+    private static boolean isClosed(CompletableFuture<Void> gate) {
+        return !gate.isDone() || gate.isCompletedExceptionally();
     }
 
     private Object countFailure(Object callback, Method method, Object[] answer) throws Throwable {

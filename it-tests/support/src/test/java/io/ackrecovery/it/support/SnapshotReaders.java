@@ -16,6 +16,7 @@ public final class SnapshotReaders {
 
     private final AtomicInteger failures = new AtomicInteger();
     private volatile CompletableFuture<Void> released = CompletableFuture.completedFuture(null);
+    private volatile Function<String, CompletableFuture<Void>> gates = namespace -> released;
 
     public SnapshotReaders(PulsarService broker) throws ReflectiveOperationException {
         var services = broker.getTransactionBufferSnapshotServiceFactory();
@@ -40,6 +41,11 @@ public final class SnapshotReaders {
         Pause.until(() -> held.getNumberOfDependents() > 0);
         hold();
         held.completeExceptionally(new TimeoutException("no answer"));
+    }
+
+    /** Instead of {@link #hold}: each read waits for the future of its namespace, and fails with it. */
+    public void gate(Function<String, CompletableFuture<Void>> byNamespace) {
+        gates = byNamespace;
     }
 
     public void heal() {
@@ -72,8 +78,10 @@ public final class SnapshotReaders {
         if (!method.getName().equals("hasMoreEventsAsync")) {
             return Interception.proceed(reader, method, arguments);
         }
+        SystemTopicClient.Reader<?> real = (SystemTopicClient.Reader<?>) reader;
         return failures.getAndDecrement() > 0
                 ? CompletableFuture.failedFuture(new TimeoutException("no answer"))
-                : released.thenCompose(none -> ((SystemTopicClient.Reader<?>) reader).hasMoreEventsAsync());
+                : gates.apply(real.getSystemTopic().getTopicName().getNamespace())
+                        .thenCompose(none -> real.hasMoreEventsAsync());
     }
 }
