@@ -256,6 +256,7 @@ final class BufferLoadRequest implements LoadRequest {
 
     private final class OpenTopic implements OpenLog {
         private final LogParts parts;
+        private boolean wasQueued;
 
         OpenTopic(LogParts parts) {
             this.parts = parts;
@@ -276,10 +277,23 @@ final class BufferLoadRequest implements LoadRequest {
             if (reading.isDone() && !start.isDone()) {
                 follow(recovery.readSnapshot());
             }
+            if (recovery.isSnapshotQueued()) {
+                return releasePermit();
+            }
             return reading.thenCompose(read -> start)
                     .thenCompose(from ->
                             ManagedLedgerLog.ofTopic(parts, Positions.fromManagedLedger(from.after()), abandoned))
                     .thenCompose(opened -> BufferProvider.approvals(topic).confirmed(opened, parts.metaStore()));
+        }
+
+        /** Otherwise the topics of one namespace could hold all retry permits, only to wait for each other. */
+        private CompletionStage<PendingAckLog> releasePermit() {
+            if (!wasQueued) {
+                wasQueued = true;
+                start.thenRun(() -> supervision.endBackoff(log));
+            }
+            return CompletableFuture.failedStage(new LogUnavailable(
+                    "cannot read the snapshot of topic " + topic.getName() + " before those of other topics", null));
         }
 
         /** The topic notices itself that it was fenced. */

@@ -83,6 +83,10 @@ final class BufferRecovery implements AbortedTxnProcessor {
         return snapshot.skip();
     }
 
+    boolean isSnapshotQueued() {
+        return snapshot.isQueued();
+    }
+
     boolean hasEnded() {
         return recovered.isDone();
     }

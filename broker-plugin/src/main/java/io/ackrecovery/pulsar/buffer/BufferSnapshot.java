@@ -86,6 +86,12 @@ final class BufferSnapshot {
         return delayed;
     }
 
+    /** Whether a read waits for that of another topic. */
+    boolean isQueued() {
+        Read read = last;
+        return !read.start().isDone() && !read.claimed().get();
+    }
+
     /** Does without the snapshot. Waits only for a read that Pulsar has begun, and uses it if it succeeds. */
     CompletableFuture<BufferStart> skip() {
         Read read = last;

@@ -5,7 +5,9 @@ import io.ackrecovery.log.LogException;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.pulsar.logs.BrokerLog.Check;
 import io.ackrecovery.pulsar.logs.LoadRequest.LogOpener;
+import io.ackrecovery.supervisor.RecoverySupervisor.Command;
 import io.ackrecovery.supervisor.status.Outcome;
 import java.util.Optional;
 import java.util.Set;
@@ -61,8 +63,10 @@ final class Loading extends BrokerLog.WithRecovery {
             return this;
         }
         if (message instanceof SkipSnapshot skip && load.awaitsSnapshot()) {
-            load.skipSnapshot();
-            skip.answer().complete(true);
+            // Unless the command has timed out.
+            if (skip.answer().complete(true)) {
+                load.skipSnapshot();
+            }
             return this;
         }
         Optional<Exception> reason = message instanceof Check ? load.closedReason() : Optional.empty();

@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeoutException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -114,6 +114,6 @@ public record ReloadingRecoveries(Recoveries supervised, ActorRef<BrokerLogs.Com
     private <T> CompletionStage<T> ask(String log, Function<CompletableFuture<T>, BrokerLog.Command> command) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         logs.tell(new BrokerLogs.ToLog(log, command.apply(answer)));
-        return Stages.withTimeout(answerTimeout, answer, TimeoutException::new);
+        return answer.orTimeout(answerTimeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 }

@@ -12,6 +12,7 @@ import io.ackrecovery.pulsar.logs.LoadRequest;
 import io.ackrecovery.pulsar.pendingack.FoundLogs;
 import io.ackrecovery.pulsar.pendingack.LogClaims;
 import io.ackrecovery.store.RecoverySettings;
+import io.ackrecovery.supervisor.Recoveries;
 import io.ackrecovery.supervisor.RecoverySupervisor.Command;
 import io.ackrecovery.supervisor.policy.Causes;
 import io.ackrecovery.supervisor.policy.Ticker;
@@ -144,6 +145,12 @@ public final class BrokerSupervision {
         if (hasEnded()) {
             failUnanswered();
         }
+    }
+
+    /** Has no effect while an attempt is running. */
+    public void endBackoff(String log) {
+        Recoveries.of(system, system.scheduler(), settings.admin().answerTimeout())
+                .retry(log);
     }
 
     private void failUnanswered() {

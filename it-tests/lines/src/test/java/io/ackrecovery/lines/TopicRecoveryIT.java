@@ -236,7 +236,7 @@ class TopicRecoveryIT {
             Pause.until(buffer(name)::checkIfInitializing);
         }
         snapshots.failHeld();
-        Pause.until(() -> linesWith("/topic__transaction_buffer timed out") > 0);
+        Pause.until(() -> linesWith(topic + " before those of other topics") > 0);
 
         recovery().skip();
 

@@ -236,12 +236,18 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
             if (!recovery.path("skippable").asBoolean() || recovery.has("subscription")) {
                 continue;
             }
-            JsonNode preview = recoveries.preview(recovery);
-            if (preview.path("gap").path("where").asText().equals("snapshot")) {
-                waiting.add(recovery);
-                if (isSet(options, YES)) {
-                    recoveries.skip(recovery, preview);
+            try {
+                JsonNode preview = recoveries.preview(recovery);
+                if (preview.path("gap").path("where").asText().equals("snapshot")) {
+                    if (isSet(options, YES)) {
+                        recoveries.skip(recovery, preview);
+                    }
+                    waiting.add(recovery);
                 }
+            } catch (Exception failed) {
+                out.table(waiting);
+                out.note("The command has stopped after these topics. Repeat it for the others.");
+                throw failed;
             }
         }
         if (waiting.isEmpty()) {
