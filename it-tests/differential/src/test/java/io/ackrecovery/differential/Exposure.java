@@ -42,6 +42,7 @@ final class Exposure {
     private boolean movedBack;
 
     private boolean hasReturnedToStock;
+    private Messages refusedBeforeReturn = Messages.NONE;
     private Messages refusedAfterReturn = Messages.NONE;
     private Messages contested = Messages.NONE;
     private Messages ordinary = Messages.NONE;
@@ -134,7 +135,9 @@ final class Exposure {
         if (answer instanceof Refused) {
             refusedCumulatively = refusedCumulatively.plus(covered);
             if (hasReturnedToStock) {
-                refusedAfterReturn = refusedAfterReturn.plus(covered);
+                refusedAfterReturn = refusedAfterReturn.plus(topic.wholeEntries(covered));
+            } else {
+                refusedBeforeReturn = refusedBeforeReturn.plus(covered);
             }
             afterLoad(Defect.REPLAY_ACCEPTS_REFUSED_ACK, topic.wholeEntries(covered));
         } else {
@@ -203,10 +206,7 @@ final class Exposure {
     private void onReload(Reload reload) {
         atNextLoad.forEach(this::now);
         hasReturnedToStock |= reload instanceof Operation.ReturnToStock;
-        // Both brokers are stock now. The one whose log still undoes a seek restores the reason for the refusal.
-        Messages restored = refusedAfterReturn.within(to(Defect.REPLAY_UNDOES_SEEK));
-        contested = contested.plus(messagesOf(open.stream()
-                .filter(request -> request.cumulative() && request.messages().intersects(restored))));
+        contested = contested.plus(displacedAfterReturn());
         if (reload instanceof Kill kill && kill.cursor() == Cursor.AS_WRITTEN) {
             now(Defect.SEEK_STORES_OLD_ACKS, clearedBySeek);
         }
@@ -223,6 +223,18 @@ final class Exposure {
                                         || !topic.parts(request.messages()).isEmpty())
                                 .filter(request -> meetsOtherAck(request) || isList(request)))
                 .forEach(request -> now(Defect.REPLAY_DROPS_RECORD, request.messages()));
+    }
+
+    /**
+     * Both brokers are stock now, and their replays accept a refused cumulative acknowledgement. The reference accepts
+     * another or none, only because its log also has an earlier refused one, or a commit that undoes a seek.
+     */
+    private Messages displacedAfterReturn() {
+        Messages onlyInReference = refusedBeforeReturn.plus(to(Defect.REPLAY_UNDOES_SEEK));
+        Messages accepted = Messages.union(
+                topic.partitions().stream().map(refusedAfterReturn::within).filter(onlyInReference::intersects));
+        return accepted.plus(messagesOf(open.stream()
+                .filter(request -> request.cumulative() && request.messages().intersects(accepted))));
     }
 
     /** Includes the accepted acknowledgements that these can displace. */
