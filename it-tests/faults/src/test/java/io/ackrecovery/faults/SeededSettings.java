@@ -19,13 +19,14 @@ final class SeededSettings {
     private static final List<String> BATCHED_COORDINATOR =
             List.of("transactionLogBatchedWriteEnabled=true", "transactionLogBatchedWriteMaxDelayInMillis=20");
 
-    /** Delays and sizes are such that the slow application fills batches and segments. */
+    /** Delays are such that the slow application fills batches. */
     private static final List<List<String>> VARIATIONS = List.of(
             BATCHED_COORDINATOR,
             List.of(
                     "transactionPendingAckBatchedWriteEnabled=true",
                     "transactionPendingAckBatchedWriteMaxDelayInMillis=20"),
-            List.of("transactionBufferSegmentedSnapshotEnabled=true", "transactionBufferSnapshotSegmentSize=100"),
+            // No segment gets full: Pulsar can read one only on the broker that owns it. See ForeignSegmentIT.
+            List.of("transactionBufferSegmentedSnapshotEnabled=true"),
             List.of("transactionBufferSnapshotMinTimeInMillis=120000"),
             List.of("brokerDeduplicationEnabled=true"),
             List.of("bookkeeperUseV2WireProtocol=false"),

@@ -1,0 +1,88 @@
+package io.ackrecovery.lines;
+
+import static io.ackrecovery.it.support.DirectSubscription.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ackrecovery.it.support.BrokerCluster;
+import io.ackrecovery.it.support.LogLines;
+import io.ackrecovery.it.support.Pause;
+import io.ackrecovery.it.support.RecoveryResource;
+import io.ackrecovery.it.support.RunningBroker;
+import io.ackrecovery.it.support.TransactionClient;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.apache.pulsar.broker.ServiceConfiguration;
+import org.apache.pulsar.broker.service.BrokerService;
+import org.apache.pulsar.client.api.transaction.Transaction;
+import org.apache.pulsar.common.naming.SystemTopicNames;
+import org.apache.pulsar.common.naming.TopicName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Pulsar reads a snapshot segment through the entry cache of its system topic, which only that topic's owner has. */
+@Tag("long")
+@Timeout(value = 3, unit = TimeUnit.MINUTES)
+class ForeignSegmentIT {
+
+    private static final String TOPIC = "persistent://public/default/segmented";
+    private static final String DEFECT = "LastConfirmedEntry is null";
+
+    @Test
+    void stockCannotLoadTheTopicAndThePluginCanSkipItsSnapshot() throws Exception {
+        try (BrokerCluster cluster = new BrokerCluster()) {
+            try (RunningBroker stock = cluster.run(BrokerCluster.STOCK, ForeignSegmentIT::configure)) {
+                fillASegment(stock);
+                assertThatThrownBy(() -> await(loadWithoutTheCache(stock))).hasStackTraceContaining(DEFECT);
+            }
+            try (RunningBroker broker = cluster.run(BrokerCluster.OURS, ForeignSegmentIT::configure);
+                    LogLines lines = new LogLines()) {
+                CompletableFuture<Void> loaded = loadWithoutTheCache(broker);
+                Pause.until(() -> lines.all().stream().anyMatch(line -> line.contains(DEFECT)));
+
+                new RecoveryResource(
+                                broker, TopicName.get(TOPIC).getPersistenceNamingEncoding() + "__transaction_buffer")
+                        .skip();
+
+                await(loaded);
+                assertThat(broker.client().deliveredBeforeNext(broker.client().subscribe(TOPIC)))
+                        .containsExactly(0);
+            }
+        }
+    }
+
+    private static void configure(ServiceConfiguration conf) {
+        BrokerCluster.serveApi(conf);
+        conf.setTransactionBufferSegmentedSnapshotEnabled(true);
+        // Room for two aborts.
+        conf.setTransactionBufferSnapshotSegmentSize(TOPIC.length() + 14);
+        // A compaction would delete the segment.
+        conf.setBrokerServiceCompactionMonitorIntervalInSeconds(0);
+    }
+
+    private static void fillASegment(RunningBroker broker) throws Exception {
+        broker.client().subscribe(TOPIC).close();
+        broker.client().produce(TOPIC, 1);
+        for (int i = 1; i <= 3; i++) {
+            Transaction aborted = broker.client().begin();
+            broker.client().produce(TOPIC, aborted, i, 1);
+            TransactionClient.abort(aborted);
+        }
+        Pause.until(() -> broker.loaded(TOPIC).getTransactionBuffer().getStats(false).segmentsStats.segmentsSize == 1);
+        broker.unload(TOPIC);
+    }
+
+    /** Completes when the buffer has recovered. */
+    private static CompletableFuture<Void> loadWithoutTheCache(RunningBroker broker) throws Exception {
+        TopicName segments = TopicName.get(SystemTopicNames.TRANSACTION_BUFFER_SNAPSHOT_SEGMENTS);
+        BrokerService topics = broker.broker().getBrokerService();
+        broker.broker().getAdminClient().lookups().lookupTopic(TOPIC);
+        await(topics.getOrCreateTopic(segments.toString()));
+        broker.broker()
+                .getDefaultManagedLedgerFactory()
+                .getEntryCacheManager()
+                .removeEntryCache(segments.getPersistenceNamingEncoding());
+        return topics.getOrCreateTopic(TOPIC).thenCompose(topic -> topic.checkIfTransactionBufferRecoverCompletely());
+    }
+}
