@@ -114,8 +114,15 @@ abstract class BookKeeperLog implements PendingAckLog {
                 "check the bookies of entry " + position,
                 () -> closedReason()
                         .map(CompletableFuture::<Optional<String>>failedFuture)
-                        .orElseGet(() -> new LossEvidence(opener.client(), chain, this::stillNeeded).against(position))
+                        .orElseGet(() -> findEvidence(position))
                         .thenApply(this::failIfClosed));
+    }
+
+    /** A read from a deleted entry starts at a later one, so its failure says nothing about this entry. */
+    private CompletableFuture<Optional<String>> findEvidence(LogPosition position) {
+        return skipDeleted(position).equals(position)
+                ? new LossEvidence(opener.client(), chain, this::stillNeeded).against(position)
+                : CompletableFuture.completedFuture(Optional.empty());
     }
 
     private CompletableFuture<LogBatch> read(LogPosition from, Limits limits) {

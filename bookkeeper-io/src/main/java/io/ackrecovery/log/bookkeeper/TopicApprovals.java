@@ -9,6 +9,7 @@ import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Ledger;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -138,7 +139,7 @@ public final class TopicApprovals {
 
         @Override
         public ApprovedGaps approved() {
-            return confirmed.get();
+            return Objects.requireNonNull(confirmed.get());
         }
 
         @Override

@@ -93,6 +93,24 @@ class LossEvidenceTest {
         Answers.of(log.close());
     }
 
+    /** A read from there starts at a later entry, whose bookies may only be down. */
+    @Test
+    void findsNoneAgainstADeletedEntry() throws Exception {
+        try (Writer writer = logs.writer(name)) {
+            writer.managedLedger().getConfig().setMaxEntriesPerLedger(3);
+            List<LogPosition> written = new ArrayList<>();
+            for (int entry = 0; entry < 5; entry++) {
+                written.add(writer.append(new byte[1]));
+            }
+            writer.cursor().delete(Positions.toManagedLedger(written.get(2)));
+            PendingAckLog log = logs.over(writer);
+
+            assertThat(Answers.of(log.evidenceAgainst(written.get(1)))).isPresent();
+            assertThat(Answers.of(log.evidenceAgainst(written.get(2)))).isEmpty();
+            Answers.of(log.close());
+        }
+    }
+
     @Test
     void findsNoneIfABookieOfTheEntryIsDown() throws Exception {
         List<LogPosition> written = logs.write(name, 1, 10, striped());

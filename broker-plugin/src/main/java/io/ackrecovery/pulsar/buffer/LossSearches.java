@@ -50,7 +50,7 @@ final class LossSearches {
         Search fresh = new Search(new CompletableFuture<>(), new AtomicLong());
         Search search = searches.computeIfAbsent(namespace, absent -> fresh);
         long before = search.progress().get();
-        if (search == fresh) {
+        if (search.equals(fresh)) {
             Stages.call(() -> scan.start(search::onProgress)).whenComplete((none, failure) -> {
                 LOG.debug("Checked the snapshots of transaction buffers: namespace={}", namespace, failure);
                 if (Causes.unwrap(failure) instanceof LogLoss loss) {
