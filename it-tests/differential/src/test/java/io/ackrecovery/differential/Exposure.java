@@ -120,8 +120,9 @@ final class Exposure {
         for (Messages entry : topic.entriesOf(conflicts)) {
             boolean wholeOverPart = ack.messages().containsAll(entry) && !conflicts.containsAll(entry);
             boolean noSize = !ack.messages().containsAll(entry) && !sequence.sendsBatchSize();
-            Messages rest =
-                    entry.within(model.free().plus(model.pendingCumulatively().minus(conflicts)));
+            Messages rest = entry.within(
+                            model.free().plus(model.pendingCumulatively().minus(conflicts)))
+                    .minus(toAny(defect -> defect.causes(WITHHELD)));
             int words = rest.isEmpty() ? 0 : (rest.last() - entry.first()) / Long.SIZE + 1;
             boolean omitted = conflicts.within(entry).first() >= entry.first() + words * Long.SIZE;
             if (entry.size() > 1 && (wholeOverPart || noSize || omitted)) {
