@@ -42,6 +42,46 @@ public record RecoveryView(
         @JsonInclude(JsonInclude.Include.NON_NULL) List<HistoryView.EventView> history,
         @JsonInclude(JsonInclude.Include.NON_NULL) String node) {
 
+    /** Without {@code closable}. */
+    public RecoveryView(
+            String id,
+            String kind,
+            String topic,
+            String subscription,
+            String phase,
+            int attempts,
+            ProgressView progress,
+            int gapCount,
+            List<GapView> gaps,
+            List<String> inDoubt,
+            String lastCause,
+            Long nextRetryInMillis,
+            Long timeLeftInMillis,
+            boolean skippable,
+            boolean skipAllowed,
+            List<HistoryView.EventView> history,
+            String node) {
+        this(
+                id,
+                kind,
+                topic,
+                subscription,
+                phase,
+                attempts,
+                progress,
+                gapCount,
+                gaps,
+                inDoubt,
+                lastCause,
+                nextRetryInMillis,
+                timeLeftInMillis,
+                skippable,
+                skipAllowed,
+                null,
+                history,
+                node);
+    }
+
     record ProgressView(long handedOver, long applied, long expected) {
         /** The size of a log includes deleted entries. Only a complete replay shows how many were left to apply. */
         private static ProgressView of(RecoveryStatus status) {
