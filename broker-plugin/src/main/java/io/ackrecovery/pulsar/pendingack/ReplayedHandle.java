@@ -72,6 +72,9 @@ record ReplayedHandle(PendingAckHandleImpl handle, MLPendingAckReplyCallBack cal
      * message that does not exist, and aborts that.
      */
     static void passAborts(PendingAckHandleImpl handle) {
+        if (handle.getStats(false).ongoingTxnSize > 0) {
+            return;
+        }
 
         PendingAckMetadataEntry record = new PendingAckMetadataEntry()
                 .setTxnidMostBits(Checkpoint.TRANSACTION.mostBits())
