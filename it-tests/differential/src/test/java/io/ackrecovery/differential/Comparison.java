@@ -84,7 +84,29 @@ record Comparison(Sequence sequence, List<Answer> stock, List<Answer> ours) impl
                 .filter(Deviation::exact)
                 .map(Deviation::messages));
         return !finding.deviation()
-                .followsFrom(sequence.topic().wholeEntries(wrong).plus(finding.cancelling()));
+                .followsFrom(sequence.topic()
+                        .wholeEntries(wrong.plus(lostByStockWhilePending(finding.index())))
+                        .plus(finding.cancelling()));
+    }
+
+    /**
+     * The model lets a broker withhold what is pending cumulatively, but Pulsar never does. So if only stock has not
+     * delivered such a message, its replay has acknowledged it.
+     */
+    private Messages lostByStockWhilePending(int before) {
+        Model model = new Model(sequence.topic(), sequence.settings());
+        Messages lost = Messages.NONE;
+        for (int i = 0; i < before; i++) {
+            if (stock.get(i) instanceof Answer.Delivered reference
+                    && ours.get(i) instanceof Answer.Delivered delivered) {
+                Messages onlyPending = model.pendingCumulatively()
+                        .minus(model.possiblyAcknowledged())
+                        .minus(model.pending());
+                lost = lost.plus(onlyPending.within(delivered.messages()).minus(reference.messages()));
+            }
+            model.apply(sequence.operations().get(i), stock.get(i));
+        }
+        return lost;
     }
 
     /** Whether the two backlogs differ by no more than the entries that stock got wrong in the opposite direction. */
