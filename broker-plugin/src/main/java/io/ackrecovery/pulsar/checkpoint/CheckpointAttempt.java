@@ -247,7 +247,7 @@ final class CheckpointAttempt {
 
     private void replace(LogPosition upTo, List<byte[]> entries, Shortened shortened) {
         failOnError(pause.append(() -> CompletableFuture.allOf(entries.stream()
-                                .map(entry -> log.append(entry).thenAccept(seeks::repeatedUpTo))
+                                .map(entry -> log.append(entry).thenAccept(at -> seeks.repeatedUpTo(at, seek)))
                                 .toArray(CompletableFuture<?>[]::new))
                         .thenComposeAsync(stored -> log.trim(upTo), setup.worker()))
                 .thenRun(() -> result.complete(shortened)));

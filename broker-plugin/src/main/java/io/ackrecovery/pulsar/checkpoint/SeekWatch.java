@@ -90,9 +90,14 @@ final class SeekWatch {
         progress = SubscriptionCursor.WHOLE_ENTRY;
     }
 
-    /** A checkpoint has repeated commits up to this entry, and a seek during its write may have undone them. */
-    synchronized void repeatedUpTo(LogPosition entry) {
-        check().filter(seek -> entry.isAfter(seek.logEnd()))
+    /**
+     * A checkpoint has repeated commits up to this entry, and a seek during its write may have undone them.
+     *
+     * @param repaired the seek whose undone commits the checkpoint has left out
+     */
+    synchronized void repeatedUpTo(LogPosition entry, Optional<Seek> repaired) {
+        check().filter(seek -> entry.isAfter(seek.logEnd())
+                        && !repaired.map(Seek::number).equals(Optional.of(seek.number())))
                 .ifPresent(seek -> unrepaired = new Seek(seek.number(), entry, seek.left()));
     }
 

@@ -139,6 +139,22 @@ class CheckpointScheduleTest {
     }
 
     @Test
+    void aRepeatedRepairKeepsTheCommitsFromAfterTheSeek() throws Exception {
+        Subscription orders = new Subscription();
+        orders.cursor.markDelete = 1;
+        orders.log.seeks().check();
+        orders.append(commit(txn(9)));
+        orders.storage.trims = CompletableFuture.failedFuture(new IOException("no bookies"));
+        check(2);
+
+        orders.storage.trims = CompletableFuture.completedFuture(null);
+        check(TIMEOUT_CHECKS + 2);
+
+        assertThat(orders.storage.records().stream().flatMap(record -> AckSets.positionsOf(record).stream()))
+                .containsOnly(new AckedPosition(1, 1), new AckedPosition(1, 9));
+    }
+
+    @Test
     void aSeekDuringTheWriteIsRepairedAfterIt() throws Exception {
         Subscription orders = new Subscription();
         orders.storage.appends = new CompletableFuture<>();

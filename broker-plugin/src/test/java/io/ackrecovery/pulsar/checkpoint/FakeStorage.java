@@ -18,6 +18,7 @@ final class FakeStorage implements LogStorage {
     final List<byte[]> written = new ArrayList<>();
     CompletableFuture<Void> reads = CompletableFuture.completedFuture(null);
     CompletableFuture<Void> appends = CompletableFuture.completedFuture(null);
+    CompletableFuture<Void> trims = CompletableFuture.completedFuture(null);
     private int trimmed;
 
     /** What a replay would read. */
@@ -78,8 +79,7 @@ final class FakeStorage implements LogStorage {
 
     @Override
     public CompletionStage<Void> trim(LogPosition upTo) {
-        trimmed = (int) upTo.entryId() + 1;
-        return CompletableFuture.completedFuture(null);
+        return trims.thenRun(() -> trimmed = (int) upTo.entryId() + 1);
     }
 
     @Override

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.pulsar.checkpoint.SeekWatch.Seek;
 import io.ackrecovery.store.record.AckedPosition;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -39,7 +40,7 @@ class SeekWatchTest {
         cursor.markDelete = 5;
         watch.check();
 
-        watch.repeatedUpTo(new LogPosition(7, 5));
+        watch.repeatedUpTo(new LogPosition(7, 5), Optional.empty());
 
         assertThat(watch.check()).map(Seek::logEnd).contains(new LogPosition(7, 5));
     }
