@@ -11,12 +11,14 @@ import io.ackrecovery.pulsar.logs.BrokerLogs;
 import io.ackrecovery.pulsar.logs.LoadRequest;
 import io.ackrecovery.pulsar.logs.LoadRequest.LogOpener;
 import io.ackrecovery.pulsar.logs.LoadRequest.OpenLog;
+import io.ackrecovery.pulsar.logs.LogCloser;
 import io.ackrecovery.pulsar.logs.TxnIds;
 import io.ackrecovery.pulsar.runtime.BrokerSupervision;
 import io.ackrecovery.store.LogRecovery;
 import io.ackrecovery.store.TransactionRecovery;
 import io.ackrecovery.store.record.TxnId;
 import io.ackrecovery.supervisor.policy.Causes;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -235,6 +237,7 @@ final class CoordinatorLoadRequest implements LoadRequest {
         private final LogParts parts;
         private final CompletableFuture<LogPosition> firstBatch = new CompletableFuture<>();
         private final AtomicReference<CompletableFuture<Void>> closed = new AtomicReference<>();
+        private volatile boolean hasStore;
 
         OpenCoordinatorLog(LogParts parts) {
             this.parts = parts;
@@ -242,6 +245,7 @@ final class CoordinatorLoadRequest implements LoadRequest {
 
         @Override
         public void provideStore() {
+            hasStore = true;
             store.open(parts, CoordinatorLoadRequest.this).whenComplete((ready, failure) -> {
                 if (failure == null) {
                     answer.complete(ready);
@@ -270,18 +274,22 @@ final class CoordinatorLoadRequest implements LoadRequest {
         public CompletableFuture<Void> close() {
             CompletableFuture<Void> done = new CompletableFuture<>();
             if (closed.compareAndSet(null, done)) {
-                Stages.withTimeout(
-                                supervision.settings().store().closeTimeout(),
-                                Stages.call(store::release),
-                                TimeoutException::new)
-                        .whenComplete((none, failure) -> {
-                            if (failure != null) {
-                                LOG.warn("Failed to close log {}: {}", log, Causes.text(failure));
-                            }
-                            done.complete(null);
-                        });
+                release().whenComplete((none, failure) -> {
+                    if (failure != null) {
+                        LOG.warn("Failed to close log {}: {}", log, Causes.text(failure));
+                    }
+                    done.complete(null);
+                });
             }
             return closed.get().copy();
+        }
+
+        /** A log that was opened too late has no store: that of the load belongs to another attempt. */
+        private CompletableFuture<Void> release() {
+            Duration timeout = supervision.settings().store().closeTimeout();
+            return hasStore
+                    ? Stages.withTimeout(timeout, Stages.call(store::release), TimeoutException::new)
+                    : new LogCloser(parts, timeout).close(() -> CompletableFuture.completedFuture(null));
         }
     }
 }

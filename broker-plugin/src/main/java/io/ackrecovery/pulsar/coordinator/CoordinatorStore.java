@@ -122,6 +122,10 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
             if (getManagedLedger() != opened.managedLedger()) {
                 throw new IllegalStateException("the log was closed while it was opened");
             }
+            // Only the generator with which the log was opened learns the last transaction number.
+            if (getManagedLedger().getManagedLedgerInterceptor() != ids) {
+                throw new IllegalStateException("the log was still open from an earlier load");
+            }
             return store.init(tracker);
         });
     }

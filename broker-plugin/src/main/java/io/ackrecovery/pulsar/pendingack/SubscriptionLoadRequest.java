@@ -13,6 +13,7 @@ import io.ackrecovery.pulsar.logs.HandleExceptions;
 import io.ackrecovery.pulsar.logs.LoadRequest;
 import io.ackrecovery.pulsar.logs.LoadRequest.LogOpener;
 import io.ackrecovery.pulsar.logs.LoadRequest.OpenLog;
+import io.ackrecovery.pulsar.logs.LogCloser;
 import io.ackrecovery.pulsar.logs.TopicLog;
 import io.ackrecovery.pulsar.runtime.BrokerSettings;
 import io.ackrecovery.pulsar.runtime.BrokerSupervision;

@@ -1,4 +1,4 @@
-package io.ackrecovery.pulsar.pendingack;
+package io.ackrecovery.pulsar.logs;
 
 import io.ackrecovery.log.bookkeeper.LogParts;
 import io.ackrecovery.log.bookkeeper.Stages;
@@ -16,16 +16,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Closes a pending-ack log. Pulsar's own store gives up at the first step that fails, and waits without a limit.
+ * Closes a log. Pulsar's own store gives up at the first step that fails, and waits without a limit.
  *
  * @param timeout for each step
  */
-record LogCloser(LogParts parts, Duration timeout) {
+public record LogCloser(LogParts parts, Duration timeout) {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogCloser.class);
 
     /** Closes the cursor, the managed ledger and the writer in this order. Never fails. */
-    CompletableFuture<Void> close(Supplier<CompletableFuture<Void>> closeWriter) {
+    public CompletableFuture<Void> close(Supplier<CompletableFuture<Void>> closeWriter) {
         return step("cursor", this::closeCursor)
                 .thenCompose(none -> step(
                         "managed ledger",
