@@ -5,6 +5,7 @@ import static net.bytebuddy.matcher.ElementMatchers.named;
 import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
 import static net.bytebuddy.matcher.ElementMatchers.takesNoArguments;
 
+import java.util.Properties;
 import net.bytebuddy.agent.ByteBuddyAgent;
 import net.bytebuddy.agent.builder.AgentBuilder;
 import net.bytebuddy.asm.Advice;
@@ -32,6 +33,7 @@ final class ProviderOverride {
                                 "getTransactionPendingAckStoreProviderClassName",
                                 "getTransactionMetadataStoreProviderClassName",
                                 "getTransactionBufferProviderClassName")))
+                .transform(add(LogRefusals.class, named("getProperties")))
                 .type(named("org.apache.pulsar.client.impl.transaction.TransactionBuilderImpl"))
                 .transform(add(LongerTimeout.class, named("withTransactionTimeout")))
                 .type(named("org.apache.pulsar.client.impl.ConsumerImpl"))
@@ -53,6 +55,14 @@ final class ProviderOverride {
         @Advice.OnMethodExit
         static void exit(@Advice.Return(readOnly = false) String provider) {
             provider = PluginUse.PROVIDERS.getOrDefault(provider, provider);
+        }
+    }
+
+    /** {@code cumulativePendingAckReplayTest} counts on a record for each refused acknowledgement. */
+    private static final class LogRefusals {
+        @Advice.OnMethodExit
+        static void exit(@Advice.Return Properties properties) {
+            properties.put("ackRecoveryBrokerDisabledGuards", "logged-refusal");
         }
     }
 
