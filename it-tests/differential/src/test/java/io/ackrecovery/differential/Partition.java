@@ -129,11 +129,24 @@ final class Partition {
         loadedTopics().skipAllMessages(name, SUBSCRIPTION);
     }
 
+    /** Pulsar's search for the position ends early if all later entries are acknowledged, so this asks again. */
     void expireUpTo(int message) throws Exception {
         Topics topics = loadedTopics();
-        if (!isMarkDeleted(message)) {
+        while (!isMarkDeleted(message)) {
+            var before = internals().markDeletePosition();
+            Wait.until("the expiry has begun", () -> beginExpiry(topics, message));
+            Wait.until(
+                    "messages have expired",
+                    () -> internals().markDeletePosition().compareTo(before) > 0);
+        }
+    }
+
+    private boolean beginExpiry(Topics topics, int message) throws PulsarAdminException {
+        try {
             topics.expireMessages(name, SUBSCRIPTION, messageId(message), false);
-            Wait.until("the messages have expired", () -> isMarkDeleted(message));
+            return true;
+        } catch (PulsarAdminException.ConflictException stillRunning) {
+            return false;
         }
     }
 
