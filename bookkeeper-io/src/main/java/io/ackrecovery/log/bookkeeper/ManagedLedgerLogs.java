@@ -9,6 +9,7 @@ import io.ackrecovery.log.bookkeeper.ReadOnlyLogs.Rest;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -81,7 +82,7 @@ public final class ManagedLedgerLogs implements PendingAckLogs {
     @Override
     public CompletionStage<PendingAckLog> open(String name, Set<Long> abandoned) {
         Set<Long> ledgersToSkip = Set.copyOf(abandoned);
-        return open(name, ledgersToSkip, parts -> ManagedLedgerLog.owning(parts, ledgersToSkip));
+        return open(name, ledgersToSkip, () -> true, parts -> ManagedLedgerLog.owning(parts, ledgersToSkip));
     }
 
     /**
@@ -89,7 +90,17 @@ public final class ManagedLedgerLogs implements PendingAckLogs {
      * ManagedLedgerLog#over} creates a log from them.
      */
     public CompletableFuture<LogParts> openParts(String name, Set<Long> abandoned) {
-        return open(name, Set.copyOf(abandoned), parts -> parts);
+        return openParts(name, abandoned, () -> true);
+    }
+
+    /**
+     * Like {@link #openParts(String, Set)}, for a caller that may give up while the last ledger is checked.
+     *
+     * @param mayOpen asked at most once, right before the previous owner is fenced; false fails the call with {@link
+     *     LogUnavailable}
+     */
+    public CompletableFuture<LogParts> openParts(String name, Set<Long> abandoned, BooleanSupplier mayOpen) {
+        return open(name, Set.copyOf(abandoned), mayOpen, parts -> parts);
     }
 
     /**
@@ -125,14 +136,22 @@ public final class ManagedLedgerLogs implements PendingAckLogs {
                                 rest.last().ledgerId(), rest.last().entryId() - 1));
     }
 
-    private <T> CompletableFuture<T> open(String name, Set<Long> abandoned, Function<LogParts, T> convert) {
+    private <T> CompletableFuture<T> open(
+            String name, Set<Long> abandoned, BooleanSupplier mayOpen, Function<LogParts, T> convert) {
         CompletableFuture<T> opened = Stages.call(() -> CompletableFuture.completedFuture(config(name)))
                 .thenCompose(config -> new LastLedgerCheck(new StoredMetadata(factory.getMetaStore(), client, config))
                         .check(name, abandoned)
-                        .thenCompose(ok -> Callbacks.open(factory, name, config, () -> isOwned(name))))
+                        .thenCompose(ok -> mayOpen.getAsBoolean()
+                                ? Callbacks.open(factory, name, config, () -> isOwned(name))
+                                : CompletableFuture.failedFuture(superseded(name))))
                 .thenCompose(managedLedger -> openCursor(managedLedger, convert))
                 .exceptionallyCompose(failure -> checkBadVersion(name, failure));
         return Stages.classified(opened, FailureContext.of(name, "open"));
+    }
+
+    private static LogUnavailable superseded(String name) {
+        return new LogUnavailable(
+                "log " + name + ": cannot open: another attempt is still running, or the load has ended", null);
     }
 
     /** False in case of doubt. Must not fail, because the managed ledger would then wait forever. */

@@ -61,6 +61,9 @@ final class CoordinatorLoadRequest implements LoadRequest {
     private final Supplier<CompletableFuture<TransactionMetadataStore>> stock;
     private final String log;
     private final CompletableFuture<TransactionMetadataStore> answer = new CompletableFuture<>();
+    /** The attempt that is opening the managed ledger, or has opened it. */
+    private final AtomicReference<Object> opening = new AtomicReference<>();
+
     private volatile Exception notOwned;
 
     /** @param stock creates the store with Pulsar's own provider, for logs that are not in BookKeeper */
@@ -128,10 +131,21 @@ final class CoordinatorLoadRequest implements LoadRequest {
                             name -> config,
                             supervision.batches(),
                             () -> confirmOwner().thenApply(owned -> true));
-                    return Optional.of(
-                            abandoned -> logs.openParts(log, abandoned).thenApply(OpenCoordinatorLog::new));
+                    return Optional.of(abandoned -> open(logs, abandoned));
                 })
                 : CompletableFuture.completedFuture(Optional.empty());
+    }
+
+    /** One managed ledger at a time: each sets the store's transaction number as it opens, however late that is. */
+    private CompletionStage<OpenLog> open(ManagedLedgerLogs logs, Set<Long> abandoned) {
+        Object attempt = new Object();
+        return logs.openParts(log, abandoned, () -> !answer.isDone() && opening.compareAndSet(null, attempt))
+                .whenComplete((parts, failure) -> {
+                    if (failure != null) {
+                        opening.compareAndSet(attempt, null);
+                    }
+                })
+                .thenApply(OpenCoordinatorLog::new);
     }
 
     @Override
@@ -284,7 +298,7 @@ final class CoordinatorLoadRequest implements LoadRequest {
             return closed.get().copy();
         }
 
-        /** A log that was opened too late has no store: that of the load belongs to another attempt. */
+        /** A log that was opened too late has no store that would close it. */
         private CompletableFuture<Void> release() {
             Duration timeout = supervision.settings().store().closeTimeout();
             return hasStore

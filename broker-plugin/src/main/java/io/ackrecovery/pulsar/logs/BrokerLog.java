@@ -211,6 +211,13 @@ public abstract class BrokerLog extends ExtensibleBehavior<BrokerLog.Command> {
 
         @Override
         Behavior<Command> onMessage(Command message) {
+            if (message instanceof Opened late
+                    && late.log() != null
+                    && log != null
+                    && late.log().isSameAs(log)) {
+                refuse(setup.log(), late.open());
+                return this;
+            }
             return message instanceof Unload unload && unload.load() == load
                     ? unload().thenComplete(unload.unloaded())
                     : super.onMessage(message);

@@ -33,10 +33,6 @@ final class Loaded extends BrokerLog.WithRecovery {
             Stages.forward(Stages.call(() -> load.end(end.transaction(), end.commit())), end.answer());
             return this;
         }
-        if (message instanceof Opened late && late.log() != null && late.log().isSameAs(log)) {
-            refuse(setup.log(), late.open());
-            return this;
-        }
         if (!(message instanceof Check)) {
             return super.onMessage(message);
         }

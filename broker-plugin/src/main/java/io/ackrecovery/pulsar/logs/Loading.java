@@ -91,7 +91,7 @@ final class Loading extends BrokerLog.WithRecovery {
             open.answer().completeExceptionally(ownershipFailure(confirmed.failure()));
         } else if (log == null) {
             pendingOpens++;
-            setup.pipe(
+            setup.pipeThroughParent(
                     () -> opener.open(open.abandoned()), (opened, failure) -> new Opened(load, open, opened, failure));
         }
         return this;

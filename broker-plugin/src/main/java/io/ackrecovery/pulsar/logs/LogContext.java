@@ -81,6 +81,13 @@ public final class LogContext {
         Stages.call(call).whenComplete((value, failure) -> self.tell(toMessage.apply(value, Causes.unwrap(failure))));
     }
 
+    /** Like {@link #pipe}, for a result that must be {@linkplain BrokerLog#refuse refused} if this actor has ended. */
+    <T> void pipeThroughParent(Supplier<CompletionStage<T>> call, BiFunction<T, Throwable, Command> toMessage) {
+        Stages.call(call)
+                .handle((value, failure) -> toMessage.apply(value, Causes.unwrap(failure)))
+                .thenAccept(message -> shared.parent().tell(new BrokerLogs.ToLog(log, message)));
+    }
+
     void startTimer(TimerKey key, Duration delay) {
         timers.startSingleTimer(key, new TimerExpired(key), delay);
     }

@@ -101,9 +101,13 @@ final class SubscriptionLoadRequest implements LoadRequest {
     @Override
     public CompletionStage<Optional<LogOpener>> prepare() {
         return log.logs(recovery.settings(), recovery.batches())
-                .thenApply(found -> found.map(logs -> abandoned -> logs.openParts(log(), abandoned)
+                .thenApply(found -> found.map(logs -> abandoned -> logs.openParts(log(), abandoned, this::awaitsLog)
                         .thenCompose(this::claim)
                         .thenApply(OpenPendingAckLog::new)));
+    }
+
+    private boolean awaitsLog() {
+        return !answer.isDone() && closedReason().isEmpty();
     }
 
     /** Never fails: the managed ledger keeps the claim and stores it with its next change. */

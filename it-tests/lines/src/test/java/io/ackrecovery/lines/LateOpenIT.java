@@ -7,9 +7,11 @@ import io.ackrecovery.it.support.Coordinators;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.SharedCluster;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -18,12 +20,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The first attempt to open a log times out, the second succeeds, and then the first goes on. */
+/** An attempt to open a log times out, others follow, and then the first goes on. */
 @Tag("long")
 @ExtendWith(SharedCluster.class)
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 class LateOpenIT {
 
+    private static final int LOOKUP_OF_CHECK = 1;
+    private static final int LOOKUP_OF_MANAGED_LEDGER = 2;
     private static final CompletableFuture<Void> ANSWERED = CompletableFuture.completedFuture(null);
 
     @AutoClose
@@ -31,11 +35,15 @@ class LateOpenIT {
 
     private static Coordinators coordinators;
 
-    private final CompletableFuture<Void> firstLookup = new CompletableFuture<>();
+    private final CompletableFuture<Void> slowLookup = new CompletableFuture<>();
 
     @BeforeAll
     static void start(BrokerCluster cluster) throws Exception {
-        broker = cluster.run(BrokerCluster.OURS, conf -> conf.getProperties().put("ackRecoveryStoreOpenTimeout", "2s"));
+        broker = cluster.run(BrokerCluster.OURS, conf -> {
+            conf.getProperties().put("ackRecoveryStoreOpenTimeout", "1s");
+            // After this time, the factory starts a second managed ledger beside one that is still opening.
+            conf.setManagedLedgerMetadataOperationsTimeoutSeconds(2);
+        });
         coordinators = Coordinators.of(broker.broker());
     }
 
@@ -45,15 +53,15 @@ class LateOpenIT {
         loadAtSecondAttempt(id);
         var log = coordinators.managedLedger(id);
 
-        firstLookup.complete(null);
+        slowLookup.complete(null);
         coordinators.beginMany(id, 100);
 
         assertThat(coordinators.managedLedger(id)).isSameAs(log);
     }
 
-    /** A log that stayed open would not tell the next coordinator which numbers were assigned. */
+    /** That would fence the next owner. */
     @Test
-    void aLogThatOpensAfterTheUnloadIsClosed() throws Exception {
+    void aLogIsNotOpenedAfterItsUnload() throws Exception {
         long id = 712;
         loadAtSecondAttempt(id);
         TxnID last = coordinators.begin(id);
@@ -61,21 +69,57 @@ class LateOpenIT {
         coordinators.unload(id);
         long ledgers = broker.tap().createdForEntries(Coordinators.log(id));
 
-        firstLookup.complete(null);
-        Pause.until(() -> broker.tap().createdForEntries(Coordinators.log(id)) > ledgers);
-        coordinators.loadEventually(id);
+        slowLookup.complete(null);
+        // Takes longer than the rest of the late attempt.
+        writeAndUnload(713);
 
+        assertThat(broker.tap().createdForEntries(Coordinators.log(id))).isEqualTo(ledgers);
+        coordinators.load(id);
         assertThat(coordinators.begin(id).getLeastSigBits()).isGreaterThan(last.getLeastSigBits());
     }
 
-    private void loadAtSecondAttempt(long id) throws Exception {
-        coordinators.load(id);
-        coordinators.begin(id);
-        long last = coordinators.ledgers(id).get(0);
-        coordinators.unload(id);
-        AtomicBoolean asked = new AtomicBoolean();
-        broker.tap()
-                .gate(ledger -> ANSWERED, ledger -> ledger == last && !asked.getAndSet(true) ? firstLookup : ANSWERED);
+    @Test
+    void aManagedLedgerThatOpensSlowlyRewindsNoTransactionNumbers() throws Exception {
+        long id = 714;
+        AtomicInteger lookups = holdLookup(writeAndUnload(id), LOOKUP_OF_MANAGED_LEDGER);
+        CompletableFuture<Void> loaded = coordinators.connect(id);
+        // Until further attempts have loaded the coordinator, or have failed several times.
+        Pause.until(() -> loaded.isDone() || lookups.get() > 6);
+        List<TxnID> begun = new ArrayList<>();
+        if (loaded.isDone()) {
+            begun.add(coordinators.begin(id));
+        }
+
+        slowLookup.complete(null);
         coordinators.loadEventually(id);
+        for (int i = 0; i < 100; i++) {
+            begun.add(coordinators.begin(id));
+        }
+
+        assertThat(begun).doesNotHaveDuplicates();
+    }
+
+    private void loadAtSecondAttempt(long id) throws Exception {
+        holdLookup(writeAndUnload(id), LOOKUP_OF_CHECK);
+        coordinators.loadEventually(id);
+    }
+
+    /** Returns the only ledger of the log. */
+    private static long writeAndUnload(long id) throws Exception {
+        coordinators.loadEventually(id);
+        coordinators.begin(id);
+        long ledger = coordinators.ledgers(id).get(0);
+        coordinators.unload(id);
+        return ledger;
+    }
+
+    /** Returns the count of all lookups of the ledger. */
+    private AtomicInteger holdLookup(long slow, int number) {
+        AtomicInteger lookups = new AtomicInteger();
+        broker.tap()
+                .gate(
+                        ledger -> ANSWERED,
+                        ledger -> ledger == slow && lookups.incrementAndGet() == number ? slowLookup : ANSWERED);
+        return lookups;
     }
 }
