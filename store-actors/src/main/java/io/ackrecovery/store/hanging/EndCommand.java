@@ -22,8 +22,10 @@ public final class EndCommand {
     public static String of(TxnId transaction, Decision decision, Collection<String> topics, boolean giveUp) {
         String names =
                 topics.stream().distinct().sorted().map(EndCommand::encoded).collect(Collectors.joining(","));
+        // Without --topics, --give-up and --yes, a transaction in doubt ends at once instead of being shown.
+        String noTopics = giveUp ? "" : " --topics ''";
         return "pulsar-admin ack-recovery end-transaction --transaction '" + transaction + "'"
-                + (names.isEmpty() ? "" : " --topics " + names)
+                + (names.isEmpty() ? noTopics : " --topics " + names)
                 + " --" + decision
                 + (giveUp ? " --give-up" : "")
                 + " --yes";

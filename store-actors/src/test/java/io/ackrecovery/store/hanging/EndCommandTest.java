@@ -21,5 +21,7 @@ class EndCommandTest {
     void needsNoTopic() {
         assertThat(EndCommand.of(new TxnId(0, 2), Decision.ABORT, List.of(), true))
                 .endsWith("--transaction '(0,2)' --abort --give-up --yes");
+        assertThat(EndCommand.of(new TxnId(0, 2), Decision.ABORT, List.of(), false))
+                .endsWith("--transaction '(0,2)' --topics '' --abort --yes");
     }
 }
