@@ -185,3 +185,20 @@ tests:
             exp_annotations:
               summary: "A log on b could not be trimmed for 1d 0h 1m 0s"
               runbook: docs/operations.md#ackrecoverylognottrimmed
+  - name: transactions that hang for ten minutes, and one that ends by itself
+    interval: 1m
+    input_series:
+      - series: 'ack_recovery_hanging_transactions{instance="b"}'
+        values: '0 2x9 0x5'
+      - series: 'ack_recovery_hanging_transactions{instance="c"}'
+        values: '0x3 1x3 0x8'
+    alert_rule_test:
+      - {alertname: AckRecoveryHangingTransactions, eval_time: 5m, exp_alerts: []}
+      - alertname: AckRecoveryHangingTransactions
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {instance: b, severity: critical}
+            exp_annotations:
+              summary: "2 transactions hang on b; consumers may get nothing"
+              runbook: docs/operations.md#ackrecoveryhangingtransactions
+      - {alertname: AckRecoveryHangingTransactions, eval_time: 12m, exp_alerts: []}

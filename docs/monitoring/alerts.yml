@@ -90,3 +90,11 @@ groups:
         annotations:
           summary: "A log on {{ $labels.instance }} could not be trimmed for {{ $value | humanizeDuration }}"
           runbook: docs/operations.md#ackrecoverylognottrimmed
+      - alert: AckRecoveryHangingTransactions
+        expr: max by (instance) (ack_recovery_hanging_transactions) > 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $value }} transactions hang on {{ $labels.instance }}; consumers may get nothing"
+          runbook: docs/operations.md#ackrecoveryhangingtransactions

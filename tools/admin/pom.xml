@@ -16,6 +16,12 @@
 
   <dependencies>
     <dependency>
+      <groupId>org.jspecify</groupId>
+      <artifactId>jspecify</artifactId>
+      <version>${jspecify.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <groupId>io.ackrecovery</groupId>
       <artifactId>ack-recovery-supervisor</artifactId>
     </dependency>

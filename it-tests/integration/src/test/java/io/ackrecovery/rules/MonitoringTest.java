@@ -9,6 +9,8 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import io.ackrecovery.admin.ActiveMetric;
 import io.ackrecovery.admin.PrometheusText;
 import io.ackrecovery.admin.RecoveryMetrics;
+import io.ackrecovery.admin.hanging.HangingMetrics;
+import io.ackrecovery.admin.hanging.HangingReport;
 import io.ackrecovery.supervisor.policy.Verdict;
 import io.ackrecovery.supervisor.status.Gap;
 import io.ackrecovery.supervisor.status.Outcome;
@@ -101,7 +103,7 @@ class MonitoringTest {
                 .map(found -> found.group(1).replaceFirst("_(bucket|sum|count)$", ""))
                 .collect(Collectors.toCollection(TreeSet::new));
         assertThat(families)
-                .hasSize(12)
+                .hasSize(14)
                 .allSatisfy(family -> assertThat(dashboard).contains(family));
     }
 
@@ -138,6 +140,7 @@ class MonitoringTest {
         try (PrometheusText text = new PrometheusText()) {
             RecoveryMetrics metrics = RecoveryMetrics.create(text.meter());
             ActiveMetric.register(text.meter(), () -> true);
+            HangingMetrics.register(text.meter(), () -> HangingReport.EMPTY);
             metrics.phaseChanged("a", null, RecoveryPhase.OPENING);
             metrics.attemptBegan("a", 1);
             metrics.attemptFailed(

@@ -2,6 +2,7 @@ package io.ackrecovery.admin.http;
 
 import io.ackrecovery.admin.AdminContext;
 import io.ackrecovery.admin.AdminSettings;
+import io.ackrecovery.admin.hanging.HangingTransactions;
 import io.ackrecovery.admin.recoveries.Caller;
 import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.admin.recoveries.Request;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.Function;
@@ -46,6 +48,16 @@ public final class AdminServlet extends GenericServlet {
             AdminContext operations,
             String base,
             Function<HttpServletRequest, Caller> callers) {
+        this(settings, operations, Optional.empty(), base, callers);
+    }
+
+    /** With the hanging transactions of a broker. */
+    public AdminServlet(
+            AdminSettings settings,
+            AdminContext operations,
+            Optional<HangingTransactions> hanging,
+            String base,
+            Function<HttpServletRequest, Caller> callers) {
         this.settings = settings;
         this.base = base;
         this.callers = callers;
@@ -59,7 +71,7 @@ public final class AdminServlet extends GenericServlet {
                 new ThreadPoolExecutor.DiscardPolicy());
         timer.setRemoveOnCancelPolicy(true);
         this.exchanges = new Exchanges(settings.maxRequests());
-        this.api = new Api(settings, operations, new EventHub(settings, operations, timer));
+        this.api = new Api(settings, operations, hanging, new EventHub(settings, operations, timer));
     }
 
     @Override

@@ -2,26 +2,43 @@ package io.ackrecovery.admin.http;
 
 import io.ackrecovery.admin.AdminContext;
 import io.ackrecovery.admin.AdminSettings;
+import io.ackrecovery.admin.hanging.HangingTransactions;
 import io.ackrecovery.admin.recoveries.Answer;
 import io.ackrecovery.admin.recoveries.Caller.Need;
 import io.ackrecovery.admin.recoveries.CommandAudit;
+import io.ackrecovery.admin.recoveries.HangingRequests;
 import io.ackrecovery.admin.recoveries.LegacyApi;
 import io.ackrecovery.admin.recoveries.LocalRecoveries;
 import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.admin.recoveries.Request;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Routes requests to their endpoints after checking access, and turns every failure into an answer. */
 final class Api {
     private final List<Route> routes;
+    private final Duration answerTimeout;
+    private final Duration transactionTimeout;
     private final LegacyApi legacy = new LegacyApi();
 
-    /** Also begins to answer the requests of other nodes. */
     Api(AdminSettings settings, AdminContext operations, EventHub events) {
+        this(settings, operations, Optional.empty(), events);
+    }
+
+    /** Also begins to answer the requests of other nodes. */
+    Api(AdminSettings settings, AdminContext operations, Optional<HangingTransactions> hanging, EventHub events) {
         operations.peers().ifPresent(others -> others.answer(new LocalRecoveries(operations)::answerNode));
-        routes = Routes.of(settings, operations, events);
+        routes = Routes.of(settings, operations, new HangingRequests(hanging), events);
+        answerTimeout = settings.answerTimeout();
+        transactionTimeout = hanging.map(HangingTransactions::timeout).orElse(answerTimeout);
+    }
+
+    /** A command for a transaction loads topics and reads logs, which takes longer than an answer of the supervisor. */
+    Duration timeout(Request request) {
+        return String.join("/", request.path()).startsWith(Routes.TRANSACTIONS) ? transactionTimeout : answerTimeout;
     }
 
     /** Never throws; the stage never fails. */

@@ -88,8 +88,9 @@ final class Exchange implements ReadListener, EventHub.Watcher {
     @Override
     public void onAllDataRead() {
         exchanges.answering(this);
-        startDeadline(settings.answerTimeout(), () -> respond(Answer.TIMED_OUT));
-        api.answer(request.apply(body.toByteArray())).thenAccept(this::respond);
+        Request complete = request.apply(body.toByteArray());
+        startDeadline(api.timeout(complete), () -> respond(Answer.TIMED_OUT));
+        api.answer(complete).thenAccept(this::respond);
     }
 
     @Override

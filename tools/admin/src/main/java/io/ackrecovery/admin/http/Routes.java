@@ -8,6 +8,7 @@ import io.ackrecovery.admin.http.Route.Endpoint;
 import io.ackrecovery.admin.recoveries.Answer;
 import io.ackrecovery.admin.recoveries.Caller.Need;
 import io.ackrecovery.admin.recoveries.ClusterRequests;
+import io.ackrecovery.admin.recoveries.HangingRequests;
 import io.ackrecovery.admin.recoveries.RecoveryRequest.Type;
 import io.ackrecovery.admin.recoveries.RecoveryRequests;
 import io.ackrecovery.admin.recoveries.Request;
@@ -20,6 +21,8 @@ import java.util.concurrent.CompletionStage;
 
 /** All routes of the server; openapi.json describes them. */
 final class Routes {
+    static final String TRANSACTIONS = "api/v1/transactions/";
+
     private static final Answer NO_METRICS =
             Answer.error(404, "this node does not serve metrics; use the metrics exporter of the broker");
 
@@ -31,6 +34,7 @@ final class Routes {
             entry("assets/dashboard.js", Content.SCRIPT),
             entry("assets/feed.js", Content.SCRIPT),
             entry("assets/format.js", Content.SCRIPT),
+            entry("assets/hanging.js", Content.SCRIPT),
             entry("assets/history.js", Content.SCRIPT),
             entry("assets/nodes.js", Content.SCRIPT),
             entry("assets/recoveries.js", Content.SCRIPT),
@@ -42,7 +46,7 @@ final class Routes {
 
     private Routes() {}
 
-    static List<Route> of(AdminSettings settings, AdminContext operations, EventHub events) {
+    static List<Route> of(AdminSettings settings, AdminContext operations, HangingRequests hanging, EventHub events) {
         RecoveryRequests recoveries = new RecoveryRequests(operations, settings);
         Recoveries supervised = operations.recoveries();
         List<Route> routes = new ArrayList<>();
@@ -65,6 +69,11 @@ final class Routes {
         routes.add(command("api/v1/recoveries/{id}/commit", about("transaction", recoveries, Type.commit)));
         routes.add(command("api/v1/recoveries/{id}/abort", about("transaction", recoveries, Type.abort)));
         routes.add(command("api/v1/recoveries/{id}/close", only(recoveries, Type.close)));
+        routes.add(read("api/v1/hanging", (request, none) -> hanging.list(request)));
+        routes.add(read("api/v1/brokers", (request, none) -> hanging.brokers(request)));
+        routes.add(command(TRANSACTIONS + "{id}/preview", hanging::preview));
+        routes.add(command(TRANSACTIONS + "{id}/commit", (request, id) -> hanging.end(request, id, true)));
+        routes.add(command(TRANSACTIONS + "{id}/abort", (request, id) -> hanging.end(request, id, false)));
         return List.copyOf(routes);
     }
 

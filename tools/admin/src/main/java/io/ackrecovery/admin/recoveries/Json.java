@@ -63,7 +63,7 @@ public final class Json {
         return field.textValue();
     }
 
-    private static JsonNode object(byte[] body) {
+    static JsonNode object(byte[] body) {
         try {
             return MAPPER.readTree(body);
         } catch (IOException malformed) {

@@ -11,6 +11,7 @@ import io.ackrecovery.admin.SubscriptionNames;
 import io.ackrecovery.admin.TestNode;
 import io.ackrecovery.admin.TestRequests;
 import io.ackrecovery.admin.recoveries.Answer;
+import io.ackrecovery.admin.recoveries.HangingRequests;
 import io.ackrecovery.admin.recoveries.Json;
 import io.ackrecovery.supervisor.status.LossPreviews;
 import java.nio.charset.StandardCharsets;
@@ -27,7 +28,8 @@ import org.junit.jupiter.api.Test;
 class RoutesTest {
     private static final Pattern LINK = Pattern.compile("(?:href|src)=\"([^\"]+)\"|from \"\\./([^\"]+)\"");
     private final AdminContext operations = TestNode.of(new ScriptedRecoveries());
-    private final List<Route> routes = Routes.of(Settings.read(""), operations, null);
+    private final List<Route> routes =
+            Routes.of(Settings.read(""), operations, new HangingRequests(Optional.empty()), null);
 
     @Test
     void describesEveryPath() {

@@ -3,6 +3,7 @@
 import {Details} from "./details.js";
 import {Feed} from "./feed.js";
 import {fullName, number, PHASES, plural, span} from "./format.js";
+import {watchHanging} from "./hanging.js";
 import {showHistoryOnClick} from "./history.js";
 import {Nodes} from "./nodes.js";
 import {Recoveries} from "./recoveries.js";
@@ -216,3 +217,4 @@ setInterval(() => {
 }, 1000);
 feed.run();
 nodes.run();
+watchHanging(access);

@@ -1,0 +1,16 @@
+package io.ackrecovery.admin.hanging;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** What one broker knows of a transaction before it is ended, as JSON; openapi.json explains the fields. */
+public record EndPreview(
+        String broker,
+        String transaction,
+        String coordinator,
+        @Nullable String decision,
+        List<Participant> participants,
+        List<String> examinedTopics,
+        List<String> missingTopics,
+        List<Participant> notRecovered,
+        List<String> notes) {}

@@ -1,0 +1,39 @@
+package io.ackrecovery.admin.hanging;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one broker has found, as JSON; openapi.json explains the fields.
+ *
+ * @param off why there is no check; null if there is one
+ * @param count also of those that the list omits
+ * @param transactions the oldest first
+ */
+public record HangingReport(
+        @Nullable String off,
+        @Nullable String checkedAt,
+        int count,
+        List<Hanging> transactions,
+        List<NotKnown> notKnown,
+        boolean incomplete) {
+
+    /** Before the first check. */
+    public static final HangingReport EMPTY = new HangingReport(null, null, 0, List.of(), List.of(), false);
+
+    /** A transaction that two looks have found hanging. */
+    public record Hanging(
+            String transaction,
+            String kind,
+            long ageInMillis,
+            @Nullable String decision,
+            List<Participant> participants,
+            List<String> commands) {}
+
+    /** Old transactions about which their coordinator gave no answer. */
+    public record NotKnown(long coordinator, int transactions, String reason) {}
+
+    public static HangingReport withoutCheck(String reason) {
+        return new HangingReport(reason, null, 0, List.of(), List.of(), false);
+    }
+}

@@ -1,0 +1,40 @@
+package io.ackrecovery.admin.hanging;
+
+import io.ackrecovery.admin.recoveries.Caller;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The hanging transactions of one broker. No method blocks. One that refuses a request throws or fails with a {@link
+ * io.ackrecovery.admin.recoveries.Refusal}.
+ */
+public interface HangingTransactions {
+
+    /** The result of the last periodic check. */
+    HangingReport report();
+
+    /** The id of this broker. */
+    String broker();
+
+    /** The ids of all running brokers of the Pulsar cluster. */
+    CompletionStage<List<String>> brokers();
+
+    /** Where this caller finds the API of another broker: the URL before {@code /api/v1}. */
+    CompletionStage<String> locate(String broker, Caller caller);
+
+    /** Loads the transaction's coordinator, and those of the topics that this broker owns. Ends nothing. */
+    CompletionStage<EndPreview> preview(String transaction, List<String> topics);
+
+    /**
+     * Ends the transaction on this broker and, if its coordinator is here, in the participants that the coordinator
+     * knows. Durable on success; may be repeated after any result.
+     *
+     * @param giveUp whether the coordinator may end it without the participants that were deleted
+     * @return the state before
+     */
+    CompletionStage<EndPreview> end(String transaction, List<String> topics, boolean commit, boolean giveUp);
+
+    /** How long a preview or an end may take. */
+    Duration timeout();
+}

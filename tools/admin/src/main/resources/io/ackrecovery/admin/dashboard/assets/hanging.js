@@ -1,0 +1,65 @@
+// The hanging transactions of this broker, with the commands that end them.
+
+import {plural, span, topicName} from "./format.js";
+import {request} from "./requests.js";
+
+const POLL_MILLIS = 5_000;
+
+const KINDS = {
+  unknown_to_coordinator: "is unknown to its coordinator",
+  overdue: "is open after its timeout",
+  stuck_committing: "is stuck while committing",
+  stuck_aborting: "is stuck while aborting",
+};
+
+const byId = (id) => document.getElementById(id);
+
+function element(tag, ...children) {
+  const created = document.createElement(tag);
+  created.append(...children);
+  return created;
+}
+
+function hangingItem({transaction, kind, decision, participants, commands}) {
+  return element("li",
+    element("b", `${transaction} ${KINDS[kind] ?? kind}`), element("span"),
+    ...participants.map((each) =>
+      element("p", `${topicName(each)}${each.subscription === null ? "" : `, subscription ${each.subscription}`}: ${each.state}`)),
+    element("p", decision === null
+      ? "No decision was found. Check in the application whether it was committed, then run one of these. Omit --yes for a preview."
+      : `It must ${decision}. Omit --yes for a preview.`),
+    ...commands.map((command) => element("code", command)));
+}
+
+function notes({count, transactions, notKnown, incomplete}) {
+  return [
+    ...(count > transactions.length ? ["Only the oldest are listed."] : []),
+    ...(incomplete ? ["Not all transactions were checked; raise ackRecoveryHangingMaxTransactions."] : []),
+    ...notKnown.map((each) =>
+      `Not known: ${plural(each.transactions, "old transaction", "old transactions")} of coordinator ${each.coordinator}: ${each.reason}.`),
+  ].join(" ");
+}
+
+/** @param access headers() returns the headers of a request */
+export async function watchHanging(access) {
+  let drawn = "";
+  for (;;) {
+    // The feed reports lost connections.
+    const {ok, body} = await request(access, "GET", "api/v1/hanging");
+    if (ok) {
+      byId("hanging").hidden = body.count === 0 && notes(body) === "";
+      byId("hanging-title").textContent = `${plural(body.count, "hanging transaction", "hanging transactions")} on this broker`;
+      byId("hanging-note").textContent = notes(body);
+      // A redraw would drop the selection of a command.
+      const text = JSON.stringify(body.transactions.map((each) => ({...each, ageInMillis: 0})));
+      if (text !== drawn) {
+        drawn = text;
+        byId("hanging-list").replaceChildren(...body.transactions.map(hangingItem));
+      }
+      byId("hanging-list").querySelectorAll("span").forEach((age, index) => {
+        age.textContent = `, open for at least ${span(body.transactions[index].ageInMillis)}`;
+      });
+    }
+    await new Promise((resolve) => setTimeout(resolve, POLL_MILLIS));
+  }
+}

@@ -1,0 +1,62 @@
+package io.ackrecovery.admin.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ackrecovery.admin.Description;
+import io.ackrecovery.admin.ScriptedRecoveries;
+import io.ackrecovery.admin.Settings;
+import io.ackrecovery.admin.TestNode;
+import io.ackrecovery.admin.TestRequests;
+import io.ackrecovery.admin.hanging.EndPreview;
+import io.ackrecovery.admin.hanging.HangingReport;
+import io.ackrecovery.admin.hanging.Participant;
+import io.ackrecovery.admin.recoveries.Answer;
+import io.ackrecovery.admin.recoveries.Request;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class HangingApiTest {
+
+    private static final String ABORT = "api/v1/transactions/(0,1)/abort";
+
+    private final Api node = new Api(Settings.read(""), TestNode.of(new ScriptedRecoveries()), null);
+
+    @Test
+    void describesEveryField() {
+        Description.assertHasFieldsOf("HangingReport", HangingReport.class);
+        Description.assertHasFieldsOf("HangingTransaction", HangingReport.Hanging.class);
+        Description.assertHasFieldsOf("NotKnownTransactions", HangingReport.NotKnown.class);
+        Description.assertHasFieldsOf("Participant", Participant.class);
+        Description.assertHasFieldsOf("EndPreview", EndPreview.class);
+    }
+
+    @Test
+    void aNodeSaysThatItDoesNotCheck() {
+        assertThat(answer(TestRequests.get("api/v1/hanging", "")).body())
+                .isEqualTo(HangingReport.withoutCheck("this node is not a broker"));
+        assertThat(answer(TestRequests.post(ABORT, "{\"topics\": [\"a\"], \"giveUp\": true}"))
+                        .text())
+                .isEqualTo("404 only a broker serves this path");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                " ",
+                "{",
+                "[]",
+                "null",
+                "{\"topics\": \"a\"}",
+                "{\"topics\": [1]}",
+                "{\"giveUp\": 1}",
+                "{\"a\": 1}"
+            })
+    void refusesAMalformedBody(String body) {
+        assertThat(answer(TestRequests.post(ABORT, body)).status()).isEqualTo(400);
+    }
+
+    private Answer answer(Request request) {
+        return node.answer(request).toCompletableFuture().join();
+    }
+}
