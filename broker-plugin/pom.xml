@@ -219,6 +219,7 @@
                 <artifactItem><groupId>org.apache.pulsar</groupId><artifactId>pulsar-broker-common</artifactId><version>${pulsar40.version}</version></artifactItem>
                 <artifactItem><groupId>org.apache.pulsar</groupId><artifactId>pulsar-client-admin-api</artifactId><version>${pulsar40.version}</version></artifactItem>
                 <artifactItem><groupId>org.apache.pulsar</groupId><artifactId>pulsar-client-api</artifactId><version>${pulsar40.version}</version></artifactItem>
+                <artifactItem><groupId>org.apache.pulsar</groupId><artifactId>pulsar-client-original</artifactId><version>${pulsar40.version}</version></artifactItem>
                 <artifactItem><groupId>org.apache.pulsar</groupId><artifactId>pulsar-common</artifactId><version>${pulsar40.version}</version></artifactItem>
                 <artifactItem><groupId>org.apache.pulsar</groupId><artifactId>pulsar-metadata</artifactId><version>${pulsar40.version}</version></artifactItem>
                 <artifactItem><groupId>org.apache.pulsar</groupId><artifactId>pulsar-transaction-coordinator</artifactId><version>${pulsar40.version}</version></artifactItem>
@@ -249,6 +250,7 @@
                 <artifactItem><groupId>org.apache.pulsar</groupId><artifactId>pulsar-broker-common</artifactId><version>${pulsar50.version}</version></artifactItem>
                 <artifactItem><groupId>org.apache.pulsar</groupId><artifactId>pulsar-client-admin-api</artifactId><version>${pulsar50.version}</version></artifactItem>
                 <artifactItem><groupId>org.apache.pulsar</groupId><artifactId>pulsar-client-api</artifactId><version>${pulsar50.version}</version></artifactItem>
+                <artifactItem><groupId>org.apache.pulsar</groupId><artifactId>pulsar-client-original</artifactId><version>${pulsar50.version}</version></artifactItem>
                 <artifactItem><groupId>org.apache.pulsar</groupId><artifactId>pulsar-common</artifactId><version>${pulsar50.version}</version></artifactItem>
                 <artifactItem><groupId>org.apache.pulsar</groupId><artifactId>pulsar-metadata</artifactId><version>${pulsar50.version}</version></artifactItem>
                 <artifactItem><groupId>org.apache.pulsar</groupId><artifactId>pulsar-transaction-coordinator</artifactId><version>${pulsar50.version}</version></artifactItem>

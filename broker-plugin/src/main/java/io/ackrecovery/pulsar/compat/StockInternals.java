@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.bookkeeper.mledger.impl.ManagedLedgerImpl;
 import org.apache.commons.lang3.tuple.Pair;
@@ -67,6 +68,12 @@ public final class StockInternals {
         } catch (IllegalAccessException impossible) {
             throw new IllegalStateException("Cannot set " + Member.MAX_ACK_POSITION, impossible);
         }
+    }
+
+    /** Whether {@link #individualAcks}, {@link #cumulativeAck} and {@link #ongoingTransactions} work. */
+    public static boolean showsOpenTransactions() {
+        return Stream.of(Member.INDIVIDUAL_ACKS, Member.CUMULATIVE_ACK, Member.ONGOING_TRANSACTIONS)
+                .allMatch(member -> PULSAR.supports(member.feature));
     }
 
     /** The individual acknowledgements of the open transactions. The caller must hold the lock of the handle. */

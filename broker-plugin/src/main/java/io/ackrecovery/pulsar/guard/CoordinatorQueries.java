@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Asks coordinators about their transactions, through the admin API of the brokers. */
-record CoordinatorQueries(PulsarService broker) {
+public record CoordinatorQueries(PulsarService broker) {
 
     private static final Logger LOG = LoggerFactory.getLogger(CoordinatorQueries.class);
 
@@ -37,7 +37,7 @@ record CoordinatorQueries(PulsarService broker) {
      * A coordinator or topic that is not loaded has the same status code, so only the reason shows that the transaction
      * itself is missing.
      */
-    private static boolean isNotFound(TxnID transaction, Throwable failure) {
+    public static boolean isNotFound(TxnID transaction, Throwable failure) {
         return FutureUtil.unwrapCompletionException(failure) instanceof NotFoundException missing
                 && Objects.equals(new TransactionNotFoundException(transaction).getMessage(), missing.getHttpError());
     }

@@ -32,7 +32,8 @@ public record TransactionDoubts(LossPreviews pendingAcks, ActorRef<BrokerLogs.Co
                     + " them.";
 
     private static final String COORDINATOR =
-            "New transactions get numbers above all that the lost records can have used.";
+            "New transactions get numbers above all that the lost records can have used."
+                    + " Those that only topics or subscriptions still know appear in pulsar-admin ack-recovery find-hanging.";
 
     private static final String BUFFER =
             "Only the state of transactions is recovered: messages in the gap are lost for all subscriptions, with or without a skip.";

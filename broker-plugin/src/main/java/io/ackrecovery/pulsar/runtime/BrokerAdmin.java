@@ -8,6 +8,7 @@ import io.ackrecovery.admin.RecoveryHistory;
 import io.ackrecovery.admin.http.AdminServlet;
 import io.ackrecovery.log.bookkeeper.BatchReads;
 import io.ackrecovery.pulsar.cluster.BrokerPeers;
+import io.ackrecovery.pulsar.hanging.BrokerTransactions;
 import io.ackrecovery.pulsar.logs.BrokerLogs;
 import io.ackrecovery.pulsar.logs.ReloadingRecoveries;
 import io.ackrecovery.pulsar.logs.TopicLog;
@@ -18,8 +19,10 @@ import io.ackrecovery.store.preview.LossBook;
 import io.ackrecovery.supervisor.Recoveries;
 import io.ackrecovery.supervisor.RecoverySupervisor.Command;
 import io.ackrecovery.supervisor.status.RecoveryObserver;
+import io.opentelemetry.api.metrics.Meter;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -41,7 +44,7 @@ record BrokerAdmin(RecoveryFeed feed, RecoveryHistory history, LossBook losses) 
         return RecoveryObserver.all(losses, feed, history);
     }
 
-    /** Also answers the other nodes of the cluster. */
+    /** Also answers the other nodes of the cluster, and checks for hanging transactions until the system ends. */
     AdminServlet servlet(
             BrokerSettings settings,
             PulsarService broker,
@@ -49,7 +52,9 @@ record BrokerAdmin(RecoveryFeed feed, RecoveryHistory history, LossBook losses) 
             BatchReads batches,
             ActorSystem<Command> system,
             ActorRef<BrokerLogs.Command> logs,
-            Optional<BrokerPeers> peers) {
+            Optional<BrokerPeers> peers,
+            InstantSource clock,
+            List<Meter> meters) {
         Duration answerTimeout = settings.admin().answerTimeout();
         Recoveries supervised = Recoveries.of(system, system.scheduler(), answerTimeout);
         AdminContext operations = new AdminContext(
@@ -69,6 +74,20 @@ record BrokerAdmin(RecoveryFeed feed, RecoveryHistory history, LossBook losses) 
                         answerTimeout),
                 Optional.empty(),
                 peers.map(ClusterPeers.class::cast));
-        return new AdminServlet(settings.admin(), operations, API_BASE, request -> BrokerCaller.of(broker, request));
+        BrokerTransactions hanging = new BrokerTransactions(
+                broker,
+                settings.hanging(),
+                clock,
+                operations.previews(),
+                API_BASE,
+                caller -> ((BrokerCaller) caller).usesTls());
+        hanging.start(settings.replayOnly(), meters);
+        system.getWhenTerminated().thenRun(hanging::close);
+        return new AdminServlet(
+                settings.admin(),
+                operations,
+                Optional.of(hanging),
+                API_BASE,
+                request -> BrokerCaller.of(broker, request));
     }
 }

@@ -17,12 +17,14 @@ import org.apache.pulsar.broker.web.AuthenticationFilter;
  * A client of the broker's web port, which has authenticated it. The rules are those of Pulsar's own admin API, also for requests that
  * Pulsar's proxy forwards: a command needs a superuser if authorization is enabled.
  */
-record BrokerCaller(PulsarService broker, String address, AuthenticationParameters authentication) implements Caller {
+record BrokerCaller(PulsarService broker, String address, boolean usesTls, AuthenticationParameters authentication)
+        implements Caller {
 
     static BrokerCaller of(PulsarService broker, HttpServletRequest request) {
         return new BrokerCaller(
                 broker,
                 request.getRemoteAddr() + ":" + request.getRemotePort(),
+                request.isSecure(),
                 AuthenticationParameters.builder()
                         .clientRole((String) request.getAttribute(AuthenticationFilter.AuthenticatedRoleAttributeName))
                         .clientAuthenticationDataSource((AuthenticationDataSource)

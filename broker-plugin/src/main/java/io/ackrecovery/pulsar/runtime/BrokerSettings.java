@@ -9,6 +9,7 @@ import io.ackrecovery.pulsar.compat.Compatibility;
 import io.ackrecovery.pulsar.compat.Feature;
 import io.ackrecovery.pulsar.guard.Guard;
 import io.ackrecovery.pulsar.guard.GuardSettings;
+import io.ackrecovery.pulsar.hanging.HangingSettings;
 import io.ackrecovery.store.RecoverySettings;
 import io.ackrecovery.store.preview.PreviewSettings;
 import io.ackrecovery.supervisor.cluster.ClusterSettings;
@@ -40,6 +41,7 @@ public record BrokerSettings(
         ClusterSettings cluster,
         DiscoverySettings discovery,
         CheckpointSettings checkpoints,
+        HangingSettings hanging,
         Duration watchInterval,
         GuardSettings guards,
         boolean replayOnly,
@@ -93,6 +95,7 @@ public record BrokerSettings(
                 ClusterSettings.create(config),
                 plugin.discovery,
                 mayCheckpoint ? checkpoints : checkpoints.disabled(),
+                SettingsBinder.read(config, HangingSettings.class),
                 plugin.watchInterval,
                 new GuardSettings(
                         plugin.replayOnly ? Set.of() : guards, plugin.markDeleteTimeout, plugin.conflictCheckInterval),

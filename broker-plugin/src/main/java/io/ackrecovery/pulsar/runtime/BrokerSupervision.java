@@ -17,6 +17,7 @@ import io.ackrecovery.supervisor.RecoverySupervisor.Command;
 import io.ackrecovery.supervisor.policy.Causes;
 import io.ackrecovery.supervisor.policy.Ticker;
 import io.ackrecovery.supervisor.status.RecoveryObserver;
+import io.opentelemetry.api.metrics.Meter;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -67,14 +68,15 @@ public final class BrokerSupervision {
         broker.addPrometheusRawMetricsProvider(new BrokerMetrics(prometheus));
         batches = new BatchReads(settings.recovery().log(), () -> batchClient(broker));
         claims = new LogClaims(broker);
-        api = admin.servlet(settings, broker, claims, batches, system, logs, peers);
+        List<Meter> meters = List.of(broker.getOpenTelemetry().getMeter(), prometheus.meter());
+        api = admin.servlet(settings, broker, claims, batches, system, logs, peers, clock, meters);
         checkpoints = new CheckpointSchedule(
                 settings.checkpoints(),
                 (delay, task) -> system.scheduler().scheduleOnce(delay, task, system.executionContext()),
                 system.executionContext()::execute,
                 Ticker.system(),
                 admin.history(),
-                List.of(broker.getOpenTelemetry().getMeter(), prometheus.meter()));
+                meters);
         watch(settings.checkpoints().interval(), checkpoints::check);
 
         system.getWhenTerminated().thenRun(telemetry::close).thenRun(prometheus::close);

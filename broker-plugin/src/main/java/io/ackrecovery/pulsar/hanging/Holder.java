@@ -1,0 +1,103 @@
+package io.ackrecovery.pulsar.hanging;
+
+import io.ackrecovery.admin.hanging.Participant;
+import io.ackrecovery.store.hanging.Decision;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.bookkeeper.mledger.Entry;
+import org.apache.bookkeeper.mledger.ManagedLedger;
+import org.apache.bookkeeper.mledger.Position;
+import org.apache.pulsar.broker.PulsarService;
+import org.apache.pulsar.broker.service.Topic;
+import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
+import org.apache.pulsar.broker.service.persistent.PersistentTopic;
+import org.apache.pulsar.broker.transaction.buffer.impl.TopicTransactionBuffer;
+import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl;
+import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.common.api.proto.TxnAction;
+
+/** A loaded topic or subscription, in which transactions can be open. Reads only memory, except where it says so. */
+sealed interface Holder permits TopicHolder, SubscriptionHolder {
+
+    /** A low-water mark that ends no transaction. */
+    long KEEP_OTHERS = -1;
+
+    /** The topic and its subscriptions. Empty for scalable topics, whose transactions have other coordinators. */
+    static List<Holder> of(Topic loaded) {
+        List<Holder> holders = new ArrayList<>();
+        if (loaded instanceof PersistentTopic topic && topic.getName().startsWith("persistent://")) {
+            if (topic.getTransactionBuffer() instanceof TopicTransactionBuffer buffer) {
+                holders.add(new TopicHolder(topic, buffer));
+            }
+            for (PersistentSubscription subscription : topic.getSubscriptions().values()) {
+                if (subscription.getPendingAckHandle() instanceof PendingAckHandleImpl handle) {
+                    holders.add(new SubscriptionHolder(topic, subscription, handle));
+                }
+            }
+        }
+        return holders;
+    }
+
+    /** Where each transaction is open in this broker. Omits what is being recovered or closed. */
+    static Map<TxnID, List<Holder>> byTransaction(PulsarService broker) {
+        Map<TxnID, List<Holder>> open = new HashMap<>();
+        broker.getBrokerService().forEachTopic(topic -> {
+            for (Holder holder : of(topic)) {
+                if (holder.isReady()) {
+                    holder.open()
+                            .forEach(id -> open.computeIfAbsent(id, first -> new ArrayList<>(1))
+                                    .add(holder));
+                }
+            }
+        });
+        return open;
+    }
+
+    PersistentTopic topic();
+
+    Participant describe(String state);
+
+    /** Completes when it is recovered, or has nothing to recover. */
+    CompletableFuture<?> recovered();
+
+    /** Whether it is recovered and has an open log. */
+    boolean isReady();
+
+    /** In the order in which Pulsar compares them with the low-water marks. */
+    List<TxnID> open();
+
+    /** What the transaction holds back here, for people. */
+    String heldBack(TxnID transaction);
+
+    /** Why ending the transaction now would also affect another one, with the remedy. */
+    Optional<String> obstacle(TxnID transaction);
+
+    /** Writes the end to the log, as the request of a coordinator does. */
+    CompletableFuture<Void> end(TxnID transaction, TxnAction action);
+
+    CompletableFuture<ManagedLedger> log();
+
+    /** The last entry of the log that can have an earlier end of the transaction. */
+    Position searchFrom(TxnID transaction, ManagedLedger log);
+
+    /** The end of the transaction that this entry of the log records. */
+    Optional<Decision> decisionIn(Entry entry, TxnID transaction);
+
+    /** After each end, Pulsar aborts the first open transaction if a low-water mark has passed it earlier. */
+    default Optional<TxnID> abortedAfter(TxnID transaction, Map<Long, Long> lowWaterMarks) {
+        return open().stream()
+                .filter(other -> !other.equals(transaction))
+                .findFirst()
+                .filter(next ->
+                        next.getLeastSigBits() <= lowWaterMarks.getOrDefault(next.getMostSigBits(), KEEP_OTHERS));
+    }
+
+    static String wouldAbort(TxnID other) {
+        return "Pulsar would also abort transaction " + other
+                + "; unload the topic first, which resets its low-water marks";
+    }
+}

@@ -1,0 +1,107 @@
+package io.ackrecovery.pulsar.hanging;
+
+import io.ackrecovery.admin.hanging.Participant;
+import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.store.hanging.Decision;
+import io.ackrecovery.supervisor.policy.Causes;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.pulsar.broker.PulsarServerException;
+import org.apache.pulsar.broker.PulsarService;
+import org.apache.pulsar.client.admin.PulsarAdminException.NotFoundException;
+import org.apache.pulsar.client.admin.Transactions;
+import org.apache.pulsar.client.api.transaction.TransactionBufferClient;
+import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.common.naming.TopicName;
+import org.apache.pulsar.transaction.coordinator.TxnMeta;
+import org.jspecify.annotations.Nullable;
+
+/** The topics and subscriptions that a coordinator lists for a transaction, on whichever broker they are. */
+record Participants(PulsarService broker, Calls calls) {
+
+    /** For one transaction. Each takes up to two requests to the admin API. */
+    static final int MAX_ASKED = 64;
+
+    private static final String NOT_ASKED = "was not asked";
+    private static final String READY = "Ready";
+
+    /** Says why they may keep the transaction from ending. Loads no topic. */
+    CompletableFuture<List<Participant>> of(TxnMeta transaction) {
+        List<Participant> all = Stream.concat(
+                        transaction.producedPartitions().stream()
+                                .map(topic -> new Participant(topic, null, NOT_ASKED, false)),
+                        transaction.ackedPartitions().stream()
+                                .map(acked ->
+                                        new Participant(acked.getTopic(), acked.getSubscription(), NOT_ASKED, false)))
+                .toList();
+        return Stages.forEach(
+                IntStream.range(0, all.size()).boxed().toList(),
+                Calls.AT_ONCE,
+                index -> describe(transaction.id(), all.get(index), index < MAX_ASKED));
+    }
+
+    CompletableFuture<Boolean> exists(String topic) {
+        return calls.make(
+                () -> broker.getPulsarResources().getTopicResources().persistentTopicExists(TopicName.get(topic)));
+    }
+
+    private CompletableFuture<Participant> describe(TxnID transaction, Participant listed, boolean ask) {
+        String topic = listed.topic();
+        String subscription = listed.subscription();
+        return exists(topic).thenCompose(exists -> {
+            if (!exists || !ask) {
+                return CompletableFuture.completedFuture(
+                        exists ? listed : new Participant(topic, subscription, "was deleted", true));
+            }
+            return calls.make(() -> state(transaction, topic, subscription))
+                    .exceptionally(failure -> Causes.unwrap(failure) instanceof NotFoundException
+                            ? "is not loaded"
+                            : "does not answer: " + Causes.text(failure))
+                    .thenApply(state -> new Participant(topic, subscription, state, false));
+        });
+    }
+
+    private CompletableFuture<String> state(TxnID transaction, String topic, @Nullable String subscription)
+            throws PulsarServerException {
+        Transactions admin = broker.getAdminClient().transactions();
+        if (subscription != null) {
+            return admin.getPendingAckStatsAsync(topic, subscription)
+                    .thenApply(stats -> READY.equals(stats.state) ? "is ready" : "has the state " + stats.state);
+        }
+        return admin.getTransactionBufferStatsAsync(topic)
+                .thenCombine(admin.getTransactionInBufferStatsAsync(transaction, topic), (buffer, open) -> {
+                    if (!READY.equals(buffer.state)) {
+                        return "has the state " + buffer.state;
+                    }
+                    return open.startPosition == null
+                            ? "holds back nothing"
+                            : "holds back all messages from " + open.startPosition;
+                });
+    }
+
+    /** Sends the coordinator's request, which loads the topic. */
+    CompletableFuture<Void> end(TxnID transaction, Participant participant, Decision decision) {
+        TransactionBufferClient client = broker.getTransactionBufferClient();
+        String topic = participant.topic();
+        String subscription = participant.subscription();
+        long most = transaction.getMostSigBits();
+        long least = transaction.getLeastSigBits();
+        return calls.make(() -> switch (decision) {
+                    case COMMIT ->
+                        subscription == null
+                                ? client.commitTxnOnTopic(topic, most, least, Holder.KEEP_OTHERS)
+                                : client.commitTxnOnSubscription(topic, subscription, most, least, Holder.KEEP_OTHERS);
+                    case ABORT ->
+                        subscription == null
+                                ? client.abortTxnOnTopic(topic, most, least, Holder.KEEP_OTHERS)
+                                : client.abortTxnOnSubscription(topic, subscription, most, least, Holder.KEEP_OTHERS);
+                })
+                .thenAccept(answered -> {
+                    if (answered == null) {
+                        throw new IllegalStateException("no broker serves the topic");
+                    }
+                });
+    }
+}

@@ -1,0 +1,113 @@
+package io.ackrecovery.pulsar.hanging;
+
+import io.ackrecovery.admin.hanging.Participant;
+import io.ackrecovery.pulsar.compat.StockInternals;
+import io.ackrecovery.pulsar.logs.TxnIds;
+import io.ackrecovery.store.hanging.Decision;
+import io.ackrecovery.store.record.MalformedRecord;
+import io.ackrecovery.store.record.PendingAckRecord;
+import io.ackrecovery.store.record.PendingAckRecordFormat;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.bookkeeper.mledger.Entry;
+import org.apache.bookkeeper.mledger.ManagedLedger;
+import org.apache.bookkeeper.mledger.Position;
+import org.apache.commons.lang3.tuple.Pair;
+import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
+import org.apache.pulsar.broker.service.persistent.PersistentTopic;
+import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl;
+import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.common.api.proto.TxnAction;
+
+/** What transactions have acknowledged in a subscription. */
+record SubscriptionHolder(PersistentTopic topic, PersistentSubscription subscription, PendingAckHandleImpl handle)
+        implements Holder {
+
+    @Override
+    public Participant describe(String state) {
+        return new Participant(topic.getName(), subscription.getName(), state, false);
+    }
+
+    @Override
+    public CompletableFuture<?> recovered() {
+        return handle.pendingAckHandleFuture();
+    }
+
+    @Override
+    public boolean isReady() {
+        return handle.checkIfReady() && !topic.isClosingOrDeleting();
+    }
+
+    @Override
+    public List<TxnID> open() {
+        List<TxnID> open = new ArrayList<>(0);
+        if (handle.getStats(false).ongoingTxnSize > 0) {
+            synchronized (handle) {
+                open.addAll(StockInternals.individualAcks(handle).keySet());
+            }
+        }
+        cumulative().map(Pair::getKey).filter(id -> !open.contains(id)).ifPresent(open::add);
+        return open;
+    }
+
+    private Optional<Pair<TxnID, Position>> cumulative() {
+        return Optional.ofNullable(StockInternals.cumulativeAck(handle));
+    }
+
+    @Override
+    public String heldBack(TxnID transaction) {
+        int entries;
+        synchronized (handle) {
+            entries = StockInternals.individualAcks(handle)
+                    .getOrDefault(transaction, Map.of())
+                    .size();
+        }
+        return cumulative()
+                .filter(ack -> ack.getKey().equals(transaction))
+                .map(ack -> "holds a cumulative acknowledgement up to " + ack.getValue())
+                .orElse("holds back the acknowledged messages of " + entries + (entries == 1 ? " entry" : " entries"));
+    }
+
+    /** The handle takes each end for that of its cumulative acknowledgement, and so does a replay. */
+    @Override
+    public Optional<String> obstacle(TxnID transaction) {
+        Optional<TxnID> holder = cumulative().map(Pair::getKey);
+        return holder.isPresent()
+                ? holder.filter(other -> !other.equals(transaction))
+                        .map(other -> "transaction " + other + " has acknowledged cumulatively and must end first")
+                : abortedAfter(transaction, handle.getStats(true).lowWaterMarks).map(Holder::wouldAbort);
+    }
+
+    @Override
+    public CompletableFuture<Void> end(TxnID transaction, TxnAction action) {
+        return subscription.endTxn(
+                transaction.getMostSigBits(), transaction.getLeastSigBits(), action.getValue(), KEEP_OTHERS);
+    }
+
+    @Override
+    public CompletableFuture<ManagedLedger> log() {
+        return handle.getStoreManageLedger();
+    }
+
+    @Override
+    public Position searchFrom(TxnID transaction, ManagedLedger log) {
+        return log.getLastConfirmedEntry();
+    }
+
+    @Override
+    public Optional<Decision> decisionIn(Entry entry, TxnID transaction) {
+        try {
+            return PendingAckRecordFormat.decode(entry.getData()).stream()
+                    .filter(record -> record.txnId().equals(TxnIds.fromPulsar(transaction)))
+                    .filter(record ->
+                            record instanceof PendingAckRecord.Commit || record instanceof PendingAckRecord.Abort)
+                    .map(end -> end instanceof PendingAckRecord.Commit ? Decision.COMMIT : Decision.ABORT)
+                    .findFirst();
+        } catch (MalformedRecord skippedByTheRecovery) {
+            return Optional.empty();
+        }
+    }
+}

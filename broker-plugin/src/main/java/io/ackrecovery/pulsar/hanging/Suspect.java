@@ -1,0 +1,146 @@
+package io.ackrecovery.pulsar.hanging;
+
+import io.ackrecovery.admin.hanging.HangingReport;
+import io.ackrecovery.admin.hanging.Participant;
+import io.ackrecovery.pulsar.logs.TxnIds;
+import io.ackrecovery.store.hanging.Decision;
+import io.ackrecovery.store.hanging.EndCommand;
+import io.ackrecovery.store.hanging.HangingKind;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.pulsar.client.api.transaction.TxnID;
+
+/** What successive checks have seen of one transaction. Times are milliseconds since 1970. Not thread-safe. */
+final class Suspect {
+
+    /** The longest pause between two queries or searches: 8 minutes by default. */
+    static final int MAX_INTERVALS = 32;
+
+    private static final int MAX_LISTED = 100;
+
+    final TxnID id;
+    private final HangingSettings settings;
+    private final long firstSeen;
+    private Optional<Presence> presence = Optional.empty();
+    private Optional<HangingKind> kind = Optional.empty();
+    private long kindSince;
+    private boolean isHanging;
+    private Evidence evidence = Evidence.NONE;
+    private long searchAt;
+    private long askAt;
+    private int intervals = 1;
+
+    Suspect(TxnID id, HangingSettings settings, long now) {
+        this.id = id;
+        this.settings = settings;
+        firstSeen = now;
+    }
+
+    boolean isOld(long now) {
+        return now - firstSeen >= settings.minAge().toMillis();
+    }
+
+    /** Call this at most once per check, with an answer that is newer than the look at topics and subscriptions. */
+    void onAnswer(Presence answer, long now) {
+        Optional<HangingKind> seen = classify(answer, now);
+        boolean isSecondLook = seen.isPresent() && seen.equals(kind);
+        if (!isSecondLook) {
+            kindSince = now;
+            evidence = answer instanceof Presence.Here here
+                    ? Evidence.recordedBy(here).orElse(Evidence.NONE)
+                    : Evidence.NONE;
+            searchAt = 0;
+        }
+        isHanging = isSecondLook
+                && (answer instanceof Presence.Forgotten
+                        || now - kindSince >= settings.minAge().toMillis());
+        kind = seen;
+        presence = Optional.of(answer);
+    }
+
+    private static Optional<HangingKind> classify(Presence answer, long now) {
+        if (answer instanceof Presence.Here here) {
+            return HangingKind.of(Optional.of(here.status()), !here.isRunning(now));
+        }
+        return answer instanceof Presence.Forgotten ? HangingKind.of(Optional.empty(), true) : Optional.empty();
+    }
+
+    /** The coordinator has not said that it is forgotten, and would soon say the same again. */
+    void postponeQuery(Presence answer, long now) {
+        long interval = settings.interval().toMillis();
+        if (answer instanceof Presence.Elsewhere running && running.timesOutAt() > now) {
+            askAt = Math.min(running.timesOutAt(), now + MAX_INTERVALS * interval);
+        } else {
+            askAt = now + intervals * interval;
+            intervals = Math.min(2 * intervals, MAX_INTERVALS);
+        }
+    }
+
+    long askAt() {
+        return askAt;
+    }
+
+    Optional<Presence> presence() {
+        return presence;
+    }
+
+    boolean is(Class<? extends Presence> answer) {
+        return presence.filter(answer::isInstance).isPresent();
+    }
+
+    boolean isHanging() {
+        return isHanging;
+    }
+
+    /** When its evidence is due. */
+    long searchAt() {
+        return searchAt;
+    }
+
+    /** Markers do not change, but the state of a coordinator's participants does. */
+    void onEvidence(Evidence found, long now) {
+        evidence = found;
+        searchAt = is(Presence.Forgotten.class)
+                ? Long.MAX_VALUE
+                : now + settings.minAge().toMillis();
+    }
+
+    void onSearchFailed(long now) {
+        searchAt = now + MAX_INTERVALS * settings.interval().toMillis();
+    }
+
+    /** Only a coordinator knows when a transaction began, and not after it has lost the first record. */
+    long age(long now) {
+        long begun = presence.orElse(null) instanceof Presence.Here here
+                ? here.transaction().getOpenTimestamp()
+                : 0;
+        return now - (begun > 0 ? begun : firstSeen);
+    }
+
+    HangingKind kind() {
+        return kind.orElseThrow();
+    }
+
+    HangingReport.Hanging describe(List<Holder> holders, long now) {
+        List<Participant> participants = evidence.participants(id, holders).stream()
+                .sorted(Comparator.comparing(participant -> !participant.deleted()))
+                .limit(MAX_LISTED)
+                .toList();
+        List<String> topics = participants.stream().map(Participant::topic).toList();
+        boolean giveUp = participants.stream().anyMatch(Participant::deleted);
+        List<String> commands = evidence.decision()
+                .map(Stream::of)
+                .orElseGet(() -> Stream.of(Decision.values()))
+                .map(decision -> EndCommand.of(TxnIds.fromPulsar(id), decision, topics, giveUp))
+                .toList();
+        return new HangingReport.Hanging(
+                id.toString(),
+                kind().toString(),
+                age(now),
+                evidence.decision().map(Decision::toString).orElse(null),
+                participants,
+                commands);
+    }
+}

@@ -1,0 +1,100 @@
+package io.ackrecovery.pulsar.hanging;
+
+import io.ackrecovery.admin.hanging.Participant;
+import io.ackrecovery.pulsar.compat.StockInternals;
+import io.ackrecovery.store.hanging.Decision;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.bookkeeper.mledger.Entry;
+import org.apache.bookkeeper.mledger.ManagedLedger;
+import org.apache.bookkeeper.mledger.Position;
+import org.apache.pulsar.broker.service.persistent.PersistentTopic;
+import org.apache.pulsar.broker.transaction.buffer.impl.SupervisedTransactionBuffer;
+import org.apache.pulsar.broker.transaction.buffer.impl.TopicTransactionBuffer;
+import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.common.api.proto.MessageMetadata;
+import org.apache.pulsar.common.api.proto.TxnAction;
+import org.apache.pulsar.common.protocol.Commands;
+import org.apache.pulsar.common.protocol.Markers;
+
+/** The messages that transactions have sent to a topic. */
+record TopicHolder(PersistentTopic topic, TopicTransactionBuffer buffer) implements Holder {
+
+    @Override
+    public Participant describe(String state) {
+        return new Participant(topic.getName(), null, state, false);
+    }
+
+    @Override
+    public CompletableFuture<?> recovered() {
+        return buffer.checkIfTBRecoverCompletely();
+    }
+
+    @Override
+    public boolean isReady() {
+        return buffer.checkIfReady() && !topic.isClosingOrDeleting();
+    }
+
+    @Override
+    public List<TxnID> open() {
+        if (buffer.getOngoingTxnCount() == 0) {
+            return List.of();
+        }
+        synchronized (buffer) {
+            return List.copyOf(StockInternals.ongoingTransactions(buffer).keySet());
+        }
+    }
+
+    private Optional<Position> firstMessage(TxnID transaction) {
+        synchronized (buffer) {
+            return Optional.ofNullable(
+                    StockInternals.ongoingTransactions(buffer).get(transaction));
+        }
+    }
+
+    @Override
+    public String heldBack(TxnID transaction) {
+        return firstMessage(transaction)
+                .map(first -> "holds back all messages from " + first + " to " + topic.getLastPosition())
+                .orElse("has ended it");
+    }
+
+    @Override
+    public Optional<String> obstacle(TxnID transaction) {
+        return abortedAfter(transaction, buffer.getStats(true).lowWaterMarks)
+                .filter(other -> !(buffer instanceof SupervisedTransactionBuffer ours
+                        && ours.inDoubt().contains(other)))
+                .map(Holder::wouldAbort);
+    }
+
+    @Override
+    public CompletableFuture<Void> end(TxnID transaction, TxnAction action) {
+        return topic.endTxn(transaction, action.getValue(), KEEP_OTHERS);
+    }
+
+    @Override
+    public CompletableFuture<ManagedLedger> log() {
+        return CompletableFuture.completedFuture(topic.getManagedLedger());
+    }
+
+    @Override
+    public Position searchFrom(TxnID transaction, ManagedLedger log) {
+        return firstMessage(transaction).orElseGet(log::getLastConfirmedEntry);
+    }
+
+    @Override
+    public Optional<Decision> decisionIn(Entry entry, TxnID transaction) {
+        MessageMetadata message;
+        try {
+            message = Commands.parseMessageMetadata(entry.getDataBuffer().duplicate());
+        } catch (RuntimeException notAMarker) {
+            return Optional.empty();
+        }
+        if (!Markers.isTxnMarker(message)
+                || !transaction.equals(new TxnID(message.getTxnidMostBits(), message.getTxnidLeastBits()))) {
+            return Optional.empty();
+        }
+        return Optional.of(Markers.isTxnAbortMarker(message) ? Decision.ABORT : Decision.COMMIT);
+    }
+}

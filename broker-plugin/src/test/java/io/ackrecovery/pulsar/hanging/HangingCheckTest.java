@@ -1,0 +1,160 @@
+package io.ackrecovery.pulsar.hanging;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.anyLong;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.never;
+import static org.mockito.Mockito.times;
+import static org.mockito.Mockito.verify;
+import static org.mockito.Mockito.when;
+
+import io.ackrecovery.admin.hanging.HangingReport;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.LongStream;
+import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.common.policies.data.TransactionCoordinatorStats;
+import org.apache.pulsar.transaction.coordinator.TxnMeta;
+import org.apache.pulsar.transaction.coordinator.proto.TxnStatus;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class HangingCheckTest {
+
+    private static final Duration INTERVAL = Duration.ofSeconds(15);
+    private static final HangingSettings SETTINGS =
+            new HangingSettings(true, INTERVAL, Duration.ofSeconds(30), 50, 2, 100, Duration.ofSeconds(10));
+    private static final TxnID ID = new TxnID(0, 5);
+
+    private final Coordinators coordinators = mock(Coordinators.class);
+    private final EvidenceSearch evidence = mock(EvidenceSearch.class);
+    private final TransactionCoordinatorStats stats = new TransactionCoordinatorStats();
+    private final Map<TxnID, List<Holder>> open = new HashMap<>(Map.of(ID, List.of()));
+    private Instant now = Instant.parse("2026-01-01T00:00:00Z");
+    private HangingCheck check = new HangingCheck(SETTINGS, () -> now, coordinators, evidence, true);
+
+    @BeforeEach
+    void coordinatorIsOnAnotherBroker() {
+        stats.state = "Ready";
+        stats.leastSigBits = 1000;
+        stats.ongoingTxnSize = 1;
+        when(coordinators.exists(0)).thenReturn(completedFuture(true));
+        when(coordinators.stats(0)).thenReturn(completedFuture(Optional.of(stats)));
+        when(coordinators.load(0)).thenReturn(CompletableFuture.failedFuture(new TimeoutException()));
+        when(evidence.run(any(), any(), any())).thenReturn(completedFuture(Evidence.NONE));
+        answers(new Presence.Forgotten());
+    }
+
+    @Test
+    void asksOnlyAboutAnOldTransactionAndReportsItAfterASecondLook() {
+        checks(2);
+        verify(coordinators, never()).stats(anyLong());
+        assertThat(checks(1).count()).isZero();
+        assertThat(checks(1).transactions()).singleElement().satisfies(found -> {
+            assertThat(found.ageInMillis()).isEqualTo(45_000);
+            assertThat(found.commands()).hasSize(2);
+        });
+
+        assertThat(checks(100).count()).isOne();
+        verify(coordinators, times(2)).ask(ID);
+        verify(evidence).run(any(), any(), any());
+        open.clear();
+        assertThat(checks(1).count()).isZero();
+    }
+
+    @Test
+    void aCoordinatorWithoutAnAnswerConfirmsNothing() {
+        checks(3);
+        when(coordinators.stats(0)).thenReturn(CompletableFuture.failedFuture(new TimeoutException()));
+
+        HangingReport report = checks(100);
+
+        assertThat(report.count()).isZero();
+        assertThat(report.notKnown()).containsExactly(new HangingReport.NotKnown(0, 1, "TimeoutException"));
+        verify(coordinators, never()).load(anyLong());
+    }
+
+    @Test
+    void asksAgainAboutARunningTransactionWhenTheLowWaterMarkHasPassedIt() {
+        answers(new Presence.Elsewhere(Long.MAX_VALUE));
+        assertThat(checks(20).count()).isZero();
+        verify(coordinators).ask(ID);
+
+        stats.lowWaterMark = ID.getLeastSigBits();
+        answers(new Presence.Forgotten());
+        assertThat(checks(2).count()).isOne();
+    }
+
+    @Test
+    void limitsQueriesAndFollowedTransactions() {
+        answers(new Presence.Elsewhere(Long.MAX_VALUE));
+        LongStream.range(10, 100).forEach(number -> open.put(new TxnID(0, number), List.of()));
+
+        assertThat(checks(3).incomplete()).isTrue();
+        verify(coordinators, times(2)).ask(any());
+        checks(30);
+        verify(coordinators, times(50)).ask(any());
+    }
+
+    @Test
+    void loadsACoordinatorWithGrowingPauses() {
+        when(coordinators.stats(0)).thenReturn(completedFuture(Optional.empty()));
+
+        assertThat(checks(2 + 16).count()).isZero();
+
+        verify(coordinators, times(5)).load(0);
+    }
+
+    @Test
+    void loadsNoCoordinatorThatIsUnsupervisedOrDoesNotExist() {
+        when(coordinators.stats(0)).thenReturn(completedFuture(Optional.empty()));
+        when(coordinators.exists(0)).thenReturn(completedFuture(false));
+        checks(5);
+        when(coordinators.exists(0)).thenReturn(completedFuture(true));
+        check = new HangingCheck(SETTINGS, () -> now, coordinators, evidence, false);
+        checks(5);
+
+        verify(coordinators, never()).load(anyLong());
+    }
+
+    @Test
+    void eachStatusInALocalCoordinatorGetsItsOwnTime() {
+        TxnMeta transaction = mock(TxnMeta.class);
+        when(transaction.id()).thenReturn(ID);
+        when(transaction.status()).thenReturn(TxnStatus.OPEN);
+        when(transaction.getOpenTimestamp()).thenReturn(now.toEpochMilli());
+        when(transaction.getTimeoutAt()).thenReturn(10 * INTERVAL.toMillis());
+        when(coordinators.local()).thenReturn(Map.of(0L, new Coordinators.Local(Map.of(ID, transaction), stats)));
+        open.clear();
+        assertThat(checks(12).count()).isZero();
+        assertThat(checks(1).transactions().get(0).kind()).isEqualTo("overdue");
+
+        when(transaction.status()).thenReturn(TxnStatus.COMMITTING);
+        when(evidence.run(any(), any(), any())).thenReturn(CompletableFuture.failedFuture(new TimeoutException()));
+        assertThat(checks(2).count()).isZero();
+        HangingReport.Hanging stuck = checks(1).transactions().get(0);
+        assertThat(stuck.kind()).isEqualTo("stuck_committing");
+        assertThat(stuck.commands()).singleElement().asString().contains("--commit");
+    }
+
+    private void answers(Presence presence) {
+        when(coordinators.ask(any())).thenReturn(completedFuture(presence));
+    }
+
+    private HangingReport checks(int count) {
+        HangingReport report = HangingReport.EMPTY;
+        for (int i = 0; i < count; i++) {
+            now = now.plus(INTERVAL);
+            report = check.run(open).join();
+        }
+        return report;
+    }
+}
