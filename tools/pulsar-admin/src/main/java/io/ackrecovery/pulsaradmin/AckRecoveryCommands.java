@@ -31,6 +31,8 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
     private static final String TRANSACTION = "--transaction";
     private static final String COMMIT = "--commit";
     private static final String ABORT = "--abort";
+    private static final String TOPICS = "--topics";
+    private static final String GIVE_UP = "--give-up";
     private static final String KIND = "--kind";
     private static final List<String> KINDS = List.of("subscription", "transaction_buffer", "transaction_coordinator");
     private static final String NO_MATCH = "No recovery matches; a broker only has those of loaded topics";
@@ -107,12 +109,21 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
                         out,
                         AckRecoveryCommands::skip),
                 new Command(
+                        "find-hanging",
+                        "Lists the transactions that do not end, on all brokers",
+                        List.of(flag("Print JSON", JSON)),
+                        out,
+                        (options, recoveries, output) -> new FindHanging(recoveries.api(), output).run()),
+                new Command(
                         "end-transaction",
-                        "Commits or aborts a transaction that a skip has left in doubt",
+                        "Commits or aborts a transaction that hangs, or that a skip has left in doubt",
                         parameters(
                                 option("The transaction as status shows it, for example (0,12)", TRANSACTION),
                                 flag("Commit it", COMMIT),
-                                flag("Abort it", ABORT)),
+                                flag("Abort it", ABORT),
+                                option("Load these topics first, separated by commas", TOPICS),
+                                flag("End it without the topics that were deleted", GIVE_UP),
+                                flag("End a hanging transaction; otherwise only show what it holds", YES)),
                         out,
                         AckRecoveryCommands::endTransaction));
     }
@@ -210,19 +221,47 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
     private static void endTransaction(Map<String, Object> options, Recoveries recoveries, Output out)
             throws Exception {
         String transaction = (String) options.get(TRANSACTION);
-        if (transaction == null || isSet(options, COMMIT) == isSet(options, ABORT)) {
+        boolean commit = isSet(options, COMMIT);
+        boolean abort = isSet(options, ABORT);
+        if (transaction == null || commit == abort && (commit || isSet(options, YES))) {
             throw refusal("Specify --transaction, and either --commit or --abort");
         }
+        boolean mayBeInDoubt =
+                commit != abort && options.get(TOPICS) == null && !isSet(options, YES) && !isSet(options, GIVE_UP);
+        if (mayBeInDoubt && endInDoubt(transaction, options, recoveries, out)) {
+            return;
+        }
+        if (!RecoveryFilter.of(options).isEmpty()) {
+            throw refusal(
+                    (mayBeInDoubt
+                                    ? "Transaction " + transaction + " is not in doubt in any recovery that matches. "
+                                    : "")
+                            + "A hanging transaction ends everywhere: use --topics, not --topic, --subscription or --namespace");
+        }
+        List<String> topics = options.get(TOPICS) instanceof String list ? EndHanging.parseTopics(list) : List.of();
+        new EndHanging(recoveries.api(), out, transaction, topics, isSet(options, GIVE_UP))
+                .run(
+                        commit == abort ? Optional.empty() : Optional.of(commit ? EndHanging.COMMIT : EndHanging.ABORT),
+                        isSet(options, YES));
+        if (mayBeInDoubt) {
+            // For a script, success of this form means that the transaction has ended.
+            throw refusal("Transaction " + transaction + " is not in doubt; a hanging one ends only with --yes");
+        }
+    }
+
+    /** Needs no confirmation. Returns false if no recovery that matches has the transaction in doubt. */
+    private static boolean endInDoubt(
+            String transaction, Map<String, Object> options, Recoveries recoveries, Output out) throws Exception {
         for (JsonNode recovery : recoveries.find(RecoveryFilter.of(options), RECOVERED)) {
             for (JsonNode doubtful : recoveries.details(recovery).path("inDoubt")) {
                 if (doubtful.asText().equals(transaction)) {
                     recoveries.end(recovery, transaction, isSet(options, COMMIT));
                     out.note("Transaction " + transaction + " has ended in " + Output.name(recovery));
-                    return;
+                    return true;
                 }
             }
         }
-        throw refusal("Transaction " + transaction + " is not in doubt in any recovery that matches");
+        return false;
     }
 
     /** Loses nothing, so it takes any number of topics. */

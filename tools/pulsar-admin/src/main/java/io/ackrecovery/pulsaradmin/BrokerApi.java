@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.lang.reflect.Field;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -40,6 +42,16 @@ final class BrokerApi {
         PulsarServiceNameResolver hosts = new PulsarServiceNameResolver();
         hosts.updateServiceUrl(client.getServiceUrl());
         broker = hosts.resolveHostUri();
+    }
+
+    /** The ids of the running brokers, to which the parameter {@code broker} redirects a request. */
+    List<String> brokers() throws Exception {
+        List<String> ids = new ArrayList<>();
+        get("brokers").path("brokers").forEach(id -> ids.add(id.asText()));
+        if (ids.isEmpty()) {
+            throw AckRecoveryCommands.refusal("No broker is registered in the metadata store; try again later");
+        }
+        return ids;
     }
 
     JsonNode get(String path) throws Exception {

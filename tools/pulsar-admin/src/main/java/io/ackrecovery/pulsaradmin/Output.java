@@ -131,6 +131,26 @@ record Output(PrintStream out, boolean json) {
         preview.path("notes").forEach(note -> println(note.asText()));
     }
 
+    /** Is only printed as JSON. */
+    void document(Object document) {
+        if (json) {
+            print(document);
+        }
+    }
+
+    void participant(JsonNode participant) {
+        String subscription = participant.hasNonNull("subscription")
+                ? ", subscription " + participant.get("subscription").asText()
+                : "";
+        note("  " + participant.path("topic").asText() + subscription + ": "
+                + participant.path("state").asText());
+    }
+
+    /** The same JSON, whatever encoding its reader assumes. */
+    static String ascii(String json) {
+        return escaped(json, NOT_ASCII);
+    }
+
     /** Is only printed as text. */
     void note(String text) {
         if (!json) {

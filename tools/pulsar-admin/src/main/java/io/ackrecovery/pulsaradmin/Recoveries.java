@@ -21,6 +21,10 @@ final class Recoveries {
         api = new BrokerApi(admin);
     }
 
+    BrokerApi api() {
+        return api;
+    }
+
     /** @param phase null for any */
     List<JsonNode> find(RecoveryFilter filter, String phase) throws Exception {
         String path = "recoveries" + parameters(filter) + (phase == null ? "" : "&phase=" + encode(phase));

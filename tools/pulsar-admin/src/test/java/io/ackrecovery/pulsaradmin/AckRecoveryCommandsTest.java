@@ -10,6 +10,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import org.apache.pulsar.admin.cli.extensions.CommandExecutionContext;
@@ -22,6 +24,7 @@ import org.junit.jupiter.api.Test;
 class AckRecoveryCommandsTest {
 
     private static final String LOG = "recoveries/t%2Fn%2Fpersistent%2Forders-billing__transaction_pending_ack";
+    private static final String TWO_BROKERS = "{\"brokers\": [\"a\", \"b\"]}";
     private static final String TOPIC = "persistent://t/n/orders";
 
     private ScriptedBroker broker;
@@ -171,6 +174,90 @@ class AckRecoveryCommandsTest {
         broker.on("GET cluster", 404, "<html>");
 
         assertFails(broker.url() + " does not serve the API of Ack Recovery", "list", Map.of());
+    }
+
+    @Test
+    void findHangingGivesNoAllClearWithoutTheResultOfEveryBroker() throws Exception {
+        String none = "{\"checkedAt\": \"2026-01-01T00:00:00Z\", \"count\": 0}";
+        broker.on("GET brokers", 200, TWO_BROKERS).on("GET hanging?broker=a", 200, none);
+        assertFails("Broker b did not answer", "find-hanging", Map.of());
+
+        broker.on("GET hanging?broker=b", 200, "{\"off\": \"it is off\"}");
+        assertFails("Broker b has not checked: it is off", "find-hanging", Map.of());
+
+        broker.on("GET hanging?broker=b", 200, none);
+        assertThat(run("find-hanging", Map.of())).startsWith("No hanging transaction");
+        assertThat(new ObjectMapper().readTree(run("find-hanging", Map.of("--json", true))))
+                .hasSize(2);
+    }
+
+    @Test
+    void aCommitOnOneBrokerForbidsTheAbortOnAllAndIsStoredFirst() throws Exception {
+        scriptHanging("a", "abort");
+        scriptHanging("b", "commit");
+
+        assertFails(
+                "the recorded decision is commit",
+                "end-transaction",
+                Map.of("--transaction", "(0,1)", "--abort", true, "--yes", true));
+        assertThat(run("end-transaction", Map.of("--transaction", "(0,1)")))
+                .contains(TOPIC + ": holds", "Nothing was ended. Repeat the command with --commit and --yes");
+        assertThat(ends()).isEmpty();
+
+        run("end-transaction", Map.of("--transaction", "(0,1)", "--commit", true, "--yes", true));
+        assertThat(ends()).containsExactly("commit?broker=b", "commit?broker=a");
+    }
+
+    @Test
+    void endsNothingIfABrokerWithoutAnAnswerMayHaveATopic() throws Exception {
+        scriptHanging("a", "commit");
+        Map<String, Object> options = new HashMap<>(Map.of("--transaction", "(0,1)", "--commit", true, "--yes", true));
+
+        assertFails("does not serve the API", "end-transaction", options);
+        options.put("--topics", TOPIC + ",t/n/a%2Cb");
+        assertFails("no broker has examined persistent://t/n/a,b", "end-transaction", options);
+        options.put("--topics", "100%");
+        assertFails("--topics needs topic names", "end-transaction", options);
+        assertThat(ends()).isEmpty();
+
+        options.put("--topics", TOPIC);
+        assertThat(run("end-transaction", options)).contains("is committed");
+    }
+
+    @Test
+    void withoutAConfirmationEndsOnlyATransactionInDoubt() throws Exception {
+        scriptHanging("a", "commit");
+        scriptHanging("b", "commit");
+        broker.on(
+                        "GET recoveries?scope=node&phase=recovered",
+                        200,
+                        page("null", recovery("orders", "billing", "recovered")))
+                .on("GET " + LOG, 200, "{\"inDoubt\": [\"(0,2)\"]}")
+                .on("POST " + LOG + "/commit", 202, "{}");
+
+        assertFails("is not in doubt", "end-transaction", Map.of("--transaction", "(0,1)", "--commit", true));
+        assertThat(run("end-transaction", Map.of("--transaction", "(0,1)", "--topics", "", "--commit", true)))
+                .contains("Nothing was ended");
+        assertThat(ends()).isEmpty();
+        run("end-transaction", Map.of("--transaction", "(0,2)", "--commit", true));
+        assertThat(ends()).containsExactly("commit");
+    }
+
+    private void scriptHanging(String id, String decision) {
+        String preview = """
+                {"coordinator": "forgotten", "decision": "%s", "examinedTopics": ["%2$s"],
+                 "participants": [{"topic": "%2$s", "state": "holds"}]}
+                """.formatted(decision, TOPIC);
+        broker.on("GET brokers", 200, TWO_BROKERS)
+                .on("POST transactions/%280%2C1%29/preview?broker=" + id, 200, preview)
+                .on("POST transactions/%280%2C1%29/commit?broker=" + id, 200, preview);
+    }
+
+    private List<String> ends() {
+        return broker.commands().stream()
+                .map(request -> request.replaceFirst("POST \\S*/(\\S+) .*", "$1"))
+                .filter(command -> !command.startsWith("preview"))
+                .toList();
     }
 
     private void assertFails(String message, String command, Map<String, Object> options) {
