@@ -29,6 +29,7 @@ public final class Benchmarks {
             case "heap" -> HeapBenchmark.run(options);
             case "heap-child" -> HeapBenchmark.child(options);
             case "overhead" -> OverheadBenchmark.run(options);
+            case "hanging" -> HangingBenchmark.run(options);
             case "idle" -> IdleBenchmark.run(options);
             case "page" -> PageBenchmark.run(options);
             case "sick" -> SickBenchmark.run(options);

@@ -1,0 +1,62 @@
+package io.ackrecovery.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.ackrecovery.it.support.Accessibility;
+import io.ackrecovery.it.support.BrokerCluster;
+import io.ackrecovery.it.support.Browser;
+import io.ackrecovery.it.support.HangingCases;
+import io.ackrecovery.it.support.HangingResource;
+import io.ackrecovery.it.support.Pause;
+import io.ackrecovery.it.support.RunningBroker;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.apache.pulsar.client.api.Consumer;
+import org.apache.pulsar.client.api.transaction.TxnID;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The list of hanging transactions in a real browser. */
+@Tag("long")
+@Timeout(value = 4, unit = TimeUnit.MINUTES)
+class HangingDashboardIT {
+
+    private static final String TOPIC = "persistent://public/default/<i>orders";
+
+    @Test
+    void showsAHangingTransactionUntilItIsEnded() throws Exception {
+        assumeTrue(Browser.isInstalled(), "chromium and chromium-driver are not installed");
+        try (BrokerCluster cluster = new BrokerCluster();
+                RunningBroker broker = cluster.run(BrokerCluster.OURS, HangingResource::configure);
+                Browser browser = Browser.start()) {
+            HangingResource api = new HangingResource(broker);
+            browser.open(broker.api() + "/");
+            Pause.until(() -> browser.text("#live").equals("live"));
+            assertThat(browser.text("#hanging")).isEmpty();
+
+            TxnID transaction = new HangingCases(broker).sendAfterCommit(TOPIC);
+            String command = api.awaitHanging(transaction).at("/commands/0").asText();
+            Pause.until(() -> browser.text("#hanging code").equals(command));
+            assertThat(browser.text("#hanging"))
+                    .contains(
+                            transaction + " is unknown to its coordinator, open for at least",
+                            "public/default/<i>orders: holds back all messages",
+                            "It must commit");
+            for (boolean dark : List.of(true, false)) {
+                browser.show(dark ? 390 : 1280, 800, dark);
+                browser.screenshot(Path.of("target/screenshots/hanging" + (dark ? "-phone" : "") + ".png"));
+                assertThat(Accessibility.violations(browser)).isEmpty();
+            }
+
+            assertThat(api.send(transaction, "commit")).startsWith("200");
+            Pause.until(() -> browser.text("#hanging").isEmpty());
+            assertThat(browser.consoleMessages()).isEmpty();
+            try (Consumer<Integer> consumer = broker.client().subscribe(TOPIC)) {
+                assertThat(broker.client().deliveredBeforeNext(consumer)).containsExactly(0, 1, 2, 3);
+            }
+        }
+    }
+}

@@ -1,0 +1,268 @@
+package io.ackrecovery.lines;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ackrecovery.it.support.BrokerCluster;
+import io.ackrecovery.it.support.Coordinators;
+import io.ackrecovery.it.support.HangingCases;
+import io.ackrecovery.it.support.HangingResource;
+import io.ackrecovery.it.support.Metrics;
+import io.ackrecovery.it.support.RecoveryResource;
+import io.ackrecovery.it.support.RunningBroker;
+import io.ackrecovery.it.support.TransactionClient;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.apache.bookkeeper.mledger.Position;
+import org.apache.pulsar.broker.ServiceConfiguration;
+import org.apache.pulsar.client.api.Consumer;
+import org.apache.pulsar.client.api.transaction.Transaction;
+import org.apache.pulsar.client.api.transaction.TxnID;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Two brokers find hanging transactions, and the printed commands end them. The near one has the coordinator. */
+@Tag("long")
+@Timeout(value = 6, unit = TimeUnit.MINUTES)
+class HangingIT {
+
+    private static final String NEAR = "persistent://public/default/";
+    private static final String FAR = "persistent://public/far/";
+    private static final Duration HOUR = Duration.ofHours(1);
+
+    private static BrokerCluster cluster;
+    private static RunningBroker near;
+    private static RunningBroker far;
+    private static OperatorShell shell;
+
+    private final HangingCases cases = new HangingCases(near);
+    private final HangingResource nearApi = new HangingResource(near);
+    private final HangingResource farApi = new HangingResource(far);
+
+    @BeforeAll
+    static void start(@TempDir Path folder) throws Exception {
+        cluster = new BrokerCluster();
+        near = cluster.run(BrokerCluster.OURS, HangingIT::configure);
+        HangingCases.own(near.broker(), "public/default");
+        far = cluster.run(BrokerCluster.OURS, HangingIT::configure);
+        far.broker().getAdminClient().namespaces().createNamespace("public/far");
+        HangingCases.own(far.broker(), "public/far");
+        shell = new OperatorShell(folder, far.broker().getWebServiceAddress());
+    }
+
+    private static void configure(ServiceConfiguration conf) {
+        HangingResource.configure(conf);
+        HangingCases.allowForcedDeletion(conf);
+        conf.setManagedLedgerMaxEntriesPerLedger(1000);
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        far.close();
+        near.close();
+        cluster.close();
+    }
+
+    @Test
+    void anOperatorDecidesWhatASkipHasErasedFromTheCoordinator() throws Exception {
+        String oddName = FAR + "erased, caf\u00e9";
+        Transaction committed = cases.send(oddName, HOUR);
+        cases.acknowledge(NEAR + "erased-commit", committed);
+        Transaction aborted = cases.send(NEAR + "erased", HOUR);
+        cases.acknowledge(FAR + "erased-abort", aborted);
+        cases.loseCoordinatorLog();
+
+        JsonNode whileStopped =
+                farApi.awaitReport(report -> report.get("notKnown").toString().contains("not loaded"));
+        RecoveryResource recovery = new RecoveryResource(near, Coordinators.log(0));
+        recovery.await("stopped");
+        assertThat(whileStopped.get("transactions")).isEmpty();
+        assertThat(nearApi.report().get("transactions")).isEmpty();
+        recovery.skip();
+
+        JsonNode found = farApi.awaitHanging(committed.getTxnID());
+        nearApi.awaitHanging(committed.getTxnID());
+        assertThat(found.get("kind").asText()).isEqualTo("unknown_to_coordinator");
+        assertThat(found.get("commands")).hasSize(2);
+        assertThat(shell.paste("pulsar-admin ack-recovery find-hanging"))
+                .contains(command(found), "erased-commit, subscription sub: holds back", "No decision was found");
+
+        assertThat(shell.paste(command(found))).contains("is committed");
+        assertThat(delivered(oddName)).containsExactly(0, 1);
+        assertThat(near.subscription(NEAR + "erased-commit").getNumberOfEntriesInBacklog(true))
+                .isOne();
+        assertThat(delivered(NEAR + "erased-commit")).containsExactly(1);
+
+        assertThat(nearApi.send(aborted.getTxnID(), "abort")).startsWith("200");
+        assertThat(farApi.send(aborted.getTxnID(), "commit"))
+                .startsWith("409")
+                .contains("an operator has decided to abort");
+        assertThat(farApi.send(aborted.getTxnID(), "abort")).startsWith("200");
+        assertThat(delivered(NEAR + "erased")).containsExactly(1);
+        assertThat(delivered(FAR + "erased-abort")).containsExactly(0, 1);
+        awaitNone();
+    }
+
+    @Test
+    void aTransactionInDoubtAlsoEndsWhereItsCoordinatorDoesNotListIt() throws Exception {
+        Coordinators coordinators = Coordinators.of(near.broker());
+        Transaction transaction = cases.send(FAR + "unlisted", HOUR);
+        long beginning = Collections.max(coordinators.ledgers(0));
+        coordinators.unload(0);
+        coordinators.loadEventually(0);
+        cases.acknowledge(FAR + "listed", transaction);
+        near.broker().getBookKeeperClient().deleteLedger(beginning);
+        coordinators.unload(0);
+        RecoveryResource recovery = new RecoveryResource(near, Coordinators.log(0));
+        recovery.await("stopped");
+        recovery.skip();
+
+        JsonNode found = nearApi.awaitHanging(transaction.getTxnID());
+        assertThat(found.get("kind").asText()).isEqualTo("overdue");
+        assertThat(found.get("commands")).hasSize(2);
+        shell.paste(command(found));
+
+        assertThat(delivered(FAR + "unlisted")).containsExactly(0, 1);
+        assertThat(far.subscription(FAR + "listed").getNumberOfEntriesInBacklog(true))
+                .isOne();
+        awaitNone();
+    }
+
+    @Test
+    void anAcknowledgementAfterTheAbortIsReleased() throws Exception {
+        String topic = FAR + "late-ack";
+        TxnID transaction = cases.acknowledgeAfterAbort(topic);
+
+        JsonNode found = farApi.awaitHanging(transaction);
+        assertThat(farApi.send(transaction, "commit")).startsWith("409").contains("recorded its abort");
+        try (Consumer<Integer> consumer = near.client().subscribe(topic)) {
+            assertThat(near.client().deliveredBeforeNext(consumer)).containsExactly(0);
+            shell.paste(command(found));
+            assertThat(near.client().deliveredBeforeNext(consumer)).containsExactly(1);
+        }
+        awaitNone();
+    }
+
+    @Test
+    void aMessageAfterTheCommitIsCommittedToo() throws Exception {
+        String topic = NEAR + "late-message";
+        TxnID transaction = cases.sendAfterCommit(topic);
+
+        JsonNode found = nearApi.awaitHanging(transaction);
+        Map<String, Double> metrics = Metrics.ofPlugin(near.broker().getWebServiceAddress());
+        assertThat(metrics).containsEntry("ack_recovery_hanging_transactions", 1.0);
+        assertThat(metrics.get("ack_recovery_hanging_oldest_seconds")).isGreaterThan(1);
+        assertThat(nearApi.send(transaction, "abort")).startsWith("409").contains("recorded its commit");
+        assertThat(nearApi.send(transaction, "preview")).contains("holds back all messages");
+        near.unload(topic);
+        nearApi.awaitEnded(transaction);
+        assertThat(near.broker().getBrokerService().getTopicReference(topic)).isEmpty();
+
+        shell.paste(command(found));
+        Position end = near.loaded(topic).getLastPosition();
+        assertThat(nearApi.send(transaction, "commit", topic)).startsWith("200");
+        assertThat(near.loaded(topic).getLastPosition()).isEqualTo(end);
+        assertThat(delivered(topic)).containsExactly(0, 1, 2, 3);
+        awaitNone();
+    }
+
+    /** With several brokers, Pulsar may end it by itself. {@link HangingGiveUpIT} has the case in which it does not. */
+    @Test
+    void aTransactionWithADeletedNamespaceEndsOrIsNamed() throws Exception {
+        TxnID transaction = cases.sendAndDeleteNamespace(FAR + "survivor", "public/deleted", HOUR);
+        near.broker().getTransactionMetadataStoreService().endTransactionForTimeout(transaction);
+        Coordinators coordinators = Coordinators.of(near.broker());
+
+        JsonNode report =
+                nearApi.awaitReport(found -> !found.get("transactions").isEmpty()
+                        || !coordinators.unfinished(0).contains(transaction.getLeastSigBits()));
+        for (JsonNode found : report.get("transactions")) {
+            shell.paste(command(found));
+        }
+
+        assertThat(coordinators.unfinished(0)).doesNotContain(transaction.getLeastSigBits());
+        assertThat(delivered(FAR + "survivor")).containsExactly(1);
+        awaitNone();
+    }
+
+    @Test
+    void aRunningTransactionIsRefused() throws Exception {
+        Transaction transaction = cases.send(FAR + "running", HOUR);
+
+        assertThat(nearApi.send(transaction.getTxnID(), "abort"))
+                .startsWith("409")
+                .contains("still running");
+        assertThat(farApi.send(transaction.getTxnID(), "abort"))
+                .startsWith("409")
+                .contains("on another broker");
+
+        TransactionClient.commit(transaction);
+        assertThat(delivered(FAR + "running")).containsExactly(0, 1);
+    }
+
+    @Test
+    void wrongInputCreatesNothing() throws Exception {
+        assertThat(nearApi.send("17", "abort")).startsWith("400");
+        assertThat(nearApi.send("(0,1)", "abort", "a/b")).startsWith("400");
+        assertThat(nearApi.send("(0,1)", "abort?broker=none")).startsWith("404");
+        assertThat(nearApi.send("(7,1)", "abort")).startsWith("409").contains("no transaction coordinator 7");
+        assertThat(farApi.send("(0,999999999999)", "abort")).startsWith("503").contains("has not assigned");
+        assertThat(nearApi.send("(0,1)", "preview", "typo")).contains("\"missingTopics\":[\"" + NEAR + "typo\"]");
+
+        assertThat(Coordinators.of(near.broker()).managedLedger(7)).isNull();
+        assertThat(near.broker().getAdminClient().topics().getList("public/default"))
+                .doesNotContain(NEAR + "typo");
+    }
+
+    @Test
+    void anEndDoesNotLetALowWaterMarkAbortTheNextTransaction() throws Exception {
+        String topic = NEAR + "low-water-mark";
+        TransactionClient client = near.client();
+        Transaction older = cases.send(topic, HOUR);
+        Transaction newer = client.begin();
+        client.produce(topic, newer, 2, 1);
+        client.end(newer.getTxnID(), true);
+        client.end(older.getTxnID(), true);
+        client.produce(topic, newer, 3, 1);
+        client.produce(topic, older, 4, 1);
+        // As the end of another transaction would have left it.
+        near.loaded(topic)
+                .getTransactionBuffer()
+                .getStats(true)
+                .lowWaterMarks
+                .put(0L, older.getTxnID().getLeastSigBits());
+
+        assertThat(nearApi.send(newer.getTxnID(), "commit")).startsWith("409").contains("would also abort");
+        near.unload(topic);
+        assertThat(nearApi.send(newer.getTxnID(), "commit", topic)).startsWith("200");
+        assertThat(nearApi.send(older.getTxnID(), "commit", topic)).startsWith("200");
+
+        assertThat(delivered(topic)).containsExactly(0, 1, 2, 3, 4);
+        awaitNone();
+    }
+
+    private void awaitNone() {
+        nearApi.awaitReport(report -> report.get("transactions").isEmpty());
+        farApi.awaitReport(report -> report.get("transactions").isEmpty());
+    }
+
+    private static String command(JsonNode hanging) {
+        return hanging.at("/commands/0").asText();
+    }
+
+    /** After a reload, so that only what is durable counts. */
+    private static List<Integer> delivered(String topic) throws Exception {
+        near.unload(topic);
+        try (Consumer<Integer> consumer = near.client().subscribe(topic)) {
+            return near.client().deliveredBeforeNext(consumer);
+        }
+    }
+}
