@@ -16,7 +16,7 @@ public final class EndCommand {
     private EndCommand() {}
 
     /**
-     * @param topics the full names of the topics in which, or in whose subscriptions, it is open; the command loads them
+     * @param topics the full names of the topics in which, or in whose subscriptions, it is open
      * @param giveUp whether the coordinator must end it without the topics that were deleted
      */
     public static String of(TxnId transaction, Decision decision, Collection<String> topics, boolean giveUp) {
