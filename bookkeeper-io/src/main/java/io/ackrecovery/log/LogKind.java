@@ -43,6 +43,11 @@ public enum LogKind {
         return buffer.substring(0, buffer.length() - BUFFER_SUFFIX.length());
     }
 
+    /** The name of the log of the coordinator with this id. */
+    public static String logOfCoordinator(long id) {
+        return COORDINATOR_PREFIX + id;
+    }
+
     /** The name of the managed ledger that has the entries of the log. */
     public static String managedLedgerOf(String log) {
         return of(log) == TRANSACTION_BUFFER ? topicOf(log) : log;

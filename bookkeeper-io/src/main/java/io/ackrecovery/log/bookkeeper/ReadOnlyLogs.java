@@ -71,6 +71,18 @@ public final class ReadOnlyLogs implements PendingAckLogs {
         return Stages.classified(opened, FailureContext.of(name, "open"));
     }
 
+    /** Opens a log with all entries that its ledgers still have, whatever its cursor or snapshot says. */
+    public CompletionStage<PendingAckLog> openWhole(String name) {
+        return Stages.classified(
+                open(
+                        LogKind.managedLedgerOf(name),
+                        LogKind.of(name) == LogKind.TRANSACTION_BUFFER ? messages : opener,
+                        CompletableFuture.completedFuture(null),
+                        () -> CompletableFuture.completedFuture(StoredCursor.NONE),
+                        Set.of()),
+                FailureContext.of(name, "open"));
+    }
+
     /** A broker does not notice that the last ledger of a topic is missing, so there is no check. */
     private CompletableFuture<PendingAckLog> openTopic(String topic, Set<Long> abandoned) {
         return open(

@@ -71,6 +71,11 @@ public final class StoredCursor {
                 : range.getValue().next();
     }
 
+    /** Whether a whole entry was deleted, individually or by the mark-delete position. */
+    public boolean isDeleted(LogPosition entry) {
+        return !entry.isAfter(markDelete) || !skipDeleted(entry).equals(entry);
+    }
+
     /** Whether one record of an entry was deleted. Only for entries that still have records. */
     public boolean isDeleted(LogPosition entry, int record) {
         BitSet others = remaining.get(entry);

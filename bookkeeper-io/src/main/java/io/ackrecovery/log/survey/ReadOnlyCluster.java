@@ -16,6 +16,7 @@ import io.ackrecovery.log.bookkeeper.RawCopy;
 import io.ackrecovery.log.bookkeeper.ReadOnlyLogs;
 import io.ackrecovery.log.bookkeeper.ReadSettings;
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.log.bookkeeper.StoredCursor;
 import io.ackrecovery.log.bookkeeper.StoredMetadata;
 import io.ackrecovery.log.bookkeeper.TopicApprovals;
 import io.ackrecovery.log.survey.FoundLog.Subscription;
@@ -30,6 +31,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -202,6 +204,41 @@ public final class ReadOnlyCluster implements AutoCloseable {
                 FailureContext.of(log, "read its metadata"));
     }
 
+    /** Whether the managed ledger of this log exists. */
+    public CompletionStage<Boolean> exists(String log) {
+        return Stages.classified(
+                Stages.call(() -> store.exists(LogDirectory.ROOT + "/" + LogKind.managedLedgerOf(log))),
+                FailureContext.of(log, "find its managed ledger"));
+    }
+
+    /** The log with the transactions of a topic, given by its full name, or of one of its subscriptions. */
+    public CompletionStage<ParticipantLog> participant(String topic, Optional<String> subscription) {
+        return Stages.classified(
+                Stages.call(() -> new ParticipantLookup(store, snapshots).find(topic, subscription)),
+                new FailureContext("cannot look up " + topic, null, null));
+    }
+
+    /** What a subscription has acknowledged, as far as its cursor is persisted. */
+    public CompletionStage<StoredCursor> acknowledged(Subscription subscription) {
+        return Stages.classified(
+                Stages.call(() -> stored.cursor(subscription.topicLog(), subscription.cursor())),
+                FailureContext.of(subscription.topicLog(), "read a cursor"));
+    }
+
+    /**
+     * Reads entries that a replay may omit, because they are deleted or before a snapshot. Omits those that are lost.
+     *
+     * @param entries returns whether to continue; must not block
+     */
+    public CompletionStage<Void> history(String log, LogPosition from, Predicate<LogEntry> entries) {
+        BatchReads single = new BatchReads(ReadSettings.DEFAULT.withoutBatches(), batchClient);
+        return Stages.classified(
+                new ReadOnlyLogs(stored, single, snapshots)
+                        .openWhole(log)
+                        .thenCompose(whole -> new LogHistory(whole, executor, entries).readFrom(from)),
+                FailureContext.of(log, "read its earlier entries"));
+    }
+
     /** Reads one entry of any ledger. */
     public CompletionStage<LogEntry> entry(LogPosition position) {
         LogGap entry = new LogGap(position, position.next(), 1);
@@ -222,6 +259,8 @@ public final class ReadOnlyCluster implements AutoCloseable {
     @Override
     public void close() {
         allBatches.forEach(Stages::closeQuietly);
+        // Otherwise the client waits two seconds for the timers of speculative reads that have completed.
+        Stages.closeQuietly(client.getClientCtx().getScheduler()::shutdownNow);
         Stages.closeQuietly(client);
         parts.forEach(Stages::closeQuietly);
         Stages.closeQuietly(executor::shutdownNow);

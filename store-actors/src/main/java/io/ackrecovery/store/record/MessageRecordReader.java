@@ -2,11 +2,14 @@ package io.ackrecovery.store.record;
 
 import io.ackrecovery.log.LogEntry;
 import io.ackrecovery.store.record.MessageRecord.Kind;
+import java.time.Instant;
+import java.util.Optional;
 
 /** Finds the transaction in the metadata of a message. Can be reused for many messages. Not thread-safe. */
 public final class MessageRecordReader {
 
     // Tags and values of Pulsar's PulsarApi.proto.
+    private static final int PUBLISH_TIME = 3 << 3;
     private static final int MARKER = 20 << 3;
     private static final int TXN_LEAST_BITS = 22 << 3;
     private static final int TXN_MOST_BITS = 23 << 3;
@@ -23,6 +26,22 @@ public final class MessageRecordReader {
             return readMetadata(entry);
         } catch (MalformedRecord unreadable) {
             return new MessageRecord(entry.position(), null, Kind.MESSAGE);
+        }
+    }
+
+    /** By the clock of the producer; empty for an entry without readable metadata. */
+    public Optional<Instant> publishTime(LogEntry entry) {
+        try {
+            in.beginMessage(entry.payload());
+            for (int tag = in.tag(); tag != 0; tag = in.tag()) {
+                if (tag == PUBLISH_TIME) {
+                    return Optional.of(Instant.ofEpochMilli(in.varint()));
+                }
+                in.skip(tag);
+            }
+            return Optional.empty();
+        } catch (MalformedRecord unreadable) {
+            return Optional.empty();
         }
     }
 

@@ -1,5 +1,7 @@
 package io.ackrecovery.store.record;
 
+import java.nio.charset.StandardCharsets;
+
 /**
  * Reads protobuf's wire format from an array. Can be reused for many entries, while protobuf's own input stream would allocate
  * one or two objects for each entry. Does not support groups.
@@ -124,6 +126,13 @@ final class WireReader {
     void leave(int outer) {
         at = limit;
         limit = outer;
+    }
+
+    String string() throws MalformedRecord {
+        int outer = enter();
+        String text = new String(bytes, at, limit - at, StandardCharsets.UTF_8);
+        leave(outer);
+        return text;
     }
 
     /** Skips the field with this tag. */
