@@ -47,8 +47,9 @@ public record TransactionReplay(LogRecovery recovery, Supplier<List<OpenTransact
         return LogKind.of(log) == LogKind.COORDINATOR ? ofCoordinator(log, cursor, observer) : ofTopic(log, observer);
     }
 
-    private static TransactionReplay ofCoordinator(String log, StoredCursor cursor, RecordObserver observer) {
-        CoordinatorTransactions transactions = new CoordinatorTransactions(new CoordinatorTransactions.Owner() {
+    /** Collects the transactions of a coordinator without changing its log. */
+    public static CoordinatorTransactions coordinatorTransactions(StoredCursor cursor) {
+        return new CoordinatorTransactions(new CoordinatorTransactions.Owner() {
             @Override
             public boolean isDeleted(CoordinatorRecord record) {
                 return cursor.isDeleted(record.entry().position(), record.index());
@@ -64,6 +65,10 @@ public record TransactionReplay(LogRecovery recovery, Supplier<List<OpenTransact
                 // As above.
             }
         });
+    }
+
+    private static TransactionReplay ofCoordinator(String log, StoredCursor cursor, RecordObserver observer) {
+        CoordinatorTransactions transactions = coordinatorTransactions(cursor);
         Consumer<List<CoordinatorRecord>> seen = records -> observer.onEntry(
                 records.get(0).entry().position(),
                 () -> records.stream().map(RecordText::of).toList());
@@ -108,7 +113,8 @@ public record TransactionReplay(LogRecovery recovery, Supplier<List<OpenTransact
                         .toList());
     }
 
-    private static <R> LogRecovery recovery(String log, RecordHandler<R> handler, Consumer<R> seen) {
+    /** Requests a replay that shows each record to {@code seen} before the handler applies it. */
+    public static <R> LogRecovery recovery(String log, RecordHandler<R> handler, Consumer<R> seen) {
         return new TransactionRecovery(log, new Observed<>(handler, seen), ApprovedGaps.NONE);
     }
 

@@ -6,6 +6,9 @@ import io.ackrecovery.cli.CommandFailed;
 import io.ackrecovery.cli.MeteredLogs;
 import io.ackrecovery.cli.PulsarClusterOptions;
 import io.ackrecovery.cli.Replays;
+import io.ackrecovery.cli.hanging.HangingCheck;
+import io.ackrecovery.cli.hanging.HangingReport;
+import io.ackrecovery.cli.hanging.Suspects;
 import io.ackrecovery.log.LogException;
 import io.ackrecovery.log.survey.FoundLog;
 import io.ackrecovery.log.survey.LogFilter;
@@ -33,6 +36,7 @@ record Audit(
         RecoverySettings settings,
         RecoveryObserver observer,
         InstantSource clock,
+        HangingCheck check,
         AuditProgress progress) {
 
     /** Number of logs whose metadata is read before their replay can start. */
@@ -43,6 +47,26 @@ record Audit(
 
     AuditReport run() throws InterruptedException {
         Instant started = clock.instant();
+        try {
+            Suspects suspects = new Suspects();
+            List<LogReport> reports = examine(suspects);
+            progress.comparing();
+            HangingReport hanging = check.run(suspects);
+            return AuditReport.of(
+                    options.address().metadataUrl(),
+                    options.shard(),
+                    AuditScope.of(options.filter(), options.bookies()),
+                    options.skipLostData(),
+                    started,
+                    Duration.between(started, clock.instant()),
+                    reports,
+                    hanging);
+        } finally {
+            progress.done();
+        }
+    }
+
+    private List<LogReport> examine(Suspects suspects) throws InterruptedException {
         try (ReadOnlyCluster cluster = PulsarClusterOptions.connect(options.address())) {
             LogListing listing = Await.result(cluster.list(options.filter()), LIST_TIMEOUT);
             requireMatch(listing.logs());
@@ -53,21 +77,12 @@ record Audit(
             MeteredLogs logs = new MeteredLogs(cluster.logs(settings.log()), Ticker.system());
             try (Replays replays =
                     new Replays(config, logs, observer, options.logTimeout(), PendingAckFailurePolicy.standard())) {
-                List<LogReport> reports = examine(
+                return examine(
                         found,
                         listing.undecided(),
-                        new LogExamination(cluster, logs, replays, options.skipLostData(), options.bookies(), clock));
-                return AuditReport.of(
-                        options.address().metadataUrl(),
-                        options.shard(),
-                        AuditScope.of(options.filter(), options.bookies()),
-                        options.skipLostData(),
-                        started,
-                        Duration.between(started, clock.instant()),
-                        reports);
+                        new LogExamination(
+                                cluster, logs, replays, options.skipLostData(), options.bookies(), clock, suspects));
             }
-        } finally {
-            progress.done();
         }
     }
 

@@ -11,6 +11,8 @@ import io.ackrecovery.cli.PulsarClusterOptions;
 import io.ackrecovery.cli.Replays;
 import io.ackrecovery.cli.Settings;
 import io.ackrecovery.cli.SettingsOptions;
+import io.ackrecovery.cli.hanging.HangingOptions;
+import io.ackrecovery.cli.hanging.LogAccess;
 import io.ackrecovery.store.RecoverySettings;
 import io.ackrecovery.supervisor.policy.Ticker;
 import io.ackrecovery.supervisor.status.RecoveryLogger;
@@ -42,19 +44,24 @@ import picocli.CommandLine.Spec;
                     + " a ledger. For each log it reports the verdict with ledger, entry, cause and remedy, the replay time, open"
                     + " transactions, and why the log cannot be trimmed. It also lists orphaned logs with their size. Use --shard to"
                     + " divide a large audit between several processes and --merge to combine their results.",
+            "",
+            "Then compares the logs, and lists the transactions that are unknown to their coordinator, overdue, or stuck"
+                    + " while committing or aborting, each with the command that ends it.",
             ""
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:every examined log would load",
             "1:invalid option or setting, not a Pulsar cluster, or no log matches; nothing was examined",
-            "2:at least one log would stop or be partial",
-            "3:metadata unreachable, or some logs could not be read and no other log has a problem",
+            "2:at least one log would stop or be partial; with --fail-on-hanging, also a hanging transaction",
+            "3:metadata unreachable, or some logs could not be read and no other log has a problem; with"
+                    + " --fail-on-hanging, also if it is not known whether transactions hang",
             "130:interrupted by Ctrl-C",
         })
 public final class AuditCommand implements Callable<Integer> {
 
-    private static final Set<String> ALLOWED_WITH_MERGE = Set.of("--merge", "--all", "--output", "--verbose");
+    private static final Set<String> ALLOWED_WITH_MERGE =
+            Set.of("--merge", "--all", "--output", "--verbose", "--fail-on-hanging");
 
     @Spec
     private CommandSpec spec;
@@ -109,6 +116,14 @@ public final class AuditCommand implements Callable<Integer> {
     @Option(names = "--all", description = "List all logs, including those without problems.")
     private boolean all;
 
+    @Option(
+            names = "--fail-on-hanging",
+            description = "Exit with 2 if a transaction is hanging, and with 3 if that is not known.")
+    private boolean failOnHanging;
+
+    @Mixin
+    private HangingOptions hanging;
+
     @Mixin
     private OutputOptions output;
 
@@ -120,7 +135,7 @@ public final class AuditCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         AuditReport report = merge == null ? audit(out) : merge();
         output.write(out, report, paint -> new AuditTable(out, paint, all).print(report));
-        return report.exitCode().code();
+        return (failOnHanging ? report.exitCodeWithHanging() : report.exitCode()).code();
     }
 
     private AuditReport audit(PrintWriter out) throws Exception {
@@ -135,7 +150,11 @@ public final class AuditCommand implements Callable<Integer> {
                 ? new ProgressLine(out)
                 : ProgressLine.NONE;
         AuditProgress progress = new AuditProgress(line, Ticker.system());
-        Audit audit = new Audit(options, loaded, settings, observer(settings), InstantSource.system(), progress);
+        RecoveryObserver observer = observer(settings);
+        InstantSource clock = InstantSource.system();
+        LogAccess access =
+                new LogAccess(options.address(), loaded, settings, observer, parallelism, logTimeout, skipLostData);
+        Audit audit = new Audit(options, loaded, settings, observer, clock, hanging.check(access, clock), progress);
         return Await.interruptibly(audit::run);
     }
 

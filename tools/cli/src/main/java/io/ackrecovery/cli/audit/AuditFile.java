@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.ackrecovery.cli.CommandFailed;
 import io.ackrecovery.cli.TextFile;
 import io.ackrecovery.cli.audit.LogReport.Kind;
+import io.ackrecovery.cli.hanging.HangingReport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -52,7 +53,8 @@ record AuditFile(Path file) {
                 report.skipLostData(),
                 Instant.parse(report.begun()),
                 Duration.ofMillis(Math.round(report.seconds() * MILLIS)),
-                report.logs());
+                report.logs(),
+                Objects.requireNonNullElse(report.hanging(), HangingReport.UNRECORDED));
     }
 
     private <T> T parse(String text, Class<T> type) {

@@ -39,6 +39,10 @@ final class AuditProgress {
         return ", about " + (passed.toMillis() * (total - done) / done + 999) / 1_000 + " s left";
     }
 
+    void comparing() {
+        line.show("looking for hanging transactions");
+    }
+
     void done() {
         line.show("");
     }

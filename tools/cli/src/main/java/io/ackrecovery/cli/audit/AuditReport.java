@@ -3,9 +3,12 @@ package io.ackrecovery.cli.audit;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.ackrecovery.cli.ExitCode;
 import io.ackrecovery.cli.audit.LogReport.Kind;
+import io.ackrecovery.cli.hanging.HangingReport;
+import io.ackrecovery.cli.hanging.HangingTransaction;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The result of an audit; the components are the fields of the JSON document, see {@code docs/audit.md}.
@@ -31,7 +34,8 @@ record AuditReport(
         long bytes,
         long orphanBytes,
         Long entriesPerSecond,
-        List<LogReport> logs) {
+        List<LogReport> logs,
+        HangingReport hanging) {
 
     static final int VERSION = 1;
     private static final double MILLIS = 1_000;
@@ -43,7 +47,8 @@ record AuditReport(
             boolean skipLostData,
             Instant started,
             Duration duration,
-            List<LogReport> logs) {
+            List<LogReport> logs,
+            HangingReport hanging) {
         long read = logs.stream()
                 .filter(log -> log.replayMillis() != null)
                 .mapToLong(LogReport::entries)
@@ -53,8 +58,10 @@ record AuditReport(
                 .mapToLong(LogReport::replayMillis)
                 .sum();
         double perMilli = millis == 0 ? 0 : (double) read / millis;
-        List<LogReport> estimated =
-                logs.stream().map(log -> log.withEstimate(perMilli)).toList();
+        Map<String, HangingTransaction> byTransaction = hanging.byTransaction();
+        List<LogReport> estimated = logs.stream()
+                .map(log -> log.withEstimate(perMilli, byTransaction))
+                .toList();
         return new AuditReport(
                 VERSION,
                 metadataUrl,
@@ -80,7 +87,8 @@ record AuditReport(
                         .mapToLong(LogReport::storedBytes)
                         .sum(),
                 read == 0 ? null : (Long) Math.round(perMilli * MILLIS),
-                estimated);
+                estimated,
+                hanging);
     }
 
     private static int count(List<LogReport> logs, LogVerdict verdict) {
@@ -98,5 +106,13 @@ record AuditReport(
             return ExitCode.UNHEALTHY;
         }
         return unknown > 0 ? ExitCode.UNREACHABLE : ExitCode.OK;
+    }
+
+    /** With {@code --fail-on-hanging}. */
+    ExitCode exitCodeWithHanging() {
+        if (!hanging.transactions().isEmpty()) {
+            return ExitCode.UNHEALTHY;
+        }
+        return exitCode() == ExitCode.OK && !hanging.notKnown().isEmpty() ? ExitCode.UNREACHABLE : exitCode();
     }
 }

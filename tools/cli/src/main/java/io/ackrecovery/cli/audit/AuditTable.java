@@ -4,6 +4,7 @@ import io.ackrecovery.cli.Colors;
 import io.ackrecovery.cli.PulsarAdminCommand;
 import io.ackrecovery.cli.TerminalText;
 import io.ackrecovery.cli.audit.LogReport.Kind;
+import io.ackrecovery.cli.hanging.HangingTable;
 import io.ackrecovery.log.LogRefused;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.supervisor.status.Gap;
@@ -43,6 +44,8 @@ final class AuditTable {
             out.printf("... and %d more that load (use --all to list them)%n", loading.size() - MAX_LOADING);
         }
         out.println();
+        HangingTable hanging = new HangingTable(out, paint, all);
+        hanging.print(report.hanging());
         if (report.logs().stream().anyMatch(log -> log.deleteCommand() != null)) {
             out.println(PulsarAdminCommand.BEFORE_DELETE);
         }
@@ -54,6 +57,7 @@ final class AuditTable {
             out.println(PulsarAdminCommand.BEFORE_SKIP);
         }
         summary(report);
+        hanging.printConclusion(report.hanging());
     }
 
     private static boolean hasProblem(LogReport log) {

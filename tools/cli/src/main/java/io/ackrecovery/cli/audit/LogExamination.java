@@ -6,6 +6,7 @@ import io.ackrecovery.cli.PulsarAdminCommand;
 import io.ackrecovery.cli.Replays;
 import io.ackrecovery.cli.TransactionReplay;
 import io.ackrecovery.cli.audit.LogReport.Kind;
+import io.ackrecovery.cli.hanging.Suspects;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.bookkeeper.StoredCursor;
@@ -36,6 +37,7 @@ final class LogExamination {
     private final boolean skipLostData;
     private final Set<String> bookies;
     private final InstantSource clock;
+    private final Suspects suspects;
 
     LogExamination(
             ReadOnlyCluster cluster,
@@ -43,13 +45,15 @@ final class LogExamination {
             Replays replays,
             boolean skipLostData,
             Set<String> bookies,
-            InstantSource clock) {
+            InstantSource clock,
+            Suspects suspects) {
         this.cluster = cluster;
         this.logs = logs;
         this.replays = replays;
         this.skipLostData = skipLostData;
         this.bookies = bookies;
         this.clock = clock;
+        this.suspects = suspects;
     }
 
     /** The stage never fails. */
@@ -120,6 +124,11 @@ final class LogExamination {
         boolean complete = replayed.isReadCompletely();
         List<OpenTransaction> open = complete ? replayed.replay().open().get() : List.of();
         Meter meter = replayed.meter();
+        if (complete) {
+            suspects.addRead(log, open);
+        } else {
+            suspects.addUnread(log);
+        }
         return new LogReport(
                 log.name(),
                 Kind.of(log),
@@ -145,6 +154,7 @@ final class LogExamination {
 
     /** Report of a log whose metadata could not be read. */
     LogReport unreadable(FoundLog log, Throwable failure) {
+        suspects.addUnread(log);
         LogSurvey nothing = new LogSurvey(List.of(), StoredCursor.NONE, LogPosition.EARLIEST);
         return notReplayed(log, LogVerdict.UNKNOWN, CauseReport.of(failure), nothing);
     }

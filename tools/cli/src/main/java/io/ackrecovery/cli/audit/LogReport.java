@@ -2,9 +2,11 @@ package io.ackrecovery.cli.audit;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.ackrecovery.cli.PulsarAdminCommand;
+import io.ackrecovery.cli.hanging.HangingTransaction;
 import io.ackrecovery.log.survey.FoundLog;
 import io.ackrecovery.supervisor.status.Gap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -68,7 +70,7 @@ record LogReport(
     }
 
     /** Also derives the commands from the names, so that those in older documents are replaced. */
-    LogReport withEstimate(double entriesPerMilli) {
+    LogReport withEstimate(double entriesPerMilli, Map<String, HangingTransaction> hanging) {
         boolean measured = replayMillis != null || entries == null || entriesPerMilli <= 0;
         Long estimate = measured ? replayMillis : (Long) Math.round(entries / entriesPerMilli);
         return new LogReport(
@@ -87,7 +89,7 @@ record LogReport(
                 estimate,
                 openTransactions,
                 oldestTransaction,
-                shrinking,
+                shrinking == null ? null : shrinking.with(hanging),
                 goneLedgers,
                 kind == Kind.orphan ? PulsarAdminCommand.deleteLog(log).orElse(null) : deleteCommand,
                 dependentLedgers,

@@ -1,6 +1,7 @@
 package io.ackrecovery.cli.audit;
 
 import io.ackrecovery.cli.CommandFailed;
+import io.ackrecovery.cli.hanging.HangingReport;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -71,7 +72,7 @@ final class ShardMerge {
                 .min(Comparator.naturalOrder())
                 .orElseThrow();
         Instant ended = shards.stream()
-                .map(shard -> Instant.parse(shard.begun()).plusMillis(Math.round(shard.seconds() * MILLIS)))
+                .map(ShardMerge::ended)
                 .max(Comparator.naturalOrder())
                 .orElseThrow();
         List<LogReport> logs = shards.stream()
@@ -86,7 +87,15 @@ final class ShardMerge {
                 any.skipLostData(),
                 started,
                 Duration.between(started, ended),
-                logs);
+                logs,
+                HangingReport.merge(shards.stream()
+                        .sorted(Comparator.comparing(ShardMerge::ended))
+                        .map(AuditReport::hanging)
+                        .toList()));
+    }
+
+    private static Instant ended(AuditReport shard) {
+        return Instant.parse(shard.begun()).plusMillis(Math.round(shard.seconds() * MILLIS));
     }
 
     private static CommandFailed invalid(Path file, String why) {

@@ -44,7 +44,8 @@ record FileInspection(Path file, RecordWindow window, boolean withRecords) {
                 window.state().endedRecords(),
                 Checkpoint.entriesLeft(window.state()),
                 OpenTransactionReport.of(window.open()),
-                withRecords ? window.records() : null);
+                withRecords ? window.records() : null,
+                null);
     }
 
     private static MalformedEntry malformed(LogEntry entry, MalformedRecord cause) {

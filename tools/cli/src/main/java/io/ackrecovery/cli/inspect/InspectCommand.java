@@ -10,6 +10,7 @@ import io.ackrecovery.cli.PulsarClusterOptions;
 import io.ackrecovery.cli.Replays;
 import io.ackrecovery.cli.Settings;
 import io.ackrecovery.cli.SettingsOptions;
+import io.ackrecovery.cli.hanging.HangingOptions;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.survey.ClusterAddress;
 import io.ackrecovery.store.RecoverySettings;
@@ -36,7 +37,8 @@ import picocli.CommandLine.Spec;
             "",
             "Reads the log of a subscription or a transaction coordinator, or the transactions in a topic, while the brokers keep"
                     + " running. Or reads entries of a subscription's log from an exported file. Read-only; never fences a ledger. Skips"
-                    + " and lists everything that is lost.",
+                    + " and lists everything that is lost. Compares its transactions with their coordinators, and lists"
+                    + " those that hang.",
             ""
         },
         exitCodeListHeading = "%nExit codes:%n",
@@ -93,6 +95,9 @@ public final class InspectCommand implements Callable<Integer> {
     private PulsarClusterOptions cluster;
 
     @Mixin
+    private HangingOptions hanging;
+
+    @Mixin
     private OutputOptions output;
 
     @Mixin
@@ -124,7 +129,8 @@ public final class InspectCommand implements Callable<Integer> {
             LogPosition position = position("--entry", entry);
             return print(Await.interruptibly(() -> inspection.entry(position)));
         }
-        List<InspectReport> reports = Await.interruptibly(() -> inspection.run(loaded, settings, window, records));
+        List<InspectReport> reports =
+                Await.interruptibly(() -> inspection.run(loaded, settings, window, records, hanging));
         return selection.names().contains(reports.get(0).source())
                 ? print(reports.get(0))
                 : print(new PartitionsReport(InspectReport.VERSION, reports));

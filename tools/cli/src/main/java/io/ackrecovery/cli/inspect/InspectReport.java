@@ -2,7 +2,10 @@ package io.ackrecovery.cli.inspect;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.ackrecovery.cli.ExitCode;
+import io.ackrecovery.cli.hanging.HangingReport;
+import io.ackrecovery.cli.hanging.HangingTransaction;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Report of one log; the components are the fields of the JSON document, see {@code docs/audit.md}.
@@ -21,6 +24,7 @@ import java.util.List;
  * @param entriesAfterCheckpoint approximate number of entries that a checkpoint would leave
  * @param openTransactions transactions that are open after the last replayed entry
  * @param records null without {@code --records}
+ * @param hanging null for a file and for a log that no broker loads
  */
 record InspectReport(
         int version,
@@ -41,12 +45,38 @@ record InspectReport(
         Long endedRecords,
         Long entriesAfterCheckpoint,
         List<OpenTransactionReport> openTransactions,
-        List<EntryRecords> records) {
+        List<EntryRecords> records,
+        HangingReport hanging) {
 
     static final int VERSION = 1;
 
     /** The records of one entry as text. */
     record EntryRecords(String entry, List<String> records) {}
+
+    InspectReport with(HangingReport found) {
+        Map<String, HangingTransaction> byTransaction = found.byTransaction();
+        return new InspectReport(
+                version,
+                source,
+                topic,
+                subscription,
+                foreign,
+                deleteCommand,
+                markDelete,
+                subscriptionMarkDelete,
+                ledgers,
+                first,
+                end,
+                entries,
+                ended,
+                failure,
+                losses,
+                endedRecords,
+                entriesAfterCheckpoint,
+                openTransactions.stream().map(open -> open.with(byTransaction)).toList(),
+                records,
+                topic == null ? found : found.in(topic));
+    }
 
     @JsonIgnore
     ExitCode exitCode() {

@@ -4,6 +4,7 @@ import io.ackrecovery.cli.Colors;
 import io.ackrecovery.cli.ExitCode;
 import io.ackrecovery.cli.PulsarAdminCommand;
 import io.ackrecovery.cli.TerminalText;
+import io.ackrecovery.cli.hanging.HangingTable;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -62,6 +63,11 @@ final class InspectTable {
         out.printf("%nlosses: %d%n", report.losses().size());
         report.losses().forEach(this::print);
         out.println();
+        if (report.hanging() != null) {
+            HangingTable hanging = new HangingTable(out, paint, true);
+            hanging.print(report.hanging());
+            hanging.printConclusion(report.hanging());
+        }
         out.println(
                 switch (report.exitCode()) {
                     case OK -> paint.good("The log can be replayed completely.");
@@ -126,7 +132,9 @@ final class InspectTable {
             out.printf(
                     "    holds %s%s%n", String.join(", ", held.subList(0, Math.min(MAX_POSITIONS, held.size()))), more);
         }
-        out.printf("    abort: %s%n", open.abortCommand());
+        if (open.abortCommand() != null) {
+            out.printf("    abort: %s%n", open.abortCommand());
+        }
     }
 
     private void print(Loss loss) {

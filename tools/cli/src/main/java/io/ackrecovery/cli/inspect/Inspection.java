@@ -9,6 +9,11 @@ import io.ackrecovery.cli.PulsarAdminCommand;
 import io.ackrecovery.cli.PulsarClusterOptions;
 import io.ackrecovery.cli.Replays;
 import io.ackrecovery.cli.TransactionReplay;
+import io.ackrecovery.cli.hanging.HangingCheck;
+import io.ackrecovery.cli.hanging.HangingOptions;
+import io.ackrecovery.cli.hanging.HangingReport;
+import io.ackrecovery.cli.hanging.LogAccess;
+import io.ackrecovery.cli.hanging.Suspects;
 import io.ackrecovery.log.LogException;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.LogPosition;
@@ -31,8 +36,11 @@ import io.ackrecovery.supervisor.status.Outcome;
 import io.ackrecovery.supervisor.status.RecoveryObserver;
 import io.ackrecovery.supervisor.status.RecoveryPhase;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 
@@ -44,16 +52,31 @@ record Inspection(ClusterAddress address, LogSelection selection) {
 
     /** Returns one report for each selected log, and at least one. */
     List<InspectReport> run(
-            Config config, RecoverySettings settings, Supplier<RecordWindow> window, boolean withRecords)
+            Config config,
+            RecoverySettings settings,
+            Supplier<RecordWindow> window,
+            boolean withRecords,
+            HangingOptions hanging)
             throws InterruptedException {
+        HangingCheck check = hanging.check(
+                new LogAccess(address, config, settings, new RecoveryObserver() {}, 1, REPLAY_TIMEOUT, false),
+                InstantSource.system());
+        Suspects suspects = new Suspects();
+        Set<String> used = new HashSet<>();
+        List<InspectReport> reports = new ArrayList<>();
         try (ReadOnlyCluster cluster = PulsarClusterOptions.connect(address)) {
             MeteredLogs logs = new MeteredLogs(cluster.logs(settings.log()), Ticker.system());
-            List<InspectReport> reports = new ArrayList<>();
             for (FoundLog found : find(cluster)) {
-                reports.add(replay(cluster, logs, found, config, window.get(), withRecords));
+                reports.add(replay(cluster, logs, found, config, window.get(), withRecords, suspects));
+                if (found.isUsed()) {
+                    used.add(found.name());
+                }
             }
-            return reports;
         }
+        HangingReport compared = check.run(suspects);
+        return reports.stream()
+                .map(report -> used.contains(report.source()) ? report.with(compared) : report)
+                .toList();
     }
 
     /** Replays the whole log and skips all losses. */
@@ -63,7 +86,8 @@ record Inspection(ClusterAddress address, LogSelection selection) {
             FoundLog found,
             Config config,
             RecordWindow window,
-            boolean withRecords)
+            boolean withRecords,
+            Suspects suspects)
             throws InterruptedException {
         LogSurvey survey = Await.result(cluster.survey(found.name(), found.subscription()), REQUEST_TIMEOUT);
         Losses losses = new Losses();
@@ -74,6 +98,12 @@ record Inspection(ClusterAddress address, LogSelection selection) {
                 new Replays(config, logs, losses, REPLAY_TIMEOUT, PendingAckFailurePolicy.skippingAnyLoss())) {
             Outcome outcome = Await.result(replays.replay(replay.recovery(), true), REPLAY_TIMEOUT.plusMinutes(1));
             List<InspectReport.EntryRecords> records = withRecords ? window.records() : null;
+            List<OpenTransaction> open = replay.open().get();
+            if (failure(outcome) == null) {
+                suspects.addRead(found, open);
+            } else {
+                suspects.addUnread(found);
+            }
             return report(
                     found,
                     survey,
@@ -81,7 +111,7 @@ record Inspection(ClusterAddress address, LogSelection selection) {
                     outcome,
                     losses.skipped,
                     found.kind() == LogKind.PENDING_ACKS ? window.state() : null,
-                    replay.open().get(),
+                    open,
                     records);
         }
     }
@@ -173,7 +203,8 @@ record Inspection(ClusterAddress address, LogSelection selection) {
                 state == null ? null : state.endedRecords(),
                 state == null ? null : Checkpoint.entriesLeft(state),
                 OpenTransactionReport.of(open),
-                records);
+                records,
+                null);
     }
 
     private static String text(LogPosition position) {

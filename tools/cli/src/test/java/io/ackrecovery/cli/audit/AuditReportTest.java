@@ -6,6 +6,7 @@ import io.ackrecovery.cli.Colors;
 import io.ackrecovery.cli.ExitCode;
 import io.ackrecovery.cli.ProgressLine;
 import io.ackrecovery.cli.audit.LogReport.Kind;
+import io.ackrecovery.cli.hanging.HangingReport;
 import io.ackrecovery.log.LedgerLost;
 import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogPosition;
@@ -61,7 +62,8 @@ class AuditReportTest {
                 false,
                 Instant.EPOCH,
                 Duration.ofMillis(1_500),
-                List.of(logs));
+                List.of(logs),
+                HangingReport.NONE);
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ackrecovery.cli.CommandFailed;
 import io.ackrecovery.cli.JsonOutput;
+import io.ackrecovery.cli.hanging.HangingReport;
 import io.ackrecovery.log.survey.LogFilter;
 import io.ackrecovery.supervisor.status.Gap;
 import java.io.IOException;
@@ -68,7 +69,16 @@ class ShardMergeTest {
                 AuditScope.of(LogFilter.ALL, Set.of("b:3181")),
                 AuditScope.UNRECORDED)) {
             Path file = file(
-                    "other", AuditReport.of("zk:x", Shard.parse("2/2"), scope, false, BEGUN, Duration.ZERO, List.of()));
+                    "other",
+                    AuditReport.of(
+                            "zk:x",
+                            Shard.parse("2/2"),
+                            scope,
+                            false,
+                            BEGUN,
+                            Duration.ZERO,
+                            List.of(),
+                            HangingReport.NONE));
             assertRejected("--merge " + file + ": has another filter", one, file);
         }
     }
@@ -105,7 +115,8 @@ class ShardMergeTest {
                 false,
                 begun,
                 Duration.ofSeconds(seconds),
-                List.of(logs));
+                List.of(logs),
+                HangingReport.NONE);
     }
 
     /** Sets most fields, so that a field lost in serialization is detected. */

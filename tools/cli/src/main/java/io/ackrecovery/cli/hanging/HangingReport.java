@@ -1,0 +1,54 @@
+package io.ackrecovery.cli.hanging;
+
+import io.ackrecovery.store.record.TxnId;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * The result of comparing the logs; the components are fields of the JSON document.
+ *
+ * @param transactions ordered by id
+ * @param notKnown which transactions could not be compared, and why
+ */
+public record HangingReport(List<HangingTransaction> transactions, List<String> notKnown) {
+
+    public static final HangingReport NONE = new HangingReport(List.of(), List.of());
+
+    /** Of a document without this report. */
+    public static final HangingReport UNRECORDED = new HangingReport(
+            List.of(), List.of("transactions in a document of an earlier version, which did not compare the logs"));
+
+    public HangingReport {
+        transactions = List.copyOf(transactions);
+        notKnown = List.copyOf(new TreeSet<>(notKnown));
+    }
+
+    /** @param shards the latest last */
+    public static HangingReport merge(List<HangingReport> shards) {
+        Map<TxnId, List<HangingTransaction>> reports = shards.stream()
+                .flatMap(shard -> shard.transactions.stream())
+                .collect(Collectors.groupingBy(HangingTransaction::id, TreeMap::new, Collectors.toList()));
+        return new HangingReport(
+                reports.values().stream().map(HangingTransaction::merge).toList(),
+                shards.stream().flatMap(shard -> shard.notKnown.stream()).toList());
+    }
+
+    /** Only the transactions in which this topic or one of its subscriptions takes part. */
+    public HangingReport in(String topic) {
+        return new HangingReport(
+                transactions.stream()
+                        .filter(found -> found.participants().stream()
+                                .anyMatch(one -> one.topic().equals(topic)))
+                        .toList(),
+                notKnown);
+    }
+
+    /** Builds an index. */
+    public Map<String, HangingTransaction> byTransaction() {
+        return transactions.stream()
+                .collect(Collectors.toMap(HangingTransaction::transaction, found -> found, (one, again) -> again));
+    }
+}

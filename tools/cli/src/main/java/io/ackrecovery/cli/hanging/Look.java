@@ -1,0 +1,132 @@
+package io.ackrecovery.cli.hanging;
+
+import io.ackrecovery.cli.Await;
+import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.store.hanging.HangingKind;
+import io.ackrecovery.store.record.TxnId;
+import io.ackrecovery.supervisor.policy.Causes;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * One comparison of the suspects with their coordinators. A transaction begins in its coordinator first and ends there
+ * last. So if it is open in a participant both before and after its coordinator is read, that coordinator must have it.
+ */
+final class Look {
+
+    private final TransactionLogs logs;
+    private final int parallelism;
+    private final Duration timeout;
+    private final Set<String> notKnown;
+
+    /**
+     * @param timeout of {@code logs}, for one log
+     * @param notKnown receives what could not be compared; must be thread-safe
+     */
+    Look(TransactionLogs logs, int parallelism, Duration timeout, Set<String> notKnown) {
+        this.logs = logs;
+        this.parallelism = parallelism;
+        this.timeout = timeout;
+        this.notKnown = notKnown;
+    }
+
+    /**
+     * Returns the findings ordered by transaction. Blocks.
+     *
+     * @param late a transaction is late if it was due before this time
+     */
+    List<Finding> at(Suspects suspects, Instant late) throws InterruptedException {
+        Map<Long, Map<TxnId, CoordinatedTransaction>> coordinators = coordinators(suspects, late);
+        notKnown.addAll(suspects.notKnown());
+        List<Candidate> candidates = new ArrayList<>();
+        suspects.transactions().forEach((id, openIn) -> {
+            Map<TxnId, CoordinatedTransaction> coordinator = coordinators.get(id.mostBits());
+            if (coordinator != null) {
+                Candidate.of(id, openIn, Optional.ofNullable(coordinator.get(id)), late)
+                        .ifPresent(candidates::add);
+            }
+        });
+        Map<Participant, ParticipantState> states = participants(candidates);
+        return candidates.stream()
+                .map(candidate -> candidate.with(states))
+                .filter(Finding::remains)
+                .toList();
+    }
+
+    private record Candidate(
+            TxnId id, HangingKind kind, Optional<CoordinatedTransaction> logged, Set<Participant> participants) {
+
+        static Optional<Candidate> of(
+                TxnId id, List<Participant> openIn, Optional<CoordinatedTransaction> logged, Instant late) {
+            Set<Participant> participants = new HashSet<>(openIn);
+            logged.ifPresent(transaction -> participants.addAll(transaction.participants()));
+            boolean isLate = logged.isPresent() && logged.get().wasDueBefore(late);
+            return HangingKind.of(logged.map(CoordinatedTransaction::status), isLate)
+                    .map(kind -> new Candidate(id, kind, logged, participants));
+        }
+
+        Finding with(Map<Participant, ParticipantState> states) {
+            Map<Participant, ParticipantState> own = new TreeMap<>();
+            participants.forEach(participant -> own.put(participant, Objects.requireNonNull(states.get(participant))));
+            return new Finding(id, kind, logged, own);
+        }
+    }
+
+    /** Omits those that cannot be read. */
+    private Map<Long, Map<TxnId, CoordinatedTransaction>> coordinators(Suspects suspects, Instant late)
+            throws InterruptedException {
+        Map<Long, Map<TxnId, CoordinatedTransaction>> read = new ConcurrentHashMap<>();
+        forEach(suspects.coordinators(), id -> {
+            String which = "transactions of coordinator " + id + ": ";
+            if (suspects.isUnreadable(id)) {
+                notKnown.add(which + "its log was not read completely");
+                return CompletableFuture.completedFuture(null);
+            }
+            return logs.coordinator(id, found -> suspects.admit(found.id(), found.wasDueBefore(late)))
+                    .thenAccept(found -> read.put(
+                            id, found.stream().collect(Collectors.toMap(CoordinatedTransaction::id, one -> one))))
+                    .exceptionally(failure -> {
+                        notKnown.add(which + Causes.text(failure));
+                        return null;
+                    });
+        });
+        return read;
+    }
+
+    private Map<Participant, ParticipantState> participants(List<Candidate> candidates) throws InterruptedException {
+        Map<Participant, Set<TxnId>> wanted = new TreeMap<>();
+        for (Candidate candidate : candidates) {
+            candidate
+                    .participants()
+                    .forEach(participant -> wanted.computeIfAbsent(participant, first -> new HashSet<>())
+                            .add(candidate.id()));
+        }
+        Map<Participant, ParticipantState> states = new ConcurrentHashMap<>();
+        forEach(
+                List.copyOf(wanted.entrySet()),
+                each -> logs.participant(each.getKey(), each.getValue())
+                        .exceptionally(failure -> {
+                            notKnown.add("transactions in " + each.getKey() + ": " + Causes.text(failure));
+                            return new ParticipantState.Unreadable(Causes.text(failure));
+                        })
+                        .thenAccept(state -> states.put(each.getKey(), state)));
+        return states;
+    }
+
+    private <T> void forEach(List<T> all, Function<T, CompletionStage<Void>> read) throws InterruptedException {
+        Await.result(Stages.forEach(all, parallelism, read), timeout.multipliedBy(all.size() + 1L));
+    }
+}

@@ -1,0 +1,71 @@
+package io.ackrecovery.cli.hanging;
+
+import io.ackrecovery.cli.hanging.ParticipantState.Hold;
+import io.ackrecovery.store.hanging.Decision;
+import io.ackrecovery.store.record.TxnId;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A topic or subscription of a hanging transaction; the components are fields of the JSON document.
+ *
+ * @param position the first held position in the topic, or the last for a cumulative acknowledgement
+ */
+public record ParticipantReport(
+        String topic,
+        @Nullable String subscription,
+        State state,
+        @Nullable String position,
+        String detail) {
+
+    public enum State {
+        /** The transaction holds messages back. */
+        held,
+        free,
+        /** The topic was deleted. */
+        gone,
+        unreadable;
+
+        boolean fails() {
+            return this == gone || this == unreadable;
+        }
+    }
+
+    public ParticipantReport {
+        Objects.requireNonNull(topic, "topic");
+        Objects.requireNonNull(state, "state");
+        Objects.requireNonNull(detail, "detail");
+    }
+
+    static ParticipantReport of(TxnId transaction, Participant participant, ParticipantState state) {
+        if (state instanceof ParticipantState.Read read) {
+            Hold hold = read.holds().get(transaction);
+            Decision marker = read.markers().get(transaction);
+            return hold == null
+                    ? of(participant, State.free, marker == null ? "holds nothing" : "has logged the " + marker)
+                    : new ParticipantReport(
+                            participant.topic(),
+                            participant.subscription(),
+                            State.held,
+                            hold.position(),
+                            hold.text() + (marker == null ? "" : "; the transaction was used after its " + marker));
+        }
+        if (state instanceof ParticipantState.Unreadable unreadable) {
+            return of(participant, State.unreadable, unreadable.cause());
+        }
+        return switch (((ParticipantState.Absent) state).missing()) {
+            case NAMESPACE -> of(participant, State.gone, "the namespace does not exist");
+            case TOPIC -> of(participant, State.gone, "the topic does not exist");
+            case SUBSCRIPTION -> of(participant, State.free, "the subscription does not exist, or is not durable");
+            case LOG -> of(participant, State.free, "shows no sign of transactions");
+        };
+    }
+
+    private static ParticipantReport of(Participant participant, State state, String detail) {
+        return new ParticipantReport(participant.topic(), participant.subscription(), state, null, detail);
+    }
+
+    Participant participant() {
+        return new Participant(topic, subscription);
+    }
+}

@@ -1,0 +1,129 @@
+package io.ackrecovery.cli.hanging;
+
+import io.ackrecovery.cli.PulsarClusterOptions;
+import io.ackrecovery.cli.Replays;
+import io.ackrecovery.log.LogKind;
+import io.ackrecovery.log.LogRefused;
+import io.ackrecovery.log.LogUnavailable;
+import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.log.survey.FoundLog;
+import io.ackrecovery.log.survey.LedgerFacts;
+import io.ackrecovery.log.survey.LogSurvey;
+import io.ackrecovery.log.survey.ParticipantLog;
+import io.ackrecovery.log.survey.ReadOnlyCluster;
+import io.ackrecovery.store.LogRecovery;
+import io.ackrecovery.store.PendingAckFailurePolicy;
+import io.ackrecovery.store.PendingAckRecovery;
+import io.ackrecovery.store.record.TxnId;
+import io.ackrecovery.supervisor.status.Outcome;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Replays the logs over a new connection, because a connection keeps snapshots and its copy of a RocksDB store. */
+final class StoredTransactionLogs implements TransactionLogs {
+
+    private final LogAccess access;
+    private final ReadOnlyCluster cluster;
+    private final Replays replays;
+
+    private StoredTransactionLogs(LogAccess access, ReadOnlyCluster cluster) {
+        this.access = access;
+        this.cluster = cluster;
+        replays = new Replays(
+                access.config(),
+                cluster.logs(access.settings().log()),
+                access.observer(),
+                access.timeout(),
+                PendingAckFailurePolicy.standard());
+    }
+
+    static TransactionLogs connect(LogAccess access) throws InterruptedException {
+        return new StoredTransactionLogs(access, PulsarClusterOptions.connect(access.address()));
+    }
+
+    @Override
+    public CompletionStage<List<CoordinatedTransaction>> coordinator(
+            long id, Predicate<CoordinatedTransaction> wanted) {
+        String log = LogKind.logOfCoordinator(id);
+        return limited(cluster.exists(log)
+                .thenCompose(exists -> exists
+                        ? cluster.survey(log, Optional.empty())
+                        : CompletableFuture.failedFuture(new LogRefused("log " + log + " does not exist", null)))
+                .thenCompose(survey -> {
+                    CoordinatorReading reading = new CoordinatorReading(log, survey.cursor(), wanted);
+                    return replay(reading.recovery(), false).thenCompose(none -> reading.result(cluster));
+                }));
+    }
+
+    @Override
+    public CompletionStage<ParticipantState> participant(Participant participant, Set<TxnId> wanted) {
+        return limited(cluster.participant(participant.topic(), Optional.ofNullable(participant.subscription()))
+                .thenCompose(found -> found instanceof ParticipantLog.Present present
+                        ? read(present.log(), wanted)
+                        : CompletableFuture.completedFuture(
+                                new ParticipantState.Absent((ParticipantLog.Missing) found))));
+    }
+
+    private CompletionStage<ParticipantState> read(FoundLog log, Set<TxnId> wanted) {
+        if (log.subscription().isEmpty()) {
+            TopicReading reading = new TopicReading(log.name(), wanted);
+            return replay(reading.recovery(), false)
+                    .thenCompose(none -> ledgers(log, reading.hasOpen()))
+                    .thenCompose(ledgers -> reading.result(ledgers, cluster));
+        }
+        SubscriptionReading reading = new SubscriptionReading(wanted);
+        return replay(new PendingAckRecovery(log.name(), reading), access.skipLostData())
+                .thenCompose(none -> ledgers(log, reading.hasOpen())
+                        .thenCombine(cluster.acknowledged(log.subscription().get()), reading::result));
+    }
+
+    private CompletionStage<List<LedgerFacts>> ledgers(FoundLog log, boolean needed) {
+        return needed
+                ? cluster.survey(log.name(), Optional.empty()).thenApply(LogSurvey::ledgers)
+                : CompletableFuture.completedFuture(List.of());
+    }
+
+    private CompletionStage<Void> replay(LogRecovery recovery, boolean skipAllowed) {
+        return replays.replay(recovery, skipAllowed).thenAccept(outcome -> {
+            Throwable failure = failure(outcome);
+            if (failure != null) {
+                throw new CompletionException(failure);
+            }
+        });
+    }
+
+    private @Nullable Throwable failure(@Nullable Outcome outcome) {
+        if (outcome instanceof Outcome.Complete) {
+            return null;
+        }
+        if (outcome instanceof Outcome.Partial partial) {
+            return partial.cause();
+        }
+        if (outcome instanceof Outcome.Stopped stopped) {
+            return stopped.cause();
+        }
+        return outcome instanceof Outcome.Refused refused ? new LogRefused(refused.reason(), null) : timedOut();
+    }
+
+    private <T> CompletionStage<T> limited(CompletionStage<T> read) {
+        return Stages.withTimeout(access.timeout(), read, this::timedOut);
+    }
+
+    private LogUnavailable timedOut() {
+        return new LogUnavailable(
+                "not read completely within " + access.timeout().toSeconds() + " s", null);
+    }
+
+    @Override
+    public void close() {
+        try (cluster) {
+            replays.close();
+        }
+    }
+}

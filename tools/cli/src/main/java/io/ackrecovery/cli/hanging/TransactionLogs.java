@@ -1,0 +1,27 @@
+package io.ackrecovery.cli.hanging;
+
+import io.ackrecovery.store.record.TxnId;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+
+/**
+ * The logs of a Pulsar cluster for one look. A result includes everything that was written before this object was
+ * created. Each stage completes within a time limit, and fails unless the log was read to its end.
+ */
+interface TransactionLogs extends AutoCloseable {
+
+    @FunctionalInterface
+    interface Source {
+        /** @throws io.ackrecovery.cli.CommandFailed if the Pulsar cluster is unreachable */
+        TransactionLogs connect() throws InterruptedException;
+    }
+
+    CompletionStage<List<CoordinatedTransaction>> coordinator(long id, Predicate<CoordinatedTransaction> wanted);
+
+    CompletionStage<ParticipantState> participant(Participant participant, Set<TxnId> wanted);
+
+    @Override
+    void close();
+}
