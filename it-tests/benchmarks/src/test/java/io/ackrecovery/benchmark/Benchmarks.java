@@ -32,6 +32,8 @@ public final class Benchmarks {
             case "hanging" -> HangingBenchmark.run(options);
             case "idle" -> IdleBenchmark.run(options);
             case "page" -> PageBenchmark.run(options);
+            case "audit" -> AuditBenchmark.run(options);
+            case "audit-child" -> AuditBenchmark.child(options);
             case "sick" -> SickBenchmark.run(options);
             case "governor" -> GovernorBenchmark.run(options);
             case "outage" -> OutageBenchmark.run(options);
