@@ -8,6 +8,7 @@ import io.ackrecovery.pulsar.compat.StockInternals;
 import io.ackrecovery.store.PendingAckTarget.Appended;
 import io.ackrecovery.store.record.TopicPosition;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.bookkeeper.mledger.Position;
@@ -22,6 +23,7 @@ final class LogTrimming {
     private final ManagedCursor subscriptionCursor;
     private final RewindGuard rewindGuard;
     private final AtomicReference<TopicPosition> highestAcked = new AtomicReference<>(TopicPosition.EARLIEST);
+    private final AtomicBoolean isJustLoaded = new AtomicBoolean(true);
 
     LogTrimming(MLPendingAckStore store, LogParts parts, ManagedCursor subscriptionCursor) {
         this.store = store;
@@ -60,6 +62,15 @@ final class LogTrimming {
                 .map(TopicPositions::fromPulsar)
                 // The log cannot restore more than it has acknowledged.
                 .filter(position -> rewindGuard.isSafe(ObjectUtils.min(position, highestAcked.get())));
+    }
+
+    /**
+     * Like {@link #settled()}, but empty right after a replay that Pulsar would not have trimmed either: a trim creates
+     * a cursor ledger, which delays the logs that are still loading. Housekeeping asks again.
+     */
+    Optional<TopicPosition> settledAfter(HandleTarget replayed, long minLag) {
+        boolean canWait = isJustLoaded.getAndSet(false) && replayed.recordsApplied() < minLag;
+        return settled().filter(position -> !canWait);
     }
 
     /** Reads the last entry first. Appends update {@link #highestAcked} before they write, so it covers that entry. */

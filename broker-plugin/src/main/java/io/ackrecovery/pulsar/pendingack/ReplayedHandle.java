@@ -54,6 +54,11 @@ record ReplayedHandle(PendingAckHandleImpl handle, MLPendingAckReplyCallBack cal
         return false;
     }
 
+    boolean holds(Position entry) {
+        Map<Position, ?> held = handle.getIndividualAckPositions();
+        return held != null && held.containsKey(entry);
+    }
+
     /** Acknowledges entries as the commit of a transaction does, except those that an open transaction holds. */
     void acknowledge(List<Position> entries) {
         Map<Position, ?> held = handle.getIndividualAckPositions();

@@ -46,6 +46,7 @@ final class SubscriptionLoadRequest implements LoadRequest {
     private final CompletableFuture<PendingAckStore> answer = new CompletableFuture<>();
     private volatile OpenPendingAckLog opened;
     private volatile ReplayCall replay;
+    private volatile DeferredAcks deferred;
 
     /** @param stock creates the store with Pulsar's own provider, for logs that are not in BookKeeper */
     SubscriptionLoadRequest(
@@ -129,12 +130,14 @@ final class SubscriptionLoadRequest implements LoadRequest {
         MLPendingAckReplyCallBack callBack = new MLPendingAckReplyCallBack(handle);
         ReplayedHandle replayed =
                 new ReplayedHandle(handle, callBack, subscription.subscription().getCursor());
+        deferred = new DeferredAcks(replayed, subscription.subscription());
+        long minLag = subscription.broker().getConfiguration().getTransactionPendingAckLogIndexMinLag();
         target.attach(
-                replayed::apply,
-                replayed::acknowledge,
+                deferred::apply,
+                deferred::acknowledge,
                 replayed.cursor()::getMarkDeletedPosition,
                 executor,
-                store.trimming()::settled,
+                () -> store.trimming().settledAfter(target, minLag),
                 store.trimming()::appended);
         replay = new ReplayCall(handle, callBack, executor);
         tell(new BrokerLog.ReplayRequested(this));
@@ -160,6 +163,7 @@ final class SubscriptionLoadRequest implements LoadRequest {
         replay.complete(
                 () -> {
                     target.finish();
+                    deferred.finish();
                     if (settings().guards().isOn(Guard.LATE_ACK)) {
                         ReplayedHandle.passAborts(replay.handle());
                     }

@@ -11,10 +11,12 @@ import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.SharedCluster;
 import io.ackrecovery.it.support.SubscriptionLogs;
 import io.ackrecovery.it.support.TransactionClient;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.bookkeeper.mledger.Position;
+import org.apache.pulsar.broker.ServiceConfiguration;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.Message;
 import org.apache.pulsar.client.api.MessageId;
@@ -152,6 +154,29 @@ class BrokerTrimmingIT {
             assertThat(ours.client().deliveredBeforeNext(consumer)).isEmpty();
 
             awaitTrimmed(ours, topic);
+        }
+    }
+
+    @Test
+    void aLoadTrimsOnlyALongLog(BrokerCluster cluster) throws Exception {
+        String shortLog = "persistent://public/default/loaded-short";
+        String longLog = "persistent://public/default/loaded-long";
+        try (RunningBroker ours = run(cluster, "1h")) {
+            ServiceConfiguration conf = ours.broker().getConfiguration();
+            conf.setTransactionPendingAckBatchedWriteEnabled(true);
+            for (String topic : List.of(shortLog, longLog)) {
+                conf.setTransactionPendingAckLogIndexMinLag(2 * MESSAGES);
+                commit(ours, topic, topic.equals(shortLog) ? FEW_MESSAGES : MESSAGES);
+                conf.setTransactionPendingAckLogIndexMinLag(MESSAGES);
+                // With a backlog, the log is opened even if idle ones stay closed.
+                ours.client().produce(topic, 1);
+                ours.unload(topic);
+                ours.client().subscribe(topic).close();
+            }
+
+            Pause.until(() -> ours.cursorOfLog(longLog).getNumberOfEntriesInBacklog(true) == 1);
+            assertThat(ours.cursorOfLog(shortLog).getNumberOfEntriesInBacklog(true))
+                    .isGreaterThan(1);
         }
     }
 
