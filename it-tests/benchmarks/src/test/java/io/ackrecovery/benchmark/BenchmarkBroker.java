@@ -7,11 +7,13 @@ import java.lang.reflect.Field;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.pulsar.broker.PulsarServerException;
 import org.apache.pulsar.broker.PulsarService;
+import org.apache.pulsar.broker.ServiceConfiguration;
 import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
 import org.apache.pulsar.broker.transaction.pendingack.TransactionPendingAckStoreProvider;
@@ -43,6 +45,10 @@ final class BenchmarkBroker implements AutoCloseable {
             conf.setManagedLedgerDefaultEnsembleSize(copies);
             conf.setManagedLedgerDefaultWriteQuorum(copies);
             conf.setManagedLedgerDefaultAckQuorum(copies);
+            conf.setManagedLedgerMaxEntriesPerLedger(new ServiceConfiguration().getManagedLedgerMaxEntriesPerLedger());
+            BrokerCluster.keepMessages(conf);
+            // Every round must replay the same log.
+            conf.getProperties().setProperty("ackRecoveryCheckpointForSize", "false");
             if (!setting.isEmpty()) {
                 conf.getProperties().setProperty(setting.split("=")[0], setting.split("=")[1]);
             }
@@ -67,6 +73,10 @@ final class BenchmarkBroker implements AutoCloseable {
         return cluster;
     }
 
+    PersistentTopic topic() {
+        return topic;
+    }
+
     BookKeeper client() {
         return broker.getBookKeeperClient();
     }
@@ -85,12 +95,16 @@ final class BenchmarkBroker implements AutoCloseable {
     }
 
     BrokerLog write(EntryShape shape, int entries, int entriesPerLedger) throws Exception {
+        return write(shape.entries(entries), entriesPerLedger);
+    }
+
+    BrokerLog write(Stream<byte[]> entries, int entriesPerLedger) throws Exception {
         PersistentSubscription subscription = subscribe();
         List<Position> written =
-                SubscriptionLogs.write(broker, TOPIC, subscription.getName(), entriesPerLedger, shape.entries(entries));
+                SubscriptionLogs.write(broker, TOPIC, subscription.getName(), entriesPerLedger, entries);
         List<Long> ledgers =
                 written.stream().map(Position::getLedgerId).distinct().toList();
-        return new BrokerLog(subscription, shape, entries, ledgers);
+        return new BrokerLog(subscription, written.size(), ledgers);
     }
 
     /** Loads the logs concurrently, and closes them. Returns the seconds until the last one was replayed. */

@@ -23,6 +23,7 @@ public final class Benchmarks {
 
     private static void run(String name, Options options) throws Exception {
         switch (name) {
+            case "steady" -> SteadyBenchmark.run(options);
             case "broker" -> BrokerBenchmark.run(options);
             case "profile" -> Profile.print(options);
             case "replay" -> ReplayBenchmark.run(options);
@@ -41,8 +42,9 @@ public final class Benchmarks {
             case "charts" -> Charts.draw(Path.of("docs/images"));
             default -> {
                 System.err.println(
-                        "usage: bin/benchmark broker|replay|heap|idle|overhead|page|sick|governor|outage|transactions|checkpoint|cold|charts [--entries N] [--rounds N]"
-                                + " [--stores N] [--brokers N] [--minutes N] [--attempts N] [--starts N] [--bookies N,N] [--case all|long,short,sick,growth,threads] [--json FILE] [--jfr DIR]");
+                        "usage: bin/benchmark steady|broker|replay|heap|idle|overhead|page|sick|governor|outage|transactions|checkpoint|cold|charts [--entries N] [--rounds N]"
+                                + " [--stores N] [--brokers N] [--minutes N] [--attempts N] [--starts N] [--bookies N,N] [--case all|long,real,short,sick,growth,threads] [--json FILE] [--jfr DIR]"
+                                + " [--pulsar 4.0,4.2,5.0] [--no-build]");
                 System.exit(1);
             }
         }

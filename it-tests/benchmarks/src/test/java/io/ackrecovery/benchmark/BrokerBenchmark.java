@@ -8,7 +8,7 @@ import java.util.Map;
 /** Compares our replay with the broker's own, in the same broker and over the same ledgers. */
 final class BrokerBenchmark {
 
-    private static final List<String> CASES = List.of("long", "short", "sick", "growth", "threads");
+    private static final List<String> CASES = List.of("long", "real", "short", "sick", "growth", "threads");
 
     private final Options options;
     private final Rounds rounds;
@@ -41,6 +41,7 @@ final class BrokerBenchmark {
     private void run(String name, BenchmarkBroker broker, String where) throws Exception {
         switch (name) {
             case "long" -> longLogs(broker, where);
+            case "real" -> RealLog.run(broker, rounds, options, (log, found) -> findings.add(where + " " + log, found));
             case "short" -> findings.add(where + " short logs", new ShortLogs(broker, rounds).run(options));
             case "sick" -> findings.add(where + " one sick log", new SickLog(broker, rounds).run(options));
             case "growth" -> findings.add(where + " growth", new Growth(broker, rounds).run(options));
@@ -65,10 +66,10 @@ final class BrokerBenchmark {
         sides.put("stock", () -> entries / broker.load(broker.stock(), List.of(log)));
         sides.put("bare", () -> entries / BareReads.run(broker.client(), broker.config(), log.ledgers(), entries));
         sides.put("handle", () -> entries / HandleCeiling.run(withoutLog, shape, entries));
-        Map<String, Double> found = rounds.medians(sides);
-        found.put("ours/stock", found.get("ours") / found.get("stock"));
-        found.put("ours/bare", found.get("ours") / found.get("bare"));
-        found.put("ours/handle", found.get("ours") / found.get("handle"));
-        return found;
+        return rounds.samples(sides)
+                .withRatio("ours/stock", "ours", "stock")
+                .withRatio("ours/bare", "ours", "bare")
+                .withRatio("ours/handle", "ours", "handle")
+                .medians();
     }
 }

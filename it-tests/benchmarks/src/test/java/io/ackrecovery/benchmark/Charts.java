@@ -14,9 +14,6 @@ import java.util.Map;
 /** Draws the charts of the documentation from the results of benchmarks. Their white background is readable on a dark page too. */
 final class Charts {
 
-    /** Results of {@code bin/benchmark broker}. */
-    static final String SPEED = "replay-speed";
-
     /** Results of {@code bin/benchmark outage}. */
     static final String OUTAGE = "bookie-outage";
 
@@ -28,16 +25,6 @@ final class Charts {
     private static final String GRID = "#d5dbe3";
     private static final String STOCK = "#8a94a3";
     private static final String OURS = "#2563b8";
-
-    private static final Map<String, String> CASES = new LinkedHashMap<>();
-
-    static {
-        CASES.put("plain-60", "long log, 60 B per entry");
-        CASES.put("plain-1024", "long log, 1 KiB per entry");
-        CASES.put("batched-60", "long log, batches of 60 B");
-        CASES.put("batched-1024", "long log, batches of 1 KiB");
-        CASES.put("short logs", "many short logs");
-    }
 
     private static final int WIDTH = 760;
     private static final int LEFT = 60;
@@ -51,7 +38,7 @@ final class Charts {
 
     /** Draws the charts for the JSON files in this folder. */
     static void draw(Path folder) throws IOException {
-        for (String name : new String[] {SPEED, OUTAGE, FAULTS}) {
+        for (String name : new String[] {OUTAGE, FAULTS}) {
             Path file = folder.resolve(name + ".svg");
             Files.writeString(file, svg(folder, name));
             System.out.println("drawn: " + file);
@@ -62,50 +49,9 @@ final class Charts {
         JsonNode results =
                 new ObjectMapper().readTree(folder.resolve(name + ".json").toFile());
         return switch (name) {
-            case SPEED -> new Charts().speed(results);
             case OUTAGE -> new Charts().outage(results);
             default -> new Charts().faults(results);
         };
-    }
-
-    /** Bars relative to the stock broker, because absolute speeds depend on the machine. */
-    private String speed(JsonNode results) {
-        Map<String, Double> speeds = new LinkedHashMap<>();
-        CASES.forEach((name, label) -> results.get("cases").forEach(found -> {
-            if (found.get("case").asText().endsWith(" " + name)) {
-                speeds.put(label, found.get("ours/stock").asDouble());
-            }
-        }));
-        double highest =
-                speeds.values().stream().mapToDouble(Double::doubleValue).max().orElseThrow();
-        double unit = 420 / Math.max(1, highest);
-        begin(TOP + 56 * speeds.size() + 24, "Replay speed relative to a stock broker");
-        legend();
-        int y = TOP;
-        for (Map.Entry<String, Double> speed : speeds.entrySet()) {
-            text(230, y + 26, "end", TEXT, speed.getKey());
-            bar(y, unit, STOCK, "1");
-            bar(y + 20, unit * speed.getValue(), OURS, format("%.1f", speed.getValue()));
-            y += 56;
-        }
-        double load = results.get("cases").findValues("loadAverage").stream()
-                .mapToDouble(JsonNode::asDouble)
-                .average()
-                .orElseThrow();
-        text(
-                244,
-                y + 8,
-                "start",
-                MUTED,
-                format(
-                        "Measured on %d processors with a load average of %.0f.",
-                        results.get("processors").asInt(), load));
-        return end();
-    }
-
-    private void bar(int y, double width, String color, String label) {
-        add("<rect x=\"244\" y=\"%d\" width=\"%.1f\" height=\"18\" rx=\"2\" fill=\"%s\"/>", y, width, color);
-        text(252 + width, y + 14, "start", TEXT, label);
     }
 
     /** The number of loaded subscriptions over time. */

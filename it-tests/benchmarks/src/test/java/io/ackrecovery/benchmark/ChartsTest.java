@@ -14,7 +14,7 @@ class ChartsTest {
     private static final Path IMAGES = Path.of("../../docs/images");
 
     @ParameterizedTest
-    @ValueSource(strings = {Charts.SPEED, Charts.OUTAGE, Charts.FAULTS})
+    @ValueSource(strings = {Charts.OUTAGE, Charts.FAULTS})
     void chartsAreUpToDate(String name) throws Exception {
         assertThat(IMAGES.resolve(name + ".svg"))
                 .as("update with bin/benchmark charts")
@@ -23,7 +23,7 @@ class ChartsTest {
                 .readTree(IMAGES.resolve(name + ".json").toFile())
                 .get("command")
                 .asText();
-        assertThat(Files.readString(Path.of("../../docs/comparison.md")))
+        assertThat(Files.readString(Path.of("../../docs/performance.md")))
                 .contains("images/" + name + ".svg", "\n" + command + "\n");
     }
 }

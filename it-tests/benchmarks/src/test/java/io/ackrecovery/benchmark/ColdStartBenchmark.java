@@ -2,11 +2,11 @@ package io.ackrecovery.benchmark;
 
 import io.ackrecovery.benchmark.Rounds.Side;
 import io.ackrecovery.it.support.BrokerCluster;
-import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.TopicWriter;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -19,6 +19,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import jdk.jfr.Recording;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.commons.lang3.tuple.MutablePair;
 import org.apache.pulsar.broker.PulsarService;
@@ -30,7 +31,7 @@ import org.apache.pulsar.common.api.proto.CommandSubscribe.InitialPosition;
 import org.apache.pulsar.common.api.proto.TxnAction;
 
 /**
- * How long a new broker process takes to load all its subscriptions at once: nothing is warm then. Before each start, another broker has used
+ * How long a new broker process takes to load all its subscriptions at once: nothing is warm then. Before, another broker has used
  * the subscriptions and was stopped. The bookies are in this process.
  */
 final class ColdStartBenchmark {
@@ -40,6 +41,8 @@ final class ColdStartBenchmark {
     private static final int ENTRIES_PER_LEDGER = 50_000;
     private static final long TIMEOUT_SECONDS = 600;
     private static final String KEEP_CLOSED = "--keep-idle-logs-closed";
+    private static final String SHARED = "shared";
+    private static final String CPU = "  CPU seconds of the broker: ";
     private static final String RESULT = "seconds until ready: ";
 
     private ColdStartBenchmark() {}
@@ -48,17 +51,11 @@ final class ColdStartBenchmark {
         Findings findings = new Findings(options);
         int transactions = options.number("--transactions", 10);
         int open = options.number("--open", 0);
-        boolean idleClosed = keepsIdleLogsClosed(options);
         for (String subscriptions :
                 options.text("--subscriptions", "10,100,1000").split(",")) {
             findings.add(
                     "%s subscriptions, %d transactions each, %d open".formatted(subscriptions, transactions, open),
-                    compare(
-                            Integer.parseInt(subscriptions),
-                            transactions,
-                            open,
-                            idleClosed,
-                            options.number("--rounds", 5)));
+                    compare(Integer.parseInt(subscriptions), transactions, open, options));
         }
         findings.write();
     }
@@ -67,36 +64,61 @@ final class ColdStartBenchmark {
         return Boolean.parseBoolean(options.text(KEEP_CLOSED, "false"));
     }
 
-    private static Map<String, Double> compare(
-            int subscriptions, int transactions, int open, boolean idleClosed, int rounds) throws Exception {
+    private static Map<String, Double> compare(int subscriptions, int transactions, int open, Options options)
+            throws Exception {
         try (BrokerCluster cluster = new BrokerCluster()) {
             int topics = Math.max(1, subscriptions / SUBSCRIPTIONS_IN_TOPIC);
+            // A start leaves the log of an open transaction in place, so all starts can load the same ones.
+            boolean isShared = open > 0;
+            if (isShared) {
+                prepare(cluster, BrokerCluster.OURS, SHARED, topics, subscriptions / topics, transactions, open);
+            }
+
             Map<String, Side> sides = new LinkedHashMap<>();
             for (String name : List.of("ours", "stock")) {
                 String provider = name.equals("ours") ? BrokerCluster.OURS : BrokerCluster.STOCK;
                 sides.put(name + " s", () -> {
-                    try (RunningBroker broker = cluster.run(
-                            provider, conf -> conf.setManagedLedgerMaxEntriesPerLedger(ENTRIES_PER_LEDGER))) {
-                        useAll(broker.broker(), name, topics, subscriptions / topics, transactions, open);
+                    if (!isShared) {
+                        prepare(cluster, provider, name, topics, subscriptions / topics, transactions, open);
                     }
-                    return start(cluster, provider, name, topics, KEEP_CLOSED, Boolean.toString(idleClosed));
+                    return start(
+                            cluster,
+                            provider,
+                            isShared ? SHARED : name,
+                            topics,
+                            options.words().toArray(String[]::new));
                 });
             }
-            Map<String, Double> found = new Rounds(0, rounds).medians(sides);
-            found.put("ours/stock speed", found.get("stock s") / found.get("ours s"));
-            return found;
+            return new Rounds(0, options.number("--rounds", 5))
+                    .samples(sides)
+                    .withRatio("ours/stock speed", "stock s", "ours s")
+                    .medians();
         }
+    }
+
+    /** It would shorten the logs for later starts, depending on how long a broker happens to run. */
+    private static void withoutHousekeeping(ServiceConfiguration conf) {
+        conf.getProperties().setProperty("ackRecoverySupervisorHousekeepingInterval", "1h");
     }
 
     static String topic(String name, int number) {
         return "persistent://public/default/" + name + "-" + number;
     }
 
-    private static void useAll(
-            PulsarService broker, String name, int topics, int subscriptions, int transactions, int open)
+    private static void prepare(
+            BrokerCluster cluster,
+            String provider,
+            String name,
+            int topics,
+            int subscriptions,
+            int transactions,
+            int open)
             throws Exception {
         ExecutorService users = Executors.newFixedThreadPool(USERS);
-        try {
+        try (PulsarService broker = cluster.start(provider, conf -> {
+            conf.setManagedLedgerMaxEntriesPerLedger(ENTRIES_PER_LEDGER);
+            withoutHousekeeping(conf);
+        })) {
             List<Future<?>> used = new ArrayList<>();
             for (int i = 0; i < topics; i++) {
                 String topic = topic(name, i);
@@ -170,6 +192,7 @@ final class ColdStartBenchmark {
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
         String out = new String(child.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        out.lines().filter(line -> line.startsWith(CPU)).forEach(System.err::println);
         return Arrays.stream(out.split("\\n"))
                 .filter(line -> line.startsWith(RESULT))
                 .map(line -> Double.parseDouble(line.substring(RESULT.length())))
@@ -185,17 +208,34 @@ final class ColdStartBenchmark {
         if (keepsIdleLogsClosed(options)) {
             BrokerCluster.keepIdleLogsClosed(conf);
         }
+        withoutHousekeeping(conf);
         PulsarService broker = new PulsarService(conf);
         broker.start();
         // Clients find the broker, connect and look up their topics first.
         TimeUnit.SECONDS.sleep(options.number("--pause", 2));
+        String directory = options.text("--jfr", "");
+        if (directory.isEmpty()) {
+            loadAll(broker, options);
+        } else {
+            try (Recording recording = new Recording()) {
+                boolean isOurs = options.text("--provider", "").equals(BrokerCluster.OURS);
+                Threads.start(recording, Path.of(directory, isOurs ? "ours.jfr" : "stock.jfr"));
+                loadAll(broker, options);
+                recording.stop();
+            }
+        }
+        broker.close();
+    }
+
+    private static void loadAll(PulsarService broker, Options options) throws Exception {
+        long cpuBefore = ThreadUse.nanosOfProcess();
         long began = System.nanoTime();
         CompletableFuture.allOf(IntStream.range(0, options.number("--topics", 1))
                         .mapToObj(number -> load(broker, topic(options.text("--name", ""), number)))
                         .toArray(CompletableFuture[]::new))
                 .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         System.out.println(RESULT + (System.nanoTime() - began) / 1e9);
-        broker.close();
+        System.out.println(CPU + (ThreadUse.nanosOfProcess() - cpuBefore) / 1e9);
     }
 
     private static CompletableFuture<?> load(PulsarService broker, String name) {

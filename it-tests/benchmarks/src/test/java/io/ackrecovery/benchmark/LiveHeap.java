@@ -28,7 +28,7 @@ final class LiveHeap {
         return (highest - used()) / (double) (1 << 20);
     }
 
-    private static long used() {
+    static long used() {
         System.gc();
         return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
     }

@@ -18,6 +18,11 @@ record Options(List<String> words) {
         return Integer.parseInt(text(name, Integer.toString(byDefault)));
     }
 
+    /** A value with commas between its parts. */
+    List<String> list(String name, String byDefault) {
+        return List.of(text(name, byDefault).split(","));
+    }
+
     String text(String name, String byDefault) {
         int index = words.indexOf(name);
         return index < 0 ? byDefault : words.get(index + 1);

@@ -1,7 +1,6 @@
 package io.ackrecovery.benchmark;
 
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
@@ -23,22 +22,23 @@ record Rounds(int warmUps, int counted) {
 
     /** Returns the median of each side. */
     Map<String, Double> medians(Map<String, Side> sides) throws Exception {
+        return samples(sides).medians();
+    }
+
+    Samples samples(Map<String, Side> sides) throws Exception {
         String[] names = sides.keySet().toArray(String[]::new);
-        Map<String, double[]> figures = new LinkedHashMap<>();
-        sides.keySet().forEach(name -> figures.put(name, new double[counted]));
+        Samples samples = new Samples();
         for (int round = -warmUps; round < counted; round++) {
             for (int i = 0; i < names.length; i++) {
                 String name = names[round % 2 == 0 ? i : names.length - 1 - i];
                 double figure = sides.get(name).run();
                 System.err.printf("  %s: %s %.4f%n", round < 0 ? "warm-up" : "round " + (round + 1), name, figure);
                 if (round >= 0) {
-                    figures.get(name)[round] = figure;
+                    samples.add(name, figure);
                 }
             }
         }
-        Map<String, Double> medians = new LinkedHashMap<>();
-        figures.forEach((name, all) -> medians.put(name, median(all)));
-        return medians;
+        return samples;
     }
 
     static double median(double[] values) {

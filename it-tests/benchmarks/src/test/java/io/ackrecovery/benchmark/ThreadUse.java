@@ -19,6 +19,11 @@ record ThreadUse(Map<Long, long[]> byThread, Map<Long, String> names) {
         }
     }
 
+    /** Includes the JVM's own threads and those that have ended. */
+    static long nanosOfProcess() {
+        return ProcessHandle.current().info().totalCpuDuration().orElseThrow().toNanos();
+    }
+
     static ThreadUse now() {
         Map<Long, long[]> byThread = new HashMap<>();
         Map<Long, String> names = new HashMap<>();

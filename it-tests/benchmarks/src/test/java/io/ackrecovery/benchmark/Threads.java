@@ -96,7 +96,7 @@ record Threads(BenchmarkBroker broker) {
         }
     }
 
-    private static void start(Recording recording, Path file) throws IOException {
+    static void start(Recording recording, Path file) throws IOException {
         Files.createDirectories(file.getParent());
         recording.setDestination(file);
         recording.enable("jdk.ExecutionSample").withPeriod(Duration.ofMillis(10));

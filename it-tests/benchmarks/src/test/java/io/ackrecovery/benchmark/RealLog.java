@@ -1,0 +1,167 @@
+package io.ackrecovery.benchmark;
+
+import com.google.common.collect.Lists;
+import io.ackrecovery.benchmark.Rounds.Side;
+import io.ackrecovery.it.support.Interception;
+import io.ackrecovery.store.record.AckType;
+import io.ackrecovery.store.record.AckedPosition;
+import io.ackrecovery.store.record.PendingAckRecord;
+import io.ackrecovery.store.record.PendingAckRecordFormat;
+import io.ackrecovery.store.record.TxnId;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
+import org.apache.bookkeeper.mledger.Position;
+import org.apache.pulsar.broker.ServiceConfiguration;
+import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
+import org.apache.pulsar.broker.transaction.pendingack.PendingAckHandle;
+import org.apache.pulsar.broker.transaction.pendingack.TransactionPendingAckStoreProvider;
+import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl;
+
+/**
+ * The log of an application behind a stuck message. Transactions acknowledge ten messages of the topic one by one, 32
+ * at once. Every tenth aborts, and a later one takes its messages. The last ones stay open.
+ */
+final class RealLog {
+
+    /** "batched" refers to the writes of the log. With "parts", the producer has batched its messages. */
+    private static final List<String> KINDS = List.of("plain", "plain-parts", "batched", "batched-parts");
+
+    private static final int ACKS = 10;
+    private static final int AT_ONCE = 32;
+    private static final int ABORT_EVERY = 10;
+    private static final int BATCHED_BYTES = 1024;
+    private static final long TIMEOUT_SECONDS = 600;
+
+    private final BenchmarkBroker broker;
+    private final List<Position> entries;
+    private final int batchSize;
+    private final BrokerLog log;
+    private int committed;
+
+    /**
+     * @param entries of the topic, at least as many as records
+     * @param batchSize messages per entry of the topic, 1 or 10
+     */
+    private RealLog(BenchmarkBroker broker, List<Position> entries, int batchSize, int records, boolean batchedWrites)
+            throws Exception {
+        this.broker = broker;
+        this.entries = entries;
+        this.batchSize = batchSize;
+        List<PendingAckRecord> all = records(records);
+        List<byte[]> encoded = batchedWrites
+                ? Lists.transform(Lists.partition(all, recordsPerEntry(all)), PendingAckRecordFormat::encodeBatch)
+                : Lists.transform(all, PendingAckRecordFormat::encode);
+        log = broker.write(encoded.stream(), new ServiceConfiguration().getManagedLedgerMaxEntriesPerLedger());
+    }
+
+    static void run(
+            BenchmarkBroker broker, Rounds rounds, Options options, BiConsumer<String, Map<String, Double>> findings)
+            throws Exception {
+        int records = options.number("--records", 300_000);
+        List<String> kinds = options.list("--kinds", "plain,batched,batched-parts");
+        if (!KINDS.containsAll(kinds)) {
+            throw new IllegalArgumentException("--kinds must be some of " + KINDS + ", not " + kinds);
+        }
+
+        List<Position> entries = Messages.publish(broker.topic(), records + AT_ONCE * ACKS + 1);
+        for (String kind : kinds) {
+            RealLog real = new RealLog(
+                    broker, entries, kind.endsWith("parts") ? ACKS : 1, records, kind.startsWith("batched"));
+            String name = "real %s, %,d entries".formatted(kind, real.log.entries());
+            findings.accept(name + ", cursor lost", real.compare(rounds, true));
+            findings.accept(name + ", cursor stored", real.compare(rounds, false));
+        }
+    }
+
+    private static int recordsPerEntry(List<PendingAckRecord> all) {
+        return (int) ((long) BATCHED_BYTES * all.size() / PendingAckRecordFormat.encodeBatch(all).length);
+    }
+
+    private List<PendingAckRecord> records(int count) {
+        List<PendingAckRecord> records = new ArrayList<>();
+        int[] firstMessages =
+                IntStream.range(0, AT_ONCE).map(slot -> slot * ACKS).toArray();
+        for (long firstId = 1_000_000; ; firstId += AT_ONCE) {
+            for (int i = 0; i < AT_ONCE * ACKS; i++) {
+                records.add(new PendingAckRecord.IndividualAck(
+                        new TxnId(0, firstId + i % AT_ONCE),
+                        List.of(position(firstMessages[i % AT_ONCE] + i / AT_ONCE))));
+            }
+            if (records.size() >= count) {
+                return records;
+            }
+
+            for (int slot = 0; slot < AT_ONCE; slot++) {
+                TxnId transaction = new TxnId(0, firstId + slot);
+                if (transaction.leastBits() % ABORT_EVERY == 0) {
+                    records.add(new PendingAckRecord.Abort(transaction, AckType.INDIVIDUAL));
+                } else {
+                    records.add(new PendingAckRecord.Commit(transaction, AckType.INDIVIDUAL));
+                    firstMessages[slot] = (AT_ONCE + committed++) * ACKS;
+                }
+            }
+        }
+    }
+
+    private AckedPosition position(int message) {
+        Position entry = entries.get(1 + message / batchSize);
+        long[] ackSet =
+                batchSize == 1 ? new long[0] : new long[] {((1L << batchSize) - 1) ^ (1L << (message % batchSize))};
+        return new AckedPosition(entry.getLedgerId(), entry.getEntryId(), batchSize, ackSet);
+    }
+
+    /** @param isCursorLost whether the replay has to acknowledge all committed messages again */
+    private Map<String, Double> compare(Rounds rounds, boolean isCursorLost) throws Exception {
+        Map<String, Side> sides = new LinkedHashMap<>();
+        sides.put("ours", () -> entriesPerSecond(broker.ours(), isCursorLost));
+        sides.put("stock", () -> entriesPerSecond(broker.stock(), isCursorLost));
+        sides.put(
+                "bare",
+                () -> log.entries() / BareReads.run(broker.client(), broker.config(), log.ledgers(), log.entries()));
+        return rounds.samples(sides)
+                .withRatio("ours/stock", "ours", "stock")
+                .withRatio("ours/bare", "ours", "bare")
+                .medians();
+    }
+
+    private double entriesPerSecond(TransactionPendingAckStoreProvider provider, boolean isCursorLost)
+            throws Exception {
+        if (isCursorLost) {
+            log.subscription().getCursor().resetCursor(entries.get(0));
+            checkAcknowledged(0);
+        }
+        PendingAckHandle unused = log.subscription().getPendingAckHandle();
+        try (Loading loading = broker.begin(provider, List.of(log))) {
+            PendingAckHandleImpl handle = loading.handles().get(0);
+            install(handle);
+            double seconds = loading.untilReplayed(TIMEOUT_SECONDS);
+            check("held", handle.getIndividualAckPositions().size(), AT_ONCE * ACKS / batchSize);
+            checkAcknowledged(committed * ACKS / batchSize);
+            return log.entries() / seconds;
+        } finally {
+            install(unused);
+        }
+    }
+
+    /** A commit releases its entries only in the subscription's own handle. */
+    private void install(PendingAckHandle handle) throws ReflectiveOperationException {
+        Interception.setField(PersistentSubscription.class, "pendingAckHandle", log.subscription(), handle);
+    }
+
+    private void checkAcknowledged(int expected) {
+        long found = entries.stream()
+                .filter(log.subscription().getCursor()::isMessageDeleted)
+                .count();
+        check("acknowledged", found, expected);
+    }
+
+    private static void check(String state, long found, int expected) {
+        if (found != expected) {
+            throw new IllegalStateException(found + " entries are " + state + " instead of " + expected);
+        }
+    }
+}
