@@ -8,6 +8,7 @@ import io.ackrecovery.it.support.JavaProcess;
 import io.ackrecovery.it.support.LocalZooKeeper;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,8 +34,19 @@ class DemoIT {
                     .anyMatch(line -> line.matches("log-0002 +corrupt entry +stopped +50/100 .* yes"))
                     .anyMatch(line -> line.matches("log-0003 +last ledger deleted +stopped +0/100 .* yes"))
                     .anyMatch(line -> line.matches("log-0005 +none +complete +100/100 .* yes"));
-            assertThat(demo.err()).noneMatch(line -> line.startsWith("\tat ") || line.contains("\u001b"));
+            assertThat(demo.err())
+                    .zipSatisfy(
+                            List.of("Starting", "Replaying", "All bookies are down", "The outage is over"),
+                            (line, start) -> assertThat(line).startsWith(start));
             assertThat(demo.temporary()).isEmptyDirectory();
+        }
+    }
+
+    @Test
+    void verboseShowsTheRetries() throws Exception {
+        try (JavaProcess demo = demo("first", "--logs", "5", "--entries", "20", "--outage", "0", "--verbose")) {
+            assertThat(demo.awaitExit()).isZero();
+            assertThat(demo.err()).anyMatch(line -> line.contains("Recovery attempt failed"));
         }
     }
 

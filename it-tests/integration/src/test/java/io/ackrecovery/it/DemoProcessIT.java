@@ -45,7 +45,7 @@ class DemoProcessIT {
     @Test
     void stopsDuringTheOutage() throws Exception {
         try (JavaProcess demo = JavaProcess.demo(folder, "--logs", "8", "--entries", "200", "--outage", "600")) {
-            Pause.until(() -> demo.err().stream().anyMatch(line -> line.contains("LogUnavailable")));
+            Pause.until(() -> demo.err().stream().anyMatch(line -> line.startsWith("All bookies are down")));
 
             assertStops(demo, "TERM", 143);
         }

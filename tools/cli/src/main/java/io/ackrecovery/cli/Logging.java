@@ -7,6 +7,7 @@ import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.read.CyclicBufferAppender;
+import io.ackrecovery.supervisor.status.RecoveryLogger;
 import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.LoggerFactory;
@@ -42,6 +43,11 @@ public final class Logging {
     /** Shows INFO messages of this project. Used by long-running commands. */
     public static void showInfo() {
         context().getLogger(PROJECT).setLevel(Level.INFO);
+    }
+
+    /** Hides failed attempts and outcomes, for a command whose result has them. Other warnings remain. */
+    public static void hideRecoveries() {
+        context().getLogger(RecoveryLogger.class).setLevel(Level.OFF);
     }
 
     /** Keeps the last log lines of this project in memory instead of printing them. Oldest first. */

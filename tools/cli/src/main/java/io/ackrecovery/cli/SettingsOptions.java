@@ -25,7 +25,7 @@ public final class SettingsOptions {
             description = "Override one setting. Can be repeated.")
     private List<String> set = new ArrayList<>();
 
-    @Option(names = "--verbose", description = "Show debug messages, library warnings and stack traces.")
+    @Option(names = "--verbose", description = "Show retries, debug messages, library warnings and stack traces.")
     private boolean verbose;
 
     /** Whether {@code --verbose} is set. The command calls {@link Logging#verbose()} after it has validated its options. */

@@ -109,6 +109,9 @@ public final class DemoCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         Optional<Terminal> terminal = output.terminal();
         if (terminal.isEmpty()) {
+            if (!settingsOptions.isVerbose()) {
+                Logging.hideRecoveries();
+            }
             spec.commandLine()
                     .getErr()
                     .println("Starting embedded bookies with " + logs
@@ -121,7 +124,7 @@ public final class DemoCommand implements Callable<Integer> {
 
     private DemoView view(PrintWriter out, Optional<Terminal> terminal) {
         if (settingsOptions.isVerbose() || terminal.isEmpty()) {
-            return DemoView.NONE;
+            return new Story(spec.commandLine().getErr());
         }
         int logLines = terminal.get().lines() / TERMINAL_LINES_PER_LOG_LINE;
         return new LiveTable(out, terminal.get(), Logging.keepInMemory(logLines));

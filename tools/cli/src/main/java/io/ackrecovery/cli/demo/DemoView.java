@@ -6,9 +6,6 @@ import java.util.List;
 /** Shows the progress of the demo. */
 interface DemoView {
 
-    /** Shows nothing, for output that is not a terminal. */
-    DemoView NONE = new DemoView() {};
-
     default void preparing(String step) {}
 
     default void recoveries(List<RecoveryStatus> recoveries, FaultScript.Stage stage) {}
