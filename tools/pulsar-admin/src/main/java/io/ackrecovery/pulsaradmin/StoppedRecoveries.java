@@ -32,6 +32,7 @@ record StoppedRecoveries(PulsarAdmin admin, Recoveries recoveries, RecoveryFilte
         }
         if (stopped.isEmpty()) {
             throw AckRecoveryCommands.refusal("No stopped recovery matches; only a stopped recovery can skip lost data"
+                    + ". A log that was loaded before its loss stops at its next load, so unload its topic first"
                     + (isCoordinator() ? ". A coordinator loads when a client with transactions connects" : "")
                     + owner());
         }

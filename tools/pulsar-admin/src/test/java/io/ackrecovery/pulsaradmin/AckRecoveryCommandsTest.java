@@ -80,6 +80,13 @@ class AckRecoveryCommandsTest {
     }
 
     @Test
+    void skipSaysWhatToDoIfNothingHasStopped() {
+        broker.on("GET recoveries?scope=node&subscription=billing&phase=stopped", 200, page("null"));
+
+        assertFails("unload its topic first", "skip", Map.of("--subscription", "billing"));
+    }
+
+    @Test
     void skipNeedsASingleRecovery() {
         scriptStopped("", recovery("orders", "billing", "stopped"), recovery("orders", "shipping", "stopped"));
 

@@ -176,7 +176,7 @@ final class AuditTable {
                 ? "Every log"
                 : "Every examined log";
         if (report.partial() > 0) {
-            return paint.waiting(every + " would load, but " + report.partial() + " without lost data.");
+            return paint.waiting(every + " would load, but " + report.partial() + " with gaps.");
         }
         if (report.loads() == 0) {
             return paint.waiting("Nothing was examined: no log in use was found.");
