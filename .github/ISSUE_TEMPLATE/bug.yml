@@ -4,7 +4,7 @@ labels: [bug]
 body:
   - type: markdown
     attributes:
-      value: Report a security problem in private, see SECURITY.md. For the meaning of a warning or an error see docs/operations.md.
+      value: Report a security problem in private, see SECURITY.md. For the meaning of a warning or an error see docs/monitoring.md.
   - type: textarea
     id: description
     attributes:

@@ -32,7 +32,6 @@ class ReleaseArchiveIT {
     private static final Path BROKER_ARCHIVE = ARCHIVE.resolveSibling(NAME + "-broker.tar.gz");
     private static final String PLUGIN =
             "pulsar/lib/" + NAME.replace("ack-recovery", "ack-recovery-broker-plugin") + ".jar";
-    private static final Pattern LINK = Pattern.compile("]\\(([^):#]+)[)#]");
 
     /** What {@code bin/ack-recovery} may use, in addition to Java: no JDK, no Maven. */
     private static final List<String> PROGRAMS = List.of("bash", "dirname", "head", "readlink", "sed", "stty");
@@ -136,15 +135,11 @@ class ReleaseArchiveIT {
     }
 
     @Test
-    void everyLinkLeadsToAFileOfTheArchive() throws IOException {
-        List<Path> targets = new ArrayList<>();
-        for (Path page : files(home, ".md")) {
-            LINK.matcher(Files.readString(page))
-                    .results()
-                    .forEach(link -> targets.add(page.resolveSibling(link.group(1))));
-        }
-
-        assertThat(targets).hasSizeGreaterThan(50).filteredOn(Files::notExists).isEmpty();
+    void everyLinkLeadsToAFileAndHeadingOfTheArchive() {
+        assertThat(Links.below(home))
+                .hasSizeGreaterThan(50)
+                .filteredOn(Links.Link::isDead)
+                .isEmpty();
     }
 
     private static List<Path> files(Path root, String suffix) throws IOException {

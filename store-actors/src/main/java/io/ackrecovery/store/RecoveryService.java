@@ -28,7 +28,7 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
  *
  * <pre>{@code
  * RecoveryService service = RecoveryService.of(config, logs).observe(metrics).start();
- * service.recover(logName, target).thenAccept(outcome -> ...);
+ * service.recover(logName, target).thenAccept(System.out::println);
  * }</pre>
  *
  * All methods are thread-safe and none blocks.

@@ -1,25 +1,18 @@
 /**
- * Replays Pulsar's pending-ack logs under supervision, with one actor for each log. Programs that embed Ack Recovery start with
+ * Replays Pulsar's transaction logs under supervision, with one actor for each log. Programs that embed Ack Recovery start with
  * {@link io.ackrecovery.store.RecoveryService}.
  *
- * <p><b>Add another kind of log</b>, such as the log of the transaction coordinator. Three files show how:
+ * <p><b>Kinds of log.</b> {@link io.ackrecovery.store.replay.LogReplay} is the actor for every kind. A {@link
+ * io.ackrecovery.store.replay.RecordHandler} decodes entries, applies them and says what can be trimmed: see {@code
+ * PendingAckHandler}, {@code CoordinatorTransactions} and {@code BufferTransactions}.
  *
- * <ol>
- *   <li>{@link io.ackrecovery.store.replay.RecordHandler} is the interface to implement: it decodes entries, applies them and
- *       determines what can be trimmed.
- *   <li>{@link io.ackrecovery.store.PendingAckHandler} implements it for pending acks.
- *   <li>{@link io.ackrecovery.store.PendingAckRecovery} passes the handler to {@link io.ackrecovery.store.replay.LogReplay}, the actor
- *       that serves every kind of log.
- * </ol>
- *
- * {@code RecoveryService} starts pending-ack recoveries only: for another kind, pass your own factory to {@link
- * io.ackrecovery.supervisor.RecoverySupervisor#create}, and your own {@code PendingAckLogs}, because {@code ManagedLedgerLogs} opens only
- * the cursor of pending-ack logs. {@code PendingAckFailurePolicy} fits every kind of log. {@code LogReplayTest} replays a small
- * coordinator log.
+ * <p>For another kind, implement a handler, and pass a {@link io.ackrecovery.store.LogRecovery} that returns it to
+ * {@code RecoveryService.recover}. {@code ManagedLedgerLogs} chooses the cursor by {@link io.ackrecovery.log.LogKind},
+ * so a log with another cursor needs its own {@code PendingAckLogs}. {@code PendingAckFailurePolicy} fits every kind.
  *
  * <p><b>Packages.</b> {@code replay} has the actor, with one class for each phase: {@code AwaitingPermit}, {@code Opening}, {@code
  * StoringApprovals}, {@code GatheringEvidence}, {@code Recovering}, {@code ConfirmingOwnership}, {@code Recovered}, {@code Closing},
- * and {@code AwaitingVerdict} after a failure. {@code record} defines the format of pending-ack records and computes the
+ * and {@code AwaitingVerdict} after a failure. {@code record} defines the formats of the records and computes the
  * open transactions from them. {@code preview} shows what a skip would lose.
  */
 package io.ackrecovery.store;

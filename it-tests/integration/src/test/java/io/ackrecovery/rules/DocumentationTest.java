@@ -3,6 +3,7 @@ package io.ackrecovery.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -21,6 +22,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -106,14 +108,67 @@ class DocumentationTest {
     }
 
     @Test
-    void theRunbookExplainsEveryWarningAndError() throws IOException {
-        String runbook = Project.read("docs/operations.md");
+    void theManualExplainsEveryWarningAndError() throws IOException {
+        String page = Project.read("docs/monitoring.md");
 
         assertThat(inSources(WARNING))
                 .extracting(start -> start.group(1).strip())
                 .hasSizeGreaterThan(30)
-                .filteredOn(start -> !runbook.contains("`" + start))
+                .filteredOn(start -> !page.contains("`" + start))
                 .isEmpty();
+    }
+
+    @Test
+    void theManualListsEveryMetric() throws IOException {
+        String page = Project.read("docs/monitoring.md");
+
+        assertThat(inSources(Pattern.compile("(?<!Key\\()\"(ack_recovery\\.[a-z_.]+)\"")))
+                .extracting(name -> name.group(1))
+                .hasSizeGreaterThan(10)
+                .filteredOn(name -> !page.contains("| `" + name + "` |"))
+                .isEmpty();
+    }
+
+    @Test
+    void theManualListsEveryRoute() throws IOException {
+        String page = Project.read("docs/http.md");
+        String description = Project.read("tools/admin/src/main/resources/io/ackrecovery/admin/openapi.json");
+
+        assertThat(new ObjectMapper().readTree(description).get("paths").fieldNames())
+                .toIterable()
+                .filteredOn(path -> path.startsWith("/api/v1/"))
+                .isNotEmpty()
+                .filteredOn(path -> !page.contains(path.replace("/api/v1", " ") + "`"))
+                .isEmpty();
+    }
+
+    @Test
+    void everySettingThatTheManualNamesExists() throws IOException {
+        String reference = ConfigurationPage.text();
+
+        assertThat(inPages("\\b(?:PULSAR_PREFIX_)?(ackRecovery[A-Z]\\w+)"))
+                .filteredOn(name -> !reference.contains("<br>`" + name + "`"))
+                .containsExactly("ackRecoveryTopic", "ackRecoveryTransactions"); // Properties of managed ledgers.
+    }
+
+    @Test
+    void everyTestThatTheManualNamesExists() throws IOException {
+        try (Stream<Path> files = Files.walk(Project.ROOT)) {
+            Set<String> names = files.map(file -> file.getFileName().toString()).collect(Collectors.toSet());
+
+            assertThat(inPages("`([A-Z]\\w+[a-z](?:Test|IT))`"))
+                    .isNotEmpty()
+                    .filteredOn(test -> !names.contains(test + ".java"))
+                    .isEmpty();
+        }
+    }
+
+    private static Set<String> inPages(String regex) throws IOException {
+        return Project.pages().stream()
+                .flatMap(page ->
+                        Pattern.compile(regex).matcher(Project.read(page)).results())
+                .map(found -> found.group(1))
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     private static List<MatchResult> inSources(Pattern pattern) throws IOException {

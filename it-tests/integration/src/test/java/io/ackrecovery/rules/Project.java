@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
 
 /** The source checkout. Maven runs the tests in this module's folder. */
 final class Project {
@@ -11,6 +13,15 @@ final class Project {
     static final Path ROOT = Path.of("").toAbsolutePath().getParent().getParent();
 
     private Project() {}
+
+    /** The pages of the manual, relative to {@link #ROOT}. */
+    static List<String> pages() throws IOException {
+        try (Stream<Path> files = Stream.concat(Files.list(ROOT), Files.list(ROOT.resolve("docs")))) {
+            return files.map(file -> ROOT.relativize(file).toString())
+                    .filter(file -> file.endsWith(".md"))
+                    .toList();
+        }
+    }
 
     static String read(String file) {
         try {

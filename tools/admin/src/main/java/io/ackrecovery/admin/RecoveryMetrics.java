@@ -24,7 +24,7 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * The OpenTelemetry metrics of one supervisor, listed in docs/operations.md. No attribute identifies a recovery, so the number of time
+ * The OpenTelemetry metrics of one supervisor, listed in docs/monitoring.md. No attribute identifies a recovery, so the number of time
  * series does not grow with the number of recoveries. Not thread-safe. Each supervisor needs its own instance; close it when the supervisor
  * has ended.
  */

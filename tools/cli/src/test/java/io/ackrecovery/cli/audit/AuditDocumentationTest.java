@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** {@code docs/audit.md} describes exactly the fields of the JSON documents. */
+/** {@code docs/json.md} describes exactly the fields of the JSON documents. */
 class AuditDocumentationTest {
 
     static Stream<Arguments> documents() throws ClassNotFoundException {
@@ -52,7 +52,7 @@ class AuditDocumentationTest {
     }
 
     private static List<String> documented(String section) throws IOException {
-        String text = Files.readString(Path.of("../../docs/audit.md"));
+        String text = Files.readString(Path.of("../../docs/json.md"));
         String begin = "<!-- fields: " + section + " -->";
         assertThat(text).contains(begin);
         int from = text.indexOf(begin);

@@ -1,0 +1,17 @@
+# What the alerts, messages and settings files of d2366a4 and 89fa5b84 refer to. ManualLinksIT keeps these alive.
+- docs/audit.md
+- docs/cluster.md
+- docs/configuration.md
+- docs/failure-policy.md
+- docs/faults.md
+- docs/http.md
+- docs/node.md
+- docs/operations.md
+- docs/operations.md#ackrecoverydataskipped
+- docs/operations.md#ackrecoverylognottrimmed
+- docs/operations.md#ackrecoverylong
+- docs/operations.md#ackrecoveryoutage
+- docs/operations.md#ackrecoveryslow
+- docs/operations.md#ackrecoverystopped
+- docs/operations.md#ackrecoverystuck
+- docs/operations.md#ackrecoveryunforeseenfailure

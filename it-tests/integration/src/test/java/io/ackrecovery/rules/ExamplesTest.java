@@ -1,0 +1,61 @@
+package io.ackrecovery.rules;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
+import static java.util.stream.Collectors.partitioningBy;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Compiles the Java blocks of each page of the manual, as the imports and members of one class. */
+class ExamplesTest {
+
+    private static final Pattern BLOCK = Pattern.compile("(?s)```java\n(.*?)```");
+
+    @TempDir
+    private Path folder;
+
+    static Stream<String> pagesWithExamples() throws IOException {
+        return Project.pages().stream()
+                .filter(page -> BLOCK.matcher(Project.read(page)).find());
+    }
+
+    @ParameterizedTest
+    @MethodSource("pagesWithExamples")
+    void examplesCompileAndUseNothingDeprecated(String page) throws IOException {
+        assertThat(complaints(Project.read(page))).isEmpty();
+    }
+
+    @Test
+    void aWrongExampleIsReported() throws IOException {
+        assertThat(complaints("```java\nObject context = new io.ackrecovery.admin.AdminContext();\n```"))
+                .contains("AdminContext");
+    }
+
+    private String complaints(String page) throws IOException {
+        Map<Boolean, String> byImport = BLOCK.matcher(page)
+                .results()
+                .flatMap(block -> block.group(1).lines())
+                .collect(partitioningBy(line -> line.startsWith("import "), joining("\n")));
+        Path source = Files.writeString(
+                folder.resolve("Examples.java"),
+                "%s\nclass Examples {\n%s\n}".formatted(byImport.get(true), byImport.get(false)));
+        ByteArrayOutputStream output = new ByteArrayOutputStream();
+        String[] arguments = {
+            "-proc:none", "-deprecation", "-cp", System.getProperty("java.class.path"), source.toString()
+        };
+        ToolProvider.getSystemJavaCompiler().run(null, output, output, arguments);
+        return output.toString(UTF_8);
+    }
+}
