@@ -8,7 +8,7 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * The result of an audit; the components are the fields of the JSON document, see {@code docs/audit.md}.
+ * The result of an audit; the components are the fields of the JSON document, see {@code docs/json.md}.
  *
  * @param version version of the document; increases when a field is removed or changes its meaning
  */

@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What an audit has examined; the components are fields of the JSON document, see {@code docs/audit.md}.
+ * What an audit has examined; the components are fields of the JSON document, see {@code docs/json.md}.
  *
  * @param topics the filter as a pattern for full topic names, or {@link #UNKNOWN}
  * @param bookies those of {@code --bookie}, sorted

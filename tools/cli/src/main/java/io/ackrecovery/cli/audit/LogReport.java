@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Report of one log; the components are fields of the JSON document, see {@code docs/audit.md}.
+ * Report of one log; the components are fields of the JSON document, see {@code docs/json.md}.
  *
  * @param cause null if there is no problem
  * @param entries number of entries to replay; null if the log was not opened

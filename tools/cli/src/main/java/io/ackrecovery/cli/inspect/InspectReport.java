@@ -5,7 +5,7 @@ import io.ackrecovery.cli.ExitCode;
 import java.util.List;
 
 /**
- * Report of one log; the components are the fields of the JSON document, see {@code docs/audit.md}.
+ * Report of one log; the components are the fields of the JSON document, see {@code docs/json.md}.
  *
  * @param version version of the document; increases when a field is removed or changes its meaning
  * @param source name of the log, or the file
