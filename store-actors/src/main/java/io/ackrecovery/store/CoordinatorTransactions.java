@@ -181,6 +181,24 @@ public final class CoordinatorTransactions implements RecordHandler<List<Coordin
         return unfinished;
     }
 
+    /**
+     * Deletes the log up to the end of its gaps, unless a transaction that began before then is unfinished. No record
+     * refers to the skipped entries, so they would otherwise keep the log from ever being trimmed. Call this before the
+     * first append, and only once the numbers that the gaps may have used are durably reserved.
+     *
+     * @param unfinished the result of {@link #finish}
+     */
+    public void deleteGaps(List<Unfinished> unfinished) {
+        gaps.stream()
+                .map(LogGap::resumeAt)
+                .max(Comparator.naturalOrder())
+                .filter(end -> unfinished.stream()
+                        .map(transaction -> transaction.records().get(0))
+                        .allMatch(first -> first.operation() == Operation.NEW
+                                && !end.isAfter(first.entry().position())))
+                .ifPresent(owner::deleteBefore);
+    }
+
     /** The transactions that a gap at the end of the applied records would put in doubt. Call this while the replay is stopped. */
     public List<TxnId> open() {
         return transactions.values().stream()

@@ -3,11 +3,13 @@ package io.ackrecovery.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ackrecovery.log.LogEntry;
+import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.store.record.CoordinatorRecord;
 import io.ackrecovery.store.record.CoordinatorRecord.Operation;
 import io.ackrecovery.store.record.CoordinatorRecord.Status;
 import io.ackrecovery.store.record.TxnId;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -34,6 +36,39 @@ class CoordinatorTransactionsTest {
                 entry(2, Operation.UPDATE, Status.COMMITTING, Status.COMMITTED)));
 
         assertThat(transactions.finish()).isEmpty();
+    }
+
+    @Test
+    void aGapIsDeletedOnlyIfEveryUnfinishedTransactionBeganAfterIt() {
+        LogGap gap = new LogGap(new LogPosition(1, 3), new LogPosition(1, 5), 2);
+
+        assertThat(deletedBefore(gap, List.of())).containsExactly(gap.resumeAt());
+        assertThat(deletedBefore(gap, entry(5, Operation.NEW, null, null))).containsExactly(gap.resumeAt());
+        assertThat(deletedBefore(gap, entry(2, Operation.NEW, null, null))).isEmpty();
+        assertThat(deletedBefore(gap, entry(5, Operation.UPDATE, Status.OPEN, Status.COMMITTING)))
+                .isEmpty();
+    }
+
+    private static List<LogPosition> deletedBefore(LogGap gap, List<CoordinatorRecord> records) {
+        List<LogPosition> deleted = new ArrayList<>();
+        CoordinatorTransactions transactions = new CoordinatorTransactions(new CoordinatorTransactions.Owner() {
+            @Override
+            public boolean isDeleted(CoordinatorRecord record) {
+                return false;
+            }
+
+            @Override
+            public void delete(List<CoordinatorRecord> finished) {}
+
+            @Override
+            public void deleteBefore(LogPosition entry) {
+                deleted.add(entry);
+            }
+        });
+        transactions.onSkipped(gap);
+        transactions.apply(List.of(records));
+        transactions.deleteGaps(transactions.finish());
+        return deleted;
     }
 
     private static List<CoordinatorRecord> entry(int id, Operation operation, Status expected, Status status) {

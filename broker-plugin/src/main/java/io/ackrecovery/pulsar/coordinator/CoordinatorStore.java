@@ -216,6 +216,7 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
                 .map(transaction -> transaction.records().get(0).txnId())
                 .collect(Collectors.toCollection(LinkedHashSet::new));
         return reserveIds().thenRun(() -> {
+            transactions.deleteGaps(unfinished);
             unfinished.forEach(this::publish);
             replay.replayComplete();
         });

@@ -29,6 +29,7 @@ import org.apache.pulsar.transaction.coordinator.impl.MLTransactionMetadataStore
 import org.apache.pulsar.transaction.coordinator.proto.TxnStatus;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -87,6 +88,37 @@ class CoordinatorIT {
         ours.loadEventually(id);
         assertThat(ours.unfinished(id)).hasSize(25);
         assertThat(ours.begin(id).getLeastSigBits()).isGreaterThan(1L << 32);
+    }
+
+    @Test
+    @Tag("long")
+    void aGapLeavesTheLogWhenNoTransactionNeedsIt() throws Exception {
+        long id = ++lastId;
+        ours.load(id);
+        ours.beginMany(id, 35);
+        long lost = loseSecondLedger(broker, ours, id);
+        assertThatThrownBy(() -> ours.load(id)).hasMessageContaining("ledger " + lost);
+        RecoveryResource recovery = new RecoveryResource(broker, Coordinators.log(id));
+        recovery.skip();
+        recovery.awaitRecovered();
+        ours.loadEventually(id);
+        ours.unload(id);
+        ours.load(id);
+        assertThat(recovery.awaitRecovered().get("inDoubt")).hasSize(BrokerCluster.ENTRIES_PER_LEDGER);
+        for (long number = 0; number < BrokerCluster.ENTRIES_PER_LEDGER; number++) {
+            ours.commit(new TxnID(id, number));
+        }
+
+        ours.unload(id);
+        ours.load(id);
+        ours.unload(id);
+        ours.load(id);
+
+        assertThat(recovery.awaitRecovered().get("gaps")).isEmpty();
+        ours.unload(id);
+        stock.load(id);
+        assertThat(stock.unfinished(id)).hasSize(15);
+        assertThat(stock.begin(id).getLeastSigBits()).isGreaterThan(1L << 32);
     }
 
     @Test
