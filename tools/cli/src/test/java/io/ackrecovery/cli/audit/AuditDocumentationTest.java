@@ -2,6 +2,9 @@ package io.ackrecovery.cli.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ackrecovery.cli.hanging.HangingReport;
+import io.ackrecovery.cli.hanging.HangingTransaction;
+import io.ackrecovery.cli.hanging.ParticipantReport;
 import io.ackrecovery.supervisor.status.Gap;
 import java.io.IOException;
 import java.lang.reflect.RecordComponent;
@@ -34,6 +37,9 @@ class AuditDocumentationTest {
                 Arguments.of("inspect: loss", of("Loss")),
                 Arguments.of("inspect: openTransaction", of("OpenTransactionReport")),
                 Arguments.of("inspect: record", of("InspectReport$EntryRecords")),
+                Arguments.of("hanging", HangingReport.class),
+                Arguments.of("hanging: transaction", HangingTransaction.class),
+                Arguments.of("hanging: participant", ParticipantReport.class),
                 Arguments.of("entry", of("EntryReport")),
                 Arguments.of("entry: copy", of("EntryReport$Copy")));
     }
