@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The result of an audit; the components are the fields of the JSON document, see {@code docs/audit.md}.
+ * The result of an audit; the components are the fields of the JSON document, see {@code docs/json.md}.
  *
  * @param version version of the document; increases when a field is removed or changes its meaning
  */

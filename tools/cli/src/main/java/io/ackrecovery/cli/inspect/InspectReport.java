@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Report of one log; the components are the fields of the JSON document, see {@code docs/audit.md}.
+ * Report of one log; the components are the fields of the JSON document, see {@code docs/json.md}.
  *
  * @param version version of the document; increases when a field is removed or changes its meaning
  * @param source name of the log, or the file

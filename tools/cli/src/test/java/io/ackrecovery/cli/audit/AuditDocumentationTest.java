@@ -2,6 +2,9 @@ package io.ackrecovery.cli.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ackrecovery.cli.hanging.HangingReport;
+import io.ackrecovery.cli.hanging.HangingTransaction;
+import io.ackrecovery.cli.hanging.ParticipantReport;
 import io.ackrecovery.supervisor.status.Gap;
 import java.io.IOException;
 import java.lang.reflect.RecordComponent;
@@ -16,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** {@code docs/audit.md} describes exactly the fields of the JSON documents. */
+/** {@code docs/json.md} describes exactly the fields of the JSON documents. */
 class AuditDocumentationTest {
 
     static Stream<Arguments> documents() throws ClassNotFoundException {
@@ -34,6 +37,9 @@ class AuditDocumentationTest {
                 Arguments.of("inspect: loss", of("Loss")),
                 Arguments.of("inspect: openTransaction", of("OpenTransactionReport")),
                 Arguments.of("inspect: record", of("InspectReport$EntryRecords")),
+                Arguments.of("hanging", HangingReport.class),
+                Arguments.of("hanging: transaction", HangingTransaction.class),
+                Arguments.of("hanging: participant", ParticipantReport.class),
                 Arguments.of("entry", of("EntryReport")),
                 Arguments.of("entry: copy", of("EntryReport$Copy")));
     }
@@ -52,7 +58,7 @@ class AuditDocumentationTest {
     }
 
     private static List<String> documented(String section) throws IOException {
-        String text = Files.readString(Path.of("../../docs/audit.md"));
+        String text = Files.readString(Path.of("../../docs/json.md"));
         String begin = "<!-- fields: " + section + " -->";
         assertThat(text).contains(begin);
         int from = text.indexOf(begin);
