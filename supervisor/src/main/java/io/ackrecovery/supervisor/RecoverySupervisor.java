@@ -156,6 +156,13 @@ public final class RecoverySupervisor {
         }
     }
 
+    /** The cause of the last failure is gone. Unlike {@link Retry}, this never restarts a stopped recovery. */
+    public record EndBackoff(String id) implements Command {
+        public EndBackoff {
+            Objects.requireNonNull(id, "id");
+        }
+    }
+
     /** Retries now: ends a backoff, or restarts a stopped recovery. */
     public record Retry(String id, ActorRef<CommandReply> replyTo) implements Command {
         public Retry {

@@ -102,6 +102,12 @@ public final class SupervisedRecovery<R> implements TrackedRecovery<R> {
         }
     }
 
+    void endBackoff() {
+        if (gate.isIn(RecoveryPhase.BACKING_OFF)) {
+            resume(false);
+        }
+    }
+
     /** Called when this recovery may retry during an outage. Its backoff has passed. */
     void probe() {
         awaitPermit(false);

@@ -9,6 +9,7 @@ import io.ackrecovery.supervisor.RecoverySupervisor.CloseOverdue;
 import io.ackrecovery.supervisor.RecoverySupervisor.Closed;
 import io.ackrecovery.supervisor.RecoverySupervisor.Command;
 import io.ackrecovery.supervisor.RecoverySupervisor.CommandReply;
+import io.ackrecovery.supervisor.RecoverySupervisor.EndBackoff;
 import io.ackrecovery.supervisor.RecoverySupervisor.Find;
 import io.ackrecovery.supervisor.RecoverySupervisor.Found;
 import io.ackrecovery.supervisor.RecoverySupervisor.HousekeepingDue;
@@ -59,6 +60,7 @@ final class SupervisorBehavior<R> extends AbstractBehavior<Command> {
                 .onMessage(CloseAll.class, this::onCloseAll)
                 .onMessage(Status.class, this::onStatus)
                 .onMessage(Find.class, this::onFind)
+                .onMessage(EndBackoff.class, end -> toSupervised(end.id(), SupervisedRecovery::endBackoff))
                 .onMessage(Retry.class, retry -> command(retry.id(), retry.replyTo(), SupervisedRecovery::retry))
                 .onMessage(
                         Skip.class,

@@ -93,6 +93,7 @@ class ProtocolTest {
                         new PermitLease(PermitShare.UNLIMITED, PermitShare.UNLIMITED, 0, Duration.ofSeconds(1)),
                         replies.getRef().narrow()),
                 new RecoverySupervisor.TellUse(replies.getRef().narrow()),
+                new RecoverySupervisor.EndBackoff("x"),
                 new RecoverySupervisor.PermitsDue(),
                 new RecoverySupervisor.LeaseExceeded(),
                 new RecoverySupervisor.Reported(new RecoveryReport.Failed("x", 1, null, false, false)),

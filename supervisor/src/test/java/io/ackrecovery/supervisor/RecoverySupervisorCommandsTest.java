@@ -35,6 +35,22 @@ class RecoverySupervisorCommandsTest {
     }
 
     @Test
+    void endBackoffAffectsOnlyARecoveryThatBacksOff() {
+        RecoverySupervisor.EndBackoff end = new RecoverySupervisor.EndBackoff("a");
+        supervisor.recover("a");
+        supervisor.run(end);
+        assertThat(supervisor.commandsTo("a")).containsExactly(new BeginAttempt(1, false));
+
+        supervisor.fail("a", 1, new Unavailable());
+        supervisor.run(end);
+        assertThat(supervisor.commandsTo("a")).containsExactly(new BeginAttempt(2, false));
+
+        supervisor.fail("a", 2, new Unlisted());
+        supervisor.run(end);
+        assertThat(supervisor.status("a").phase()).isEqualTo(RecoveryPhase.STOPPED);
+    }
+
+    @Test
     void retryStillWaitsForAPermit() {
         supervisor.recover("a");
         supervisor.commandsTo("a");

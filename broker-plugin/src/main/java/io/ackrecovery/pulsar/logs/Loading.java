@@ -108,7 +108,9 @@ final class Loading extends BrokerLog.WithRecovery {
     private Behavior<Command> onOpened(Opened opened) {
         pendingOpens--;
         if (opened.failure() != null) {
-            opened.open().answer().completeExceptionally(opened.failure());
+            if (log == null) {
+                opened.open().answer().completeExceptionally(opened.failure());
+            }
             return this;
         }
         if (log != null) {
@@ -117,6 +119,8 @@ final class Loading extends BrokerLog.WithRecovery {
         try {
             opened.log().provideStore();
             log = opened.log();
+            // The attempt may have timed out. A stock broker, which just waits, would go on now.
+            setup.endBackoff();
         } catch (RuntimeException | LinkageError broken) {
             opened.open().answer().completeExceptionally(broken);
             opened.log().close();

@@ -112,6 +112,10 @@ public final class LogContext {
         return skipAllowed;
     }
 
+    void endBackoff() {
+        shared.supervisor().tell(new RecoverySupervisor.EndBackoff(log));
+    }
+
     void closeRecovery() {
         shared.supervisor().tell(new RecoverySupervisor.Close(log, shared.closes()));
     }
