@@ -70,6 +70,7 @@ public final class CoordinatorTransactions implements RecordHandler<List<Coordin
     private final List<LogGap> gaps = new ArrayList<>();
     private List<CoordinatorRecord> finished = new ArrayList<>();
     private long highestId = -1;
+    private boolean gapsMayReturn;
 
     public CoordinatorTransactions(Owner owner) {
         this.owner = owner;
@@ -159,6 +160,12 @@ public final class CoordinatorTransactions implements RecordHandler<List<Coordin
         gaps.add(gap);
     }
 
+    @Override
+    public void onSkipped(LogGap gap, boolean mayReturn) {
+        onSkipped(gap);
+        gapsMayReturn |= mayReturn;
+    }
+
     /**
      * Ends the replay: deletes the remaining records that are no longer needed, and returns the transactions that have not ended, ordered
      * by their number. Call this once.
@@ -189,6 +196,10 @@ public final class CoordinatorTransactions implements RecordHandler<List<Coordin
      * @param unfinished the result of {@link #finish}
      */
     public void deleteGaps(List<Unfinished> unfinished) {
+        if (gapsMayReturn) {
+            // A later replay can still complete the commits that they record.
+            return;
+        }
         gaps.stream()
                 .map(LogGap::resumeAt)
                 .max(Comparator.naturalOrder())

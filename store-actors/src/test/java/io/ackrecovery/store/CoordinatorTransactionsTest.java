@@ -49,7 +49,18 @@ class CoordinatorTransactionsTest {
                 .isEmpty();
     }
 
+    @Test
+    void aGapThatIsOnlyUnavailableIsKept() {
+        LogGap gap = new LogGap(new LogPosition(1, 3), new LogPosition(1, 5), 2);
+
+        assertThat(deletedBefore(gap, true, List.of())).isEmpty();
+    }
+
     private static List<LogPosition> deletedBefore(LogGap gap, List<CoordinatorRecord> records) {
+        return deletedBefore(gap, false, records);
+    }
+
+    private static List<LogPosition> deletedBefore(LogGap gap, boolean mayReturn, List<CoordinatorRecord> records) {
         List<LogPosition> deleted = new ArrayList<>();
         CoordinatorTransactions transactions = new CoordinatorTransactions(new CoordinatorTransactions.Owner() {
             @Override
@@ -65,7 +76,7 @@ class CoordinatorTransactionsTest {
                 deleted.add(entry);
             }
         });
-        transactions.onSkipped(gap);
+        transactions.onSkipped(gap, mayReturn);
         transactions.apply(List.of(records));
         transactions.deleteGaps(transactions.finish());
         return deleted;

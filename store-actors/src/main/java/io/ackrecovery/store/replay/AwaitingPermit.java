@@ -38,8 +38,9 @@ class AwaitingPermit extends ReplayPhase {
     private Behavior<Message> begin(RecoveryCommand.BeginAttempt begin) {
         replay.beginAttempt();
         if (begin.skipLoss() && replay.canSkip()) {
+            boolean mayReturn = replay.mayReturn();
             LogGap lost = replay.skip();
-            setup.records().onSkipped(lost);
+            setup.records().onSkipped(lost, mayReturn);
             setup.report(new RecoveryReport.Skipped(setup.id(), begin.attempt(), LogReplay.describe(lost)));
         }
         replay.clearSkippable();

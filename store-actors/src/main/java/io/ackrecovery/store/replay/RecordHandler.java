@@ -57,6 +57,11 @@ public interface RecordHandler<R> {
     /** The replay continues without this part of the log. All earlier entries that are readable have been or will be applied. */
     default void onSkipped(LogGap gap) {}
 
+    /** Like {@link #onSkipped(LogGap)}, for a handler that must know whether the entries are only unavailable. */
+    default void onSkipped(LogGap gap, boolean mayReturn) {
+        onSkipped(gap);
+    }
+
     /**
      * Returns the last position that is no longer needed. Called when the replay has ended and periodically after that, as long as
      * the log is open. If it throws, nothing is trimmed until the next call.

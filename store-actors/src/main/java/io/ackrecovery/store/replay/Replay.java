@@ -23,7 +23,7 @@ final class Replay {
      *
      * @param atOpen whether the log could not be opened: entries before the gap may be readable and not applied yet
      */
-    private record SkippableLoss(LogGap gap, boolean isLedger, boolean atOpen) {
+    private record SkippableLoss(LogGap gap, boolean isLedger, boolean atOpen, boolean mayReturn) {
 
         /** The approval with which a later replay skips the same loss without asking. */
         ApprovedGaps approval() {
@@ -114,6 +114,11 @@ final class Replay {
         return skippable != null;
     }
 
+    /** Whether the entries of that loss are only unavailable. */
+    boolean mayReturn() {
+        return canSkip() && skippable.mayReturn();
+    }
+
     /** Whether that loss may be skipped without asking. */
     boolean isApproved() {
         return canSkip() && approved.covers(skippable.approval());
@@ -185,7 +190,7 @@ final class Replay {
 
     void onLossAtOpen(LogLoss loss) {
         if (loss instanceof LedgerLost && loss.gap() != null) {
-            skippable = new SkippableLoss(loss.gap(), true, true);
+            skippable = new SkippableLoss(loss.gap(), true, true, false);
         }
     }
 
@@ -196,13 +201,13 @@ final class Replay {
             return;
         }
         if (loss instanceof LedgerLost) {
-            skippable = new SkippableLoss(gap, true, false);
+            skippable = new SkippableLoss(gap, true, false, false);
             return;
         }
         // Even if the loss is known to be a single entry: a larger read would report a range again.
         extendSingleReads(gap.resumeAt());
         if (gap.isSingleEntry() && (requested == 1 || gap.first().equals(next))) {
-            skippable = new SkippableLoss(gap, false, false);
+            skippable = new SkippableLoss(gap, false, false, false);
         }
     }
 
@@ -215,7 +220,7 @@ final class Replay {
         if (rest == null || !rest.resumeAt().isAfter(next)) {
             return failure;
         }
-        SkippableLoss ledger = new SkippableLoss(rest, true, false);
+        SkippableLoss ledger = new SkippableLoss(rest, true, false, true);
         if (!suspectEntry.isPersistent() && !approved.covers(ledger.approval())) {
             return failure;
         }
