@@ -120,6 +120,13 @@ class HangingCommandsTest {
     }
 
     @Test
+    void theFieldAbortCommandNeverDecidesAHangingTransaction() throws Exception {
+        assertThat(new ObjectMapper().readTree(whole.out()).findValuesAsText("abortCommand"))
+                .anyMatch(command -> command.endsWith("--least-sig-bits 1"))
+                .noneMatch(command -> command.contains("end-transaction"));
+    }
+
+    @Test
     void theTableNamesWhatIsHeldAndWhichParticipantFails() throws Exception {
         assertThat(merge(List.of(whole.out())).out())
                 .contains(
@@ -128,7 +135,7 @@ class HangingCommandsTest {
                         "unreadable: subscription s of persistent://broken/n/damaged: MalformedEntry",
                         END + "'(0,4)' --commit --give-up --yes",
                         "held:       subscription s of persistent://t/n/a: holds entry 1000:1",
-                        "abort:    " + END + "'(0,1)'",
+                        END + "'(0,1)'",
                         "4 transactions are hanging.")
                 .doesNotContain("--most-sig-bits 0 --least-sig-bits 1", "--least-sig-bits 2");
     }

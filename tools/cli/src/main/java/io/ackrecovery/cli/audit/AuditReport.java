@@ -4,11 +4,9 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.ackrecovery.cli.ExitCode;
 import io.ackrecovery.cli.audit.LogReport.Kind;
 import io.ackrecovery.cli.hanging.HangingReport;
-import io.ackrecovery.cli.hanging.HangingTransaction;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 
 /**
  * The result of an audit; the components are the fields of the JSON document, see {@code docs/json.md}.
@@ -58,10 +56,9 @@ record AuditReport(
                 .mapToLong(LogReport::replayMillis)
                 .sum();
         double perMilli = millis == 0 ? 0 : (double) read / millis;
-        Map<String, HangingTransaction> byTransaction = hanging.byTransaction();
-        List<LogReport> estimated = logs.stream()
-                .map(log -> log.withEstimate(perMilli, byTransaction))
-                .toList();
+
+        List<LogReport> estimated =
+                logs.stream().map(log -> log.withEstimate(perMilli)).toList();
         return new AuditReport(
                 VERSION,
                 metadataUrl,

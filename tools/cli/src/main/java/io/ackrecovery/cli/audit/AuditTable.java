@@ -11,6 +11,7 @@ import io.ackrecovery.supervisor.status.Gap;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Prints the report as a table: logs with problems first, then the totals. */
@@ -38,8 +39,9 @@ final class AuditTable {
         List<LogReport> loading =
                 report.logs().stream().filter(log -> !hasProblem(log)).toList();
         out.printf(ROW, "VERDICT", "ENTRIES", "BYTES", "REPLAY", "OPEN", "LOG");
-        problems.forEach(this::print);
-        loading.stream().limit(all ? loading.size() : MAX_LOADING).forEach(this::print);
+        Set<String> hangingIds = report.hanging().ids();
+        problems.forEach(log -> print(log, hangingIds));
+        loading.stream().limit(all ? loading.size() : MAX_LOADING).forEach(log -> print(log, hangingIds));
         if (!all && loading.size() > MAX_LOADING) {
             out.printf("... and %d more that load (use --all to list them)%n", loading.size() - MAX_LOADING);
         }
@@ -68,7 +70,7 @@ final class AuditTable {
         return log.dependentLedgers() != null && !log.dependentLedgers().isEmpty();
     }
 
-    private void print(LogReport log) {
+    private void print(LogReport log, Set<String> hangingIds) {
         out.printf(
                 ROW,
                 log.kind() == Kind.subscription || log.verdict() != LogVerdict.NOT_LOADED
@@ -110,7 +112,9 @@ final class AuditTable {
                                             log.shrinking().endedRecords(),
                                             log.shrinking().entriesAfterCheckpoint(),
                                             log.entries()));
-            detail("abort:", log.shrinking().abortCommand());
+            if (!hangingIds.contains(log.shrinking().heldBy())) {
+                detail("abort:", log.shrinking().abortCommand());
+            }
         }
     }
 

@@ -2,11 +2,9 @@ package io.ackrecovery.cli.audit;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.ackrecovery.cli.PulsarAdminCommand;
-import io.ackrecovery.cli.hanging.HangingTransaction;
 import io.ackrecovery.log.survey.FoundLog;
 import io.ackrecovery.supervisor.status.Gap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -70,7 +68,7 @@ record LogReport(
     }
 
     /** Also derives the commands from the names, so that those in older documents are replaced. */
-    LogReport withEstimate(double entriesPerMilli, Map<String, HangingTransaction> hanging) {
+    LogReport withEstimate(double entriesPerMilli) {
         boolean measured = replayMillis != null || entries == null || entriesPerMilli <= 0;
         Long estimate = measured ? replayMillis : (Long) Math.round(entries / entriesPerMilli);
         return new LogReport(
@@ -89,7 +87,7 @@ record LogReport(
                 estimate,
                 openTransactions,
                 oldestTransaction,
-                shrinking == null ? null : shrinking.with(hanging),
+                shrinking,
                 goneLedgers,
                 kind == Kind.orphan ? PulsarAdminCommand.deleteLog(log).orElse(null) : deleteCommand,
                 dependentLedgers,

@@ -1,14 +1,12 @@
 package io.ackrecovery.cli.audit;
 
 import io.ackrecovery.cli.PulsarAdminCommand;
-import io.ackrecovery.cli.hanging.HangingTransaction;
 import io.ackrecovery.store.checkpoint.Checkpoint;
 import io.ackrecovery.store.record.AckedPosition;
 import io.ackrecovery.store.record.OpenTransaction;
 import io.ackrecovery.store.record.TopicPosition;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -65,22 +63,6 @@ record Shrinking(
                 target.state().endedRecords(),
                 Checkpoint.entriesLeft(target.state()),
                 why);
-    }
-
-    Shrinking with(Map<String, HangingTransaction> hanging) {
-        HangingTransaction found = heldBy == null ? null : hanging.get(heldBy);
-        return found == null
-                ? this
-                : new Shrinking(
-                        firstNeeded,
-                        acknowledges,
-                        subscription,
-                        heldBy,
-                        held,
-                        found.abortCommand(),
-                        endedRecords,
-                        entriesAfterCheckpoint,
-                        why);
     }
 
     private static String text(TopicPosition position) {

@@ -3,6 +3,7 @@ package io.ackrecovery.cli.hanging;
 import io.ackrecovery.store.record.TxnId;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -46,9 +47,8 @@ public record HangingReport(List<HangingTransaction> transactions, List<String> 
                 notKnown);
     }
 
-    /** Builds an index. */
-    public Map<String, HangingTransaction> byTransaction() {
-        return transactions.stream()
-                .collect(Collectors.toMap(HangingTransaction::transaction, found -> found, (one, again) -> again));
+    /** Pulsar's own command cannot abort these, or may contradict a decision. */
+    public Set<String> ids() {
+        return transactions.stream().map(HangingTransaction::transaction).collect(Collectors.toSet());
     }
 }

@@ -127,9 +127,4 @@ public record HangingTransaction(
         }
         return new TxnId(Long.parseLong(parts.group(1)), Long.parseLong(parts.group(2)));
     }
-
-    /** Replaces Pulsar's own command, which fails for a hanging transaction. Null if it must be committed. */
-    public @Nullable String abortCommand() {
-        return decision == Decision.COMMIT ? null : command(id(), kind, participants, Decision.ABORT);
-    }
 }

@@ -3,9 +3,7 @@ package io.ackrecovery.cli.inspect;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.ackrecovery.cli.ExitCode;
 import io.ackrecovery.cli.hanging.HangingReport;
-import io.ackrecovery.cli.hanging.HangingTransaction;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Report of one log; the components are the fields of the JSON document, see {@code docs/json.md}.
@@ -54,7 +52,7 @@ record InspectReport(
     record EntryRecords(String entry, List<String> records) {}
 
     InspectReport with(HangingReport found) {
-        Map<String, HangingTransaction> byTransaction = found.byTransaction();
+
         return new InspectReport(
                 version,
                 source,
@@ -73,7 +71,7 @@ record InspectReport(
                 losses,
                 endedRecords,
                 entriesAfterCheckpoint,
-                openTransactions.stream().map(open -> open.with(byTransaction)).toList(),
+                openTransactions,
                 records,
                 topic == null ? found : found.in(topic));
     }

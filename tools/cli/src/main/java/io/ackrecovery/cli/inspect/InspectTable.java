@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Prints reports as text. */
@@ -56,7 +57,9 @@ final class InspectTable {
                     report.endedRecords(), report.entriesAfterCheckpoint(), report.entries());
         }
         out.printf("%nopen transactions: %d%n", report.openTransactions().size());
-        report.openTransactions().forEach(this::print);
+        Set<String> hangingIds =
+                report.hanging() == null ? Set.of() : report.hanging().ids();
+        report.openTransactions().forEach(open -> print(open, hangingIds.contains(open.transaction())));
         if (!report.openTransactions().isEmpty()) {
             out.println(PulsarAdminCommand.BEFORE_ABORT);
         }
@@ -121,7 +124,7 @@ final class InspectTable {
                 copies + (ledger.offloaded() ? " and in tiered storage" : ""));
     }
 
-    private void print(OpenTransactionReport open) {
+    private void print(OpenTransactionReport open, boolean hangs) {
         out.printf("%s, records from entry %s to %s%n", open.transaction(), open.firstRecord(), open.lastRecord());
         if (open.holdsUpTo() != null) {
             out.printf("    holds all positions up to %s%n", open.holdsUpTo());
@@ -132,7 +135,7 @@ final class InspectTable {
             out.printf(
                     "    holds %s%s%n", String.join(", ", held.subList(0, Math.min(MAX_POSITIONS, held.size()))), more);
         }
-        if (open.abortCommand() != null) {
+        if (!hangs) {
             out.printf("    abort: %s%n", open.abortCommand());
         }
     }

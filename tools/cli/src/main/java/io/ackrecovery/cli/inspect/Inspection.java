@@ -59,7 +59,7 @@ record Inspection(ClusterAddress address, LogSelection selection) {
             HangingOptions hanging)
             throws InterruptedException {
         HangingCheck check = hanging.check(
-                new LogAccess(address, config, settings, new RecoveryObserver() {}, 1, REPLAY_TIMEOUT, false),
+                new LogAccess(address, config, settings, new RecoveryObserver() {}, 1, REQUEST_TIMEOUT, false),
                 InstantSource.system());
         Suspects suspects = new Suspects();
         Set<String> used = new HashSet<>();

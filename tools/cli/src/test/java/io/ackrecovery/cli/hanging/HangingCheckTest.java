@@ -87,7 +87,6 @@ class HangingCheckTest {
         HangingTransaction found = check().transactions().get(0);
 
         assertThat(found.commands()).containsExactly(command(Decision.COMMIT));
-        assertThat(found.abortCommand()).isNull();
     }
 
     @ParameterizedTest
