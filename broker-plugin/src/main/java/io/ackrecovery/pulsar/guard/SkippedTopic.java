@@ -1,12 +1,13 @@
 package io.ackrecovery.pulsar.guard;
 
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 import org.apache.bookkeeper.mledger.ManagedLedgerException;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.loadbalance.extensions.ExtensibleLoadManagerImpl;
@@ -59,7 +60,12 @@ public final class SkippedTopic {
     }
 
     private boolean isUnchanged(Map<String, NamespaceEphemeralData> before, Map<String, NamespaceEphemeralData> now) {
-        return now.keySet().stream().allMatch(topic -> isSameOwnership(before.get(topic), now.get(topic)));
+        for (Map.Entry<String, NamespaceEphemeralData> owner : now.entrySet()) {
+            if (!isSameOwnership(before.get(owner.getKey()), owner.getValue())) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /**
@@ -79,7 +85,8 @@ public final class SkippedTopic {
         TransactionBufferClient client = broker.getTransactionBufferClient();
         long most = transaction.id().getMostSigBits();
         long least = transaction.id().getLeastSigBits();
-        long lowWaterMark = coordinator.getLowWaterMark();
+        // A repetition must not abort other transactions, about which an operator may still have to decide.
+        long lowWaterMark = -1;
         List<CompletableFuture<Void>> requests = new ArrayList<>();
         for (String topic : transaction.producedPartitions()) {
             requests.add(deliveredOrDeleted(
@@ -119,14 +126,14 @@ public final class SkippedTopic {
                 .exceptionally(unknown -> true);
     }
 
+    /** Runs twice for every transaction, where streams would cost more than the lookups. */
     private CompletableFuture<Map<String, NamespaceEphemeralData>> owners(TxnMeta transaction) {
-        List<String> topics = Stream.concat(
-                        transaction.producedPartitions().stream(),
-                        transaction.ackedPartitions().stream().map(TransactionSubscription::getTopic))
-                .distinct()
-                .toList();
+        Set<String> topics = new HashSet<>(transaction.producedPartitions());
+        for (TransactionSubscription acked : transaction.ackedPartitions()) {
+            topics.add(acked.getTopic());
+        }
         CompletableFuture<Map<String, NamespaceEphemeralData>> owners =
-                CompletableFuture.completedFuture(new TreeMap<>());
+                CompletableFuture.completedFuture(new HashMap<>());
         for (String topic : topics) {
             owners = owners.thenCombine(owner(topic), (found, owner) -> {
                 found.put(topic, owner);
@@ -141,7 +148,7 @@ public final class SkippedTopic {
         return CompletableFuture.completedFuture(topic)
                 .thenCompose(name -> namespaces.getBundleAsync(TopicName.get(name)))
                 .thenCompose(namespaces::getOwnerAsync)
-                .thenApply(owner -> owner.filter(data -> !data.isDisabled()).orElse(null))
-                .exceptionally(unknown -> null);
+                .handle((owner, failure) ->
+                        failure != null || owner.isEmpty() || owner.get().isDisabled() ? null : owner.get());
     }
 }

@@ -153,7 +153,9 @@ final class ActorPendingAckStore extends MLPendingAckStore {
 
         @Override
         public CompletableFuture<Void> individualAck(TxnID txn, List<MutablePair<Position, Integer>> positions) {
-            positions.forEach(position -> trimming.beforeAppend(position.getLeft()));
+            for (MutablePair<Position, Integer> position : positions) {
+                trimming.beforeAppend(position.getLeft());
+            }
             return checkLogOnFailure(
                     checkpoints.append(() -> ActorPendingAckStore.super.appendIndividualAck(txn, positions)));
         }

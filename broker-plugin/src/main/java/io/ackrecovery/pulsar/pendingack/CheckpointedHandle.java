@@ -8,7 +8,6 @@ import io.ackrecovery.pulsar.logs.Cursors;
 import io.ackrecovery.pulsar.logs.TxnIds;
 import io.ackrecovery.store.record.AckedPosition;
 import io.ackrecovery.store.record.TxnId;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -72,11 +71,19 @@ record CheckpointedHandle(PendingAckHandleImpl handle, ManagedCursor cursor) imp
             return Optional.of(
                     acked(keepsParts ? last : Cursors.markDeleteOf(cursor, last), AckedPosition.NO_BATCH_SIZE));
         }
+        // Runs for every commit, so it converts as few positions as possible.
+        Position highest = null;
         synchronized (handle) {
-            return StockInternals.individualAcks(handle).getOrDefault(transaction, Map.of()).values().stream()
-                    .map(position -> acked(position, AckedPosition.NO_BATCH_SIZE))
-                    .filter(position -> keepsParts || position.isWholeEntry())
-                    .max(Comparator.comparing(AckedPosition::position));
+            for (Position position : StockInternals.individualAcks(handle)
+                    .getOrDefault(transaction, Map.of())
+                    .values()) {
+                if ((highest == null || position.compareTo(highest) > 0)
+                        && (keepsParts
+                                || acked(position, AckedPosition.NO_BATCH_SIZE).isWholeEntry())) {
+                    highest = position;
+                }
+            }
+            return Optional.ofNullable(highest).map(position -> acked(position, AckedPosition.NO_BATCH_SIZE));
         }
     }
 

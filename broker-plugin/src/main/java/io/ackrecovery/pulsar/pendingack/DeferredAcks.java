@@ -184,8 +184,7 @@ final class DeferredAcks {
         if (!before.equals(cursor.getMarkDeletedPosition())) {
             subscription.updateLastMarkDeleteAdvancedTimestamp();
         }
-        // Also forgets the held entries that the mark-delete position has passed.
-        handle.handle().clearIndividualPosition(entries.get(0));
+        handle.release(entries.get(0));
     }
 
     private void flush() {

@@ -19,7 +19,19 @@ import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.api.proto.CommandAck.AckType;
 
 /** A handle that receives replayed records. Use it on the handle's thread, before it learns how its load has ended. */
-record ReplayedHandle(PendingAckHandleImpl handle, MLPendingAckReplyCallBack callBack, ManagedCursor cursor) {
+final class ReplayedHandle {
+
+    private final PendingAckHandleImpl handle;
+    private final MLPendingAckReplyCallBack callBack;
+    private final ManagedCursor cursor;
+    /** Spares a log that has only parts of batches a lookup for each. */
+    private boolean hasSeenWholeEntry;
+
+    ReplayedHandle(PendingAckHandleImpl handle, MLPendingAckReplyCallBack callBack, ManagedCursor cursor) {
+        this.handle = handle;
+        this.callBack = callBack;
+        this.cursor = cursor;
+    }
 
     void apply(PendingAckMetadataEntry record) {
         if (cannotReplay(record)) {
@@ -43,7 +55,9 @@ record ReplayedHandle(PendingAckHandleImpl handle, MLPendingAckReplyCallBack cal
     private boolean cannotReplay(PendingAckMetadataEntry record) {
         for (int i = 0; record.getAckType() == AckType.Individual && i < record.getPendingAckMetadatasCount(); i++) {
             PendingAckMetadata part = record.getPendingAckMetadataAt(i);
-            if (part.getAckSetsCount() > 0) {
+            if (part.getAckSetsCount() == 0) {
+                hasSeenWholeEntry = true;
+            } else if (hasSeenWholeEntry) {
                 Position held =
                         handle.getPositionInPendingAck(PositionFactory.create(part.getLedgerId(), part.getEntryId()));
                 if (held != null && !AckSetStateUtil.hasAckSet(held)) {
@@ -52,6 +66,11 @@ record ReplayedHandle(PendingAckHandleImpl handle, MLPendingAckReplyCallBack cal
             }
         }
         return false;
+    }
+
+    /** Also forgets the held entries that the mark-delete position has passed. */
+    void release(Position entry) {
+        handle.clearIndividualPosition(entry);
     }
 
     boolean holds(Position entry) {

@@ -29,6 +29,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.pulsar.broker.transaction.pendingack.PendingAckStore;
 import org.apache.pulsar.broker.transaction.pendingack.impl.MLPendingAckReplyCallBack;
 import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl;
@@ -128,14 +129,14 @@ final class SubscriptionLoadRequest implements LoadRequest {
     /** Called by the handle's store when the handle requests the replay. */
     void replayInto(PendingAckHandleImpl handle, Executor executor, ActorPendingAckStore store) {
         MLPendingAckReplyCallBack callBack = new MLPendingAckReplyCallBack(handle);
-        ReplayedHandle replayed =
-                new ReplayedHandle(handle, callBack, subscription.subscription().getCursor());
+        ManagedCursor cursor = subscription.subscription().getCursor();
+        ReplayedHandle replayed = new ReplayedHandle(handle, callBack, cursor);
         deferred = new DeferredAcks(replayed, subscription.subscription());
         long minLag = subscription.broker().getConfiguration().getTransactionPendingAckLogIndexMinLag();
         target.attach(
                 deferred::apply,
                 deferred::acknowledge,
-                replayed.cursor()::getMarkDeletedPosition,
+                cursor::getMarkDeletedPosition,
                 executor,
                 () -> store.trimming().settledAfter(target, minLag),
                 store.trimming()::appended);

@@ -69,7 +69,7 @@ class SkippedTopicTest {
 
     /** The result of a skipped request is null. */
     private CompletableFuture<Void> confirm(TxnID result, boolean topicExists) {
-        when(broker.getTransactionBufferClient().commitTxnOnTopic(TOPIC, 0, 1, 0))
+        when(broker.getTransactionBufferClient().commitTxnOnTopic(TOPIC, 0, 1, -1))
                 .thenReturn(completedFuture(result));
         when(broker.getPulsarResources().getTopicResources().persistentTopicExists(any()))
                 .thenReturn(completedFuture(topicExists));
