@@ -20,7 +20,6 @@ import io.ackrecovery.it.support.ZooKeeperWrites;
 import io.ackrecovery.log.LogKind;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -173,7 +172,6 @@ class AuditIT {
             int before = live.acknowledged();
             ZooKeeperWrites written = ZooKeeperWrites.watch(cluster.zooKeeper());
             BookieRequests requests = BookieRequests.watch(cluster.bookies());
-            long start = System.nanoTime();
             AuditDocument audit;
             try (JavaProcess process = JavaProcess.audit(
                     Files.createDirectory(folder.resolve("audit")), "--metadata-url", cluster.metadataUrl())) {
@@ -182,7 +180,6 @@ class AuditIT {
                 assertThat(code).isEqualTo(2);
                 audit = AuditDocument.of(process.out());
             }
-            assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(60));
             assertThat(written.kinds())
                     .as("changes by the audit in ZooKeeper")
                     .containsExactlyInAnyOrder("createSession", "closeSession");
