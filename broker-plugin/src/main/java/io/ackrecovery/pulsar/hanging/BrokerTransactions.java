@@ -4,10 +4,10 @@ import io.ackrecovery.admin.hanging.EndPreview;
 import io.ackrecovery.admin.hanging.HangingMetrics;
 import io.ackrecovery.admin.hanging.HangingReport;
 import io.ackrecovery.admin.hanging.HangingTransactions;
+import io.ackrecovery.admin.hanging.Participant;
 import io.ackrecovery.admin.recoveries.Caller;
 import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.log.bookkeeper.Stages;
-import io.ackrecovery.pulsar.compat.Provider;
 import io.ackrecovery.pulsar.compat.StockInternals;
 import io.ackrecovery.store.hanging.Decision;
 import io.ackrecovery.supervisor.policy.Causes;
@@ -76,7 +76,7 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
         this.apiBase = apiBase;
         this.usesTls = usesTls;
         Calls calls = new Calls(thread, settings.timeout());
-        coordinators = new Coordinators(broker, calls);
+        coordinators = new Coordinators(broker, calls, new CoordinatorLoader(broker, calls));
         search = new EvidenceSearch(
                 calls,
                 new Participants(broker, calls),
@@ -103,9 +103,7 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
             report = HangingReport.withoutCheck(UNSUPPORTED);
         } else {
             meters.forEach(meter -> gauges.addAll(HangingMetrics.register(meter, this::report)));
-            // Pulsar's own replay of a damaged log never ends, so only a supervised one may start without a client.
-            boolean mayLoad = Provider.COORDINATORS.isActive(broker.getConfiguration());
-            schedule(new HangingCheck(settings, clock, coordinators, search, mayLoad));
+            schedule(new HangingCheck(settings, clock, coordinators, search));
         }
     }
 
@@ -155,11 +153,15 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
     }
 
     @Override
-    public CompletionStage<EndPreview> end(String transaction, List<String> topics, boolean commit, boolean giveUp) {
+    public CompletionStage<EndPreview> end(
+            String transaction, List<String> topics, List<Participant> unlisted, boolean commit, boolean giveUp) {
         Decision decision = commit ? Decision.COMMIT : Decision.ABORT;
+        List<Participant> others = unlisted.stream()
+                .map(each -> new Participant(fullName(each.topic()), each.subscription(), each.state(), false))
+                .toList();
         return examine(transaction, topics, found -> {
             EndPreview before = found.preview(broker());
-            return new Ending(found, decision, giveUp, search.participants(), search.decisions())
+            return new Ending(found, others, decision, giveUp, search.participants(), search.decisions())
                     .run()
                     .thenApply(ended -> before);
         });
@@ -209,6 +211,7 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
     @Override
     public void close() {
         thread.shutdownNow();
+        coordinators.loader().close();
         gauges.forEach(ObservableDoubleGauge::close);
     }
 }

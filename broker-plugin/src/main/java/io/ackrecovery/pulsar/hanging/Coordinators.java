@@ -1,6 +1,6 @@
 package io.ackrecovery.pulsar.hanging;
 
-import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.pulsar.compat.Provider;
 import io.ackrecovery.pulsar.guard.CoordinatorQueries;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.util.HashMap;
@@ -10,15 +10,13 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.client.admin.PulsarAdminException.NotFoundException;
 import org.apache.pulsar.client.api.transaction.TxnID;
-import org.apache.pulsar.client.impl.PulsarClientImpl;
-import org.apache.pulsar.client.impl.TransactionMetaStoreHandler;
 import org.apache.pulsar.common.naming.SystemTopicNames;
 import org.apache.pulsar.common.policies.data.TransactionCoordinatorStats;
 import org.apache.pulsar.transaction.coordinator.TxnMeta;
 import org.apache.pulsar.transaction.coordinator.impl.MLTransactionMetadataStore;
 
-/** Reads the coordinators of this broker, and asks and loads all with the broker's own clients. */
-record Coordinators(PulsarService broker, Calls calls) {
+/** Reads the coordinators of this broker, and asks and loads all with the broker's own credentials. */
+record Coordinators(PulsarService broker, Calls calls, CoordinatorLoader loader) {
 
     private static final String READY = "Ready";
 
@@ -81,7 +79,9 @@ record Coordinators(PulsarService broker, Calls calls) {
      */
     CompletableFuture<Presence> ask(TxnID transaction) {
         return calls.make(() -> broker.getAdminClient().transactions().getTransactionMetadataAsync(transaction))
-                .<Presence>thenApply(found -> new Presence.Elsewhere(found.openTimestamp + found.timeoutAt))
+                .<Presence>thenApply(found -> new Presence.Elsewhere(
+                        found.openTimestamp + found.timeoutAt,
+                        found.producedPartitions.size() + found.ackedPartitions.size()))
                 .exceptionallyCompose(failure -> CoordinatorQueries.isNotFound(transaction, failure)
                         ? stats(transaction.getMostSigBits())
                                 .thenApply(stats -> stats.map(loaded -> absent(transaction, loaded))
@@ -102,18 +102,13 @@ record Coordinators(PulsarService broker, Calls calls) {
                 : CompletableFuture.completedFuture(coordinator.find(transaction));
     }
 
-    /** Connects as a client does, which is the only way to load a coordinator on any broker. It must exist. */
+    /** Pulsar's own replay of a damaged log never ends, so only a supervised one may start without a client. */
+    boolean mayLoad() {
+        return Provider.COORDINATORS.isActive(broker.getConfiguration());
+    }
+
+    /** It must exist. */
     CompletableFuture<Void> load(long id) {
-        String topic = SystemTopicNames.TRANSACTION_COORDINATOR_ASSIGN
-                .getPartition((int) id)
-                .toString();
-        CompletableFuture<Void> connected = new CompletableFuture<>();
-        return calls.make(() -> CompletableFuture.completedFuture(
-                        new TransactionMetaStoreHandler(id, (PulsarClientImpl) broker.getClient(), topic, connected)))
-                .thenCompose(client -> calls.make(() -> {
-                            client.start();
-                            return connected;
-                        })
-                        .whenComplete((none, failure) -> Stages.closeQuietly(client)));
+        return loader.load(id);
     }
 }

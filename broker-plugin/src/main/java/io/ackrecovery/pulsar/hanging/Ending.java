@@ -8,6 +8,7 @@ import io.ackrecovery.store.record.CoordinatorRecord.Status;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.api.proto.TxnAction;
 import org.apache.pulsar.transaction.coordinator.proto.TxnStatus;
@@ -15,10 +16,16 @@ import org.apache.pulsar.transaction.coordinator.proto.TxnStatus;
 /**
  * Carries out an operator's decision on this broker. Each step is durable and may be repeated.
  *
+ * @param others where other brokers have it open, in case its coordinator has lost their records
  * @param giveUp whether the coordinator may end the transaction without the participants that were deleted
  */
 record Ending(
-        Examination found, Decision decision, boolean giveUp, Participants participants, StoredDecisions decisions) {
+        Examination found,
+        List<Participant> others,
+        Decision decision,
+        boolean giveUp,
+        Participants participants,
+        StoredDecisions decisions) {
 
     /** Throws or fails with a {@link Refusal}. */
     CompletableFuture<?> run() {
@@ -69,10 +76,14 @@ record Ending(
     private CompletableFuture<Void> endInCoordinator(Presence.Here here) {
         TxnStatus ending = decision == Decision.COMMIT ? TxnStatus.COMMITTING : TxnStatus.ABORTING;
         TxnStatus ended = decision == Decision.COMMIT ? TxnStatus.COMMITTED : TxnStatus.ABORTED;
+        List<Participant> unlisted = unlisted();
         // Participants can join for as long as it is open.
         CompletableFuture<List<Participant>> all = here.status() == Status.OPEN
-                ? update(TxnStatus.OPEN, ending).thenCompose(decided -> participants.of(here.transaction()))
-                : CompletableFuture.completedFuture(found.evidence().listed());
+                ? Stages.forEach(unlisted, 1, each -> participants.register(id(), each))
+                        .thenCompose(registered -> update(TxnStatus.OPEN, ending))
+                        .thenCompose(decided -> participants.of(here.transaction()))
+                : CompletableFuture.completedFuture(Stream.concat(found.evidence().listed().stream(), unlisted.stream())
+                        .toList());
         return all.thenCompose(listed -> Stages.forEach(listed, Calls.AT_ONCE, this::send))
                 .thenCompose(sent -> update(ending, ended))
                 .exceptionallyCompose(failure -> here.transaction().status() == ended
@@ -80,12 +91,18 @@ record Ending(
                         : CompletableFuture.failedFuture(failure));
     }
 
+    /** These must end it before the coordinator does. Afterwards, the next low-water mark would abort it there. */
+    private List<Participant> unlisted() {
+        return Stream.concat(found.holders().stream().map(holder -> holder.describe("holds it")), others.stream())
+                .filter(open -> found.evidence().listed().stream().noneMatch(open::hasNameOf))
+                .toList();
+    }
+
     private CompletableFuture<Void> update(TxnStatus from, TxnStatus to) {
         return calls().make(() ->
                 participants.broker().getTransactionMetadataStoreService().updateTxnStatus(id(), to, from, false));
     }
 
-    /** Also to a deleted one: the metadata store does not list the topics of other storage classes. */
     private CompletableFuture<Void> send(Participant participant) {
         return participants.end(id(), participant, decision).exceptionally(failure -> {
             if (participant.deleted() && giveUp) {
@@ -98,9 +115,7 @@ record Ending(
     /** Pulsar reports success for some ends that it has ignored. */
     private CompletableFuture<Void> endIn(Holder holder) {
         TxnAction action = decision == Decision.COMMIT ? TxnAction.COMMIT : TxnAction.ABORT;
-        return calls().make(() -> holder.open().contains(id())
-                        ? holder.end(id(), action)
-                        : CompletableFuture.<Void>completedFuture(null))
+        return calls().make(() -> holder.open().contains(id()) ? holder.end(id(), action) : alreadyEnded())
                 .handle((none, failure) -> {
                     if (failure != null || holder.open().contains(id())) {
                         throw notEnded(
@@ -108,6 +123,13 @@ record Ending(
                     }
                     return null;
                 });
+    }
+
+    /** Without a coordinator, a low-water mark may have aborted it. The repeated command finds that marker. */
+    private CompletableFuture<Void> alreadyEnded() {
+        return found.presence() instanceof Presence.Here
+                ? CompletableFuture.completedFuture(null)
+                : CompletableFuture.failedFuture(new IllegalStateException("something else has ended it meanwhile"));
     }
 
     private static Refusal notEnded(String topic, String reason) {

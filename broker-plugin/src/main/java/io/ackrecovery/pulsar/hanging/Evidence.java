@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.commons.lang3.tuple.Pair;
 import org.apache.pulsar.client.api.transaction.TxnID;
@@ -17,13 +18,20 @@ import org.apache.pulsar.client.api.transaction.TxnID;
  * @param basis why, as a clause
  * @param isFinal whether the decision stands even against the earlier one of an operator
  * @param listed the participants that its coordinator has, if that is in this broker
+ * @param searches one for each log that was to be searched
  */
-record Evidence(Optional<Decision> decision, String basis, boolean isFinal, List<Participant> listed) {
+record Evidence(
+        Optional<Decision> decision,
+        String basis,
+        boolean isFinal,
+        List<Participant> listed,
+        List<MarkerSearch.Result> searches) {
 
-    static final Evidence NONE = new Evidence(Optional.empty(), "no recorded decision was found", false, List.of());
+    static final Evidence NONE =
+            new Evidence(Optional.empty(), "no recorded decision was found", false, List.of(), List.of());
 
     static Evidence certain(Decision decision, String basis) {
-        return new Evidence(Optional.of(decision), basis, true, List.of());
+        return new Evidence(Optional.of(decision), basis, true, List.of(), List.of());
     }
 
     static Optional<Evidence> recordedBy(Presence.Here coordinator) {
@@ -32,25 +40,43 @@ record Evidence(Optional<Decision> decision, String basis, boolean isFinal, List
     }
 
     /** An abort marker counts least: Pulsar also writes one for what arrives after a commit. */
-    static Evidence weigh(List<MarkerSearch.Result> searches, boolean omitsLogs, Optional<Decision> ofOperator) {
+    static Evidence weigh(List<MarkerSearch.Result> searches, Optional<Decision> ofOperator) {
         if (searches.stream().anyMatch(search -> search.markers().contains(Decision.COMMIT))) {
-            return certain(Decision.COMMIT, "a topic or subscription has recorded its commit");
+            return new Evidence(
+                    Optional.of(Decision.COMMIT),
+                    "a topic or subscription has recorded its commit",
+                    true,
+                    List.of(),
+                    searches);
         }
         if (ofOperator.isPresent()) {
-            return new Evidence(ofOperator, "an operator has decided to " + ofOperator.get() + " it", false, List.of());
+            return new Evidence(
+                    ofOperator, "an operator has decided to " + ofOperator.get() + " it", false, List.of(), searches);
         }
         if (searches.stream().anyMatch(search -> search.markers().contains(Decision.ABORT))) {
             return new Evidence(
-                    Optional.of(Decision.ABORT), "a topic or subscription has recorded its abort", false, List.of());
+                    Optional.of(Decision.ABORT),
+                    "a topic or subscription has recorded its abort",
+                    false,
+                    List.of(),
+                    searches);
         }
-        return omitsLogs || searches.stream().anyMatch(MarkerSearch.Result::isPartial)
+        return searches.stream().anyMatch(MarkerSearch.Result::isPartial)
                 ? new Evidence(
-                        Optional.empty(), NONE.basis + ", but only part of the logs was searched", false, List.of())
+                        Optional.empty(),
+                        NONE.basis + ", but only part of the logs was searched",
+                        false,
+                        List.of(),
+                        searches)
                 : NONE;
     }
 
     Evidence with(List<Participant> participants) {
-        return new Evidence(decision, basis, isFinal, participants);
+        return new Evidence(decision, basis, isFinal, participants, searches);
+    }
+
+    Stream<Participant> logs(Predicate<MarkerSearch.Result> condition) {
+        return searches.stream().filter(condition).map(MarkerSearch.Result::log);
     }
 
     /** Each once. Those in this broker can say exactly what they hold back. */

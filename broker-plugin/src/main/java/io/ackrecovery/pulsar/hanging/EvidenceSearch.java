@@ -6,6 +6,7 @@ import io.ackrecovery.supervisor.status.LossPreviews;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.transaction.coordinator.TransactionCoordinatorID;
 import org.apache.pulsar.transaction.coordinator.impl.MLTransactionLogImpl;
@@ -24,9 +25,15 @@ record EvidenceSearch(
     /** Searches the logs in the given order. They must be ready. */
     CompletableFuture<Evidence> run(TxnID transaction, Presence presence, List<Holder> logs) {
         return presence instanceof Presence.Here here
-                ? inCoordinator(transaction, here, logs)
-                        .thenCombine(participants.of(here.transaction()), Evidence::with)
+                ? inCoordinator(transaction, here, logs).thenCompose(found -> withParticipants(found, here))
                 : inLogs(transaction, logs);
+    }
+
+    /** Asks the participants for their current state. Reads no log. */
+    CompletableFuture<Evidence> withParticipants(Evidence found, Presence presence) {
+        return presence instanceof Presence.Here here
+                ? participants.of(here.transaction()).thenApply(found::with)
+                : CompletableFuture.completedFuture(found);
     }
 
     private CompletableFuture<Evidence> inCoordinator(TxnID transaction, Presence.Here here, List<Holder> logs) {
@@ -41,7 +48,7 @@ record EvidenceSearch(
                                 Evidence.certain(Decision.ABORT, "it has timed out in its coordinator")));
     }
 
-    CompletableFuture<Boolean> isInDoubt(TxnID transaction) {
+    private CompletableFuture<Boolean> isInDoubt(TxnID transaction) {
         String log = MLTransactionLogImpl.getMLTransactionLogName(
                         TransactionCoordinatorID.get(transaction.getMostSigBits()))
                 .getPersistenceNamingEncoding();
@@ -49,12 +56,14 @@ record EvidenceSearch(
     }
 
     private CompletableFuture<Evidence> inLogs(TxnID transaction, List<Holder> logs) {
+        Stream<MarkerSearch.Result> omitted = logs.stream().skip(MAX_LOGS).map(MarkerSearch.Result::omitted);
         return Stages.forEach(
                         logs.stream().limit(MAX_LOGS).toList(),
                         LOGS_AT_ONCE,
                         log -> MarkerSearch.run(calls, log, transaction, maxEntries))
                 .thenCombine(
                         calls.make(() -> decisions.get(transaction)),
-                        (searches, stored) -> Evidence.weigh(searches, logs.size() > MAX_LOGS, stored));
+                        (searches, stored) -> Evidence.weigh(
+                                Stream.concat(searches.stream(), omitted).toList(), stored));
     }
 }

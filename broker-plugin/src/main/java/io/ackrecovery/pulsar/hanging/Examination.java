@@ -6,6 +6,7 @@ import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.store.hanging.Decision;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -17,6 +18,9 @@ import org.apache.pulsar.client.api.transaction.TxnID;
  * @param holders where it is open in this broker
  */
 record Examination(TxnID transaction, Presence presence, NamedTopics topics, List<Holder> holders, Evidence evidence) {
+
+    /** The search is limited, and most subscriptions of a topic have no part in the transaction. */
+    private static final Comparator<Holder> TOPICS_FIRST = Comparator.comparing(SubscriptionHolder.class::isInstance);
 
     /** Fails with a {@link Refusal} if a coordinator of this broker is still running the transaction. */
     static CompletableFuture<Examination> of(
@@ -30,11 +34,12 @@ record Examination(TxnID transaction, Presence presence, NamedTopics topics, Lis
                     if (!topics.ready().stream().allMatch(Holder::isReady)) {
                         throw new Refusal(503, "a topic was unloaded meanwhile; repeat the command");
                     }
-                    List<Holder> logs = Stream.concat(holders.stream(), topics.ready().stream())
+                    List<Holder> logs = Stream.concat(
+                                    holders.stream(), topics.ready().stream().sorted(TOPICS_FIRST))
                             .distinct()
                             .toList();
-                    return refuseIfRunning(transaction, presence, search, now)
-                            .thenCompose(allowed -> search.run(transaction, presence, logs))
+                    refuseIfRunning(transaction, presence, now);
+                    return search.run(transaction, presence, logs)
                             .thenApply(evidence -> new Examination(transaction, presence, topics, holders, evidence));
                 }));
     }
@@ -46,8 +51,9 @@ record Examination(TxnID transaction, Presence presence, NamedTopics topics, Lis
             }
             return coordinators
                     .stats(id)
-                    .thenCompose(stats ->
-                            stats.isPresent() ? CompletableFuture.<Void>completedFuture(null) : coordinators.load(id))
+                    .thenCompose(stats -> stats.isPresent()
+                            ? CompletableFuture.<Void>completedFuture(null)
+                            : loadIfAllowed(id, coordinators))
                     .exceptionally(failure -> {
                         throw new Refusal(
                                 503,
@@ -57,19 +63,20 @@ record Examination(TxnID transaction, Presence presence, NamedTopics topics, Lis
         });
     }
 
-    private static CompletableFuture<Void> refuseIfRunning(
-            TxnID transaction, Presence presence, EvidenceSearch search, long now) {
-        if (!(presence instanceof Presence.Here here && here.isRunning(now))) {
-            return CompletableFuture.completedFuture(null);
+    private static CompletableFuture<Void> loadIfAllowed(long id, Coordinators coordinators) {
+        return coordinators.mayLoad()
+                ? coordinators.load(id)
+                : CompletableFuture.failedFuture(new IllegalStateException(
+                        "with Pulsar's own provider, a client with transactions must connect first"));
+    }
+
+    private static void refuseIfRunning(TxnID transaction, Presence presence, long now) {
+        if (presence instanceof Presence.Here here && here.isRunning(now)) {
+            throw new Refusal(
+                    409,
+                    "the coordinator is still running transaction " + transaction
+                            + "; wait for its timeout, or use pulsar-admin transactions abort-transaction");
         }
-        return search.isInDoubt(transaction).thenAccept(inDoubt -> {
-            if (!inDoubt) {
-                throw new Refusal(
-                        409,
-                        "the coordinator is still running transaction " + transaction
-                                + "; wait for its timeout, or use pulsar-admin transactions abort-transaction");
-            }
-        });
     }
 
     /** Why no end is possible now. */
@@ -91,7 +98,7 @@ record Examination(TxnID transaction, Presence presence, NamedTopics topics, Lis
         if (presence instanceof Presence.NotKnown answer) {
             notes.add("no answer from its coordinator: " + answer.reason());
         }
-        obstacles().forEach(notes::add);
+
         return new EndPreview(
                 broker,
                 transaction.toString(),
@@ -101,7 +108,22 @@ record Examination(TxnID transaction, Presence presence, NamedTopics topics, Lis
                 topics.examined().stream().sorted().toList(),
                 topics.missing(),
                 topics.notRecovered(),
+                mayHaveCommitted(),
+                evidence.logs(search -> search.markers().contains(Decision.ABORT))
+                        .toList(),
+                obstacles().toList(),
                 notes);
+    }
+
+    private List<String> mayHaveCommitted() {
+        List<String> open = holders.stream()
+                .filter(TopicHolder.class::isInstance)
+                .map(holder -> holder.topic().getName())
+                .toList();
+        return evidence.logs(MarkerSearch.Result::isPartial)
+                .filter(log -> log.subscription() == null && !open.contains(log.topic()))
+                .map(Participant::topic)
+                .toList();
     }
 
     private String coordinator() {

@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -35,19 +36,14 @@ final class HangingCheck {
     private final EvidenceSearch evidence;
     private final Map<TxnID, Suspect> suspects = new HashMap<>();
     private Set<Suspect> logged = Set.of();
+    private boolean hadLongUnknown;
 
-    /** With {@code mayLoad}, it loads the coordinators of old transactions. */
-    HangingCheck(
-            HangingSettings settings,
-            InstantSource clock,
-            Coordinators coordinators,
-            EvidenceSearch evidence,
-            boolean mayLoad) {
+    HangingCheck(HangingSettings settings, InstantSource clock, Coordinators coordinators, EvidenceSearch evidence) {
         this.settings = settings;
         this.clock = clock;
         this.coordinators = coordinators;
         this.evidence = evidence;
-        remote = new RemoteQueries(coordinators, settings.maxQueries(), mayLoad);
+        remote = new RemoteQueries(coordinators, settings.maxQueries());
     }
 
     /** The previous check must have completed. Keeps no topic afterwards. */
@@ -107,7 +103,10 @@ final class HangingCheck {
             return CompletableFuture.completedFuture(null);
         }
         Suspect suspect = due.next();
-        return evidence.run(suspect.id, suspect.presence().orElseThrow(), open.getOrDefault(suspect.id, List.of()))
+        Presence presence = suspect.presence().orElseThrow();
+        return suspect.searched()
+                .map(earlier -> evidence.withParticipants(earlier, presence))
+                .orElseGet(() -> evidence.run(suspect.id, presence, open.getOrDefault(suspect.id, List.of())))
                 .thenCompose(found -> {
                     suspect.onEvidence(found, now);
                     return search(
@@ -135,6 +134,7 @@ final class HangingCheck {
                         found.kind(),
                         hanging.size()));
         logged = Set.copyOf(hanging);
+        warnIfLongUnknown(now);
         return new HangingReport(
                 null,
                 Instant.ofEpochMilli(now).toString(),
@@ -145,6 +145,19 @@ final class HangingCheck {
                         .toList(),
                 notKnown(),
                 incomplete);
+    }
+
+    /** No metric counts these, although they can hold back consumers too. */
+    private void warnIfLongUnknown(long now) {
+        Optional<Suspect> unknown = suspects.values().stream()
+                .filter(suspect -> suspect.isLongUnknown(now))
+                .findAny();
+        if (unknown.isPresent() && !hadLongUnknown) {
+            LOG.warn(
+                    "No answer about an old transaction, see pulsar-admin ack-recovery find-hanging: transaction={}",
+                    unknown.get().id);
+        }
+        hadLongUnknown = unknown.isPresent();
     }
 
     private List<HangingReport.NotKnown> notKnown() {

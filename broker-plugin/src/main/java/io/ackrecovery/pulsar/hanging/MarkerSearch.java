@@ -1,5 +1,6 @@
 package io.ackrecovery.pulsar.hanging;
 
+import io.ackrecovery.admin.hanging.Participant;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.store.hanging.Decision;
 import java.util.ArrayList;
@@ -29,7 +30,12 @@ final class MarkerSearch {
      *
      * @param isPartial whether entries were left out, because of a limit or a loss
      */
-    record Result(Set<Decision> markers, boolean isPartial) {}
+    record Result(Participant log, Set<Decision> markers, boolean isPartial) {
+
+        static Result omitted(Holder holder) {
+            return new Result(holder.describe("was not searched"), Set.of(), true);
+        }
+    }
 
     private final Calls calls;
     private final Holder holder;
@@ -69,7 +75,10 @@ final class MarkerSearch {
                 || hasLoss
                 || bytes.get() > MAX_BYTES
                 || result.isDone()) {
-            result.complete(new Result(Set.copyOf(markers), hasLoss || !positions.isEmpty() || exists(position)));
+            result.complete(new Result(
+                    holder.describe("was searched"),
+                    Set.copyOf(markers),
+                    hasLoss || !positions.isEmpty() || exists(position)));
             return;
         }
         Position next = position;

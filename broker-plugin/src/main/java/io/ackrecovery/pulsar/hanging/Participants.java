@@ -10,11 +10,13 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pulsar.broker.PulsarServerException;
 import org.apache.pulsar.broker.PulsarService;
+import org.apache.pulsar.broker.TransactionMetadataStoreService;
 import org.apache.pulsar.client.admin.PulsarAdminException.NotFoundException;
 import org.apache.pulsar.client.admin.Transactions;
 import org.apache.pulsar.client.api.transaction.TransactionBufferClient;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.naming.TopicName;
+import org.apache.pulsar.transaction.coordinator.TransactionSubscription;
 import org.apache.pulsar.transaction.coordinator.TxnMeta;
 import org.jspecify.annotations.Nullable;
 
@@ -42,9 +44,29 @@ record Participants(PulsarService broker, Calls calls) {
                 index -> describe(transaction.id(), all.get(index), index < MAX_ASKED));
     }
 
+    /** Asks every storage class, because the policies that chose one may be deleted too. */
     CompletableFuture<Boolean> exists(String topic) {
-        return calls.make(
-                () -> broker.getPulsarResources().getTopicResources().persistentTopicExists(TopicName.get(topic)));
+        return calls.make(() -> Stages.forEach(
+                        List.copyOf(broker.getManagedLedgerStorage().getStorageClasses()),
+                        1,
+                        storage -> storage.getManagedLedgerFactory()
+                                .asyncExists(TopicName.get(topic).getPersistenceNamingEncoding())))
+                .thenApply(answers -> answers.contains(true));
+    }
+
+    /** Adds it durably to a transaction that is open in a coordinator of this broker. */
+    CompletableFuture<Void> register(TxnID transaction, Participant participant) {
+        TransactionMetadataStoreService coordinators = broker.getTransactionMetadataStoreService();
+        String topic = participant.topic();
+        String subscription = participant.subscription();
+        return calls.make(() -> subscription == null
+                ? coordinators.addProducedPartitionToTxn(transaction, List.of(topic))
+                : coordinators.addAckedPartitionToTxn(
+                        transaction,
+                        List.of(TransactionSubscription.builder()
+                                .topic(topic)
+                                .subscription(subscription)
+                                .build())));
     }
 
     private CompletableFuture<Participant> describe(TxnID transaction, Participant listed, boolean ask) {

@@ -24,7 +24,7 @@ sealed interface Presence {
      *
      * @param timesOutAt milliseconds since 1970
      */
-    record Elsewhere(long timesOutAt) implements Presence {}
+    record Elsewhere(long timesOutAt, int participants) implements Presence {}
 
     /** The coordinator is ready and no longer has it. */
     record Forgotten() implements Presence {}

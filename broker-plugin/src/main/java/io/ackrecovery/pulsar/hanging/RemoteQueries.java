@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.policies.data.TransactionCoordinatorStats;
@@ -30,15 +31,13 @@ final class RemoteQueries {
 
     private final Coordinators coordinators;
     private final int maxQueries;
-    private final boolean mayLoad;
 
     /** By coordinator: the successive checks that found it not loaded. */
     private final Map<Long, Integer> notLoaded = new HashMap<>();
 
-    RemoteQueries(Coordinators coordinators, int maxQueries, boolean mayLoad) {
+    RemoteQueries(Coordinators coordinators, int maxQueries) {
         this.coordinators = coordinators;
         this.maxQueries = maxQueries;
-        this.mayLoad = mayLoad;
     }
 
     /** Gives the suspects their answers. */
@@ -84,7 +83,7 @@ final class RemoteQueries {
                     Presence answer =
                             failure == null ? Coordinators.notLoaded() : new Presence.NotKnown(Causes.text(failure));
                     suspects.forEach(suspect -> suspect.onAnswer(answer, now));
-                    if (failure == null && mayLoad) {
+                    if (failure == null && coordinators.mayLoad()) {
                         load(id, suspects.get(0).id);
                     }
                     return Optional.empty();
@@ -111,10 +110,12 @@ final class RemoteQueries {
                 .toList();
         // Otherwise a broker that has stopped answering would cost a timeout for each.
         Set<Long> failing = new HashSet<>();
+        // A coordinator sends a request to each participant before it answers.
+        AtomicInteger requestsLeft = new AtomicInteger(maxQueries * CHEAP_PER_QUERY);
         return Stages.forEach(
                 first,
                 1,
-                suspect -> failing.contains(suspect.id.getMostSigBits())
+                suspect -> requestsLeft.get() <= 0 || failing.contains(suspect.id.getMostSigBits())
                         ? CompletableFuture.<Void>completedFuture(null)
                         : coordinators.ask(suspect.id).thenAccept(answer -> {
                             suspect.onAnswer(answer, now);
@@ -123,6 +124,8 @@ final class RemoteQueries {
                             }
                             if (answer instanceof Presence.NotKnown) {
                                 failing.add(suspect.id.getMostSigBits());
+                            } else if (answer instanceof Presence.Elsewhere running) {
+                                requestsLeft.addAndGet(-running.participants());
                             }
                         }));
     }

@@ -67,7 +67,8 @@ record SubscriptionHolder(PersistentTopic topic, PersistentSubscription subscrip
         }
         return cumulative()
                 .filter(ack -> ack.getKey().equals(transaction))
-                .map(ack -> "holds a cumulative acknowledgement up to " + ack.getValue())
+                .map(ack -> "holds a cumulative acknowledgement up to " + ack.getValue()
+                        + "; after an abort, reconnect its consumer")
                 .orElse("holds back the acknowledged messages of " + entries + (entries == 1 ? " entry" : " entries"));
     }
 

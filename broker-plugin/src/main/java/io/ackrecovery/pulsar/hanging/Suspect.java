@@ -28,7 +28,9 @@ final class Suspect {
     private long kindSince;
     private boolean isHanging;
     private Evidence evidence = Evidence.NONE;
+    private boolean isSearched;
     private long searchAt;
+    private long knownAt;
     private long askAt;
     private int intervals = 1;
 
@@ -36,6 +38,8 @@ final class Suspect {
         this.id = id;
         this.settings = settings;
         firstSeen = now;
+        knownAt = now;
+        askAt = now;
     }
 
     boolean isOld(long now) {
@@ -51,7 +55,11 @@ final class Suspect {
             evidence = answer instanceof Presence.Here here
                     ? Evidence.recordedBy(here).orElse(Evidence.NONE)
                     : Evidence.NONE;
+            isSearched = false;
             searchAt = 0;
+        }
+        if (!is(Presence.NotKnown.class)) {
+            knownAt = now;
         }
         isHanging = isSecondLook
                 && (answer instanceof Presence.Forgotten
@@ -71,7 +79,7 @@ final class Suspect {
     void postponeQuery(Presence answer, long now) {
         long interval = settings.interval().toMillis();
         if (answer instanceof Presence.Elsewhere running && running.timesOutAt() > now) {
-            askAt = Math.min(running.timesOutAt(), now + MAX_INTERVALS * interval);
+            askAt = Math.min(running.timesOutAt(), now + longestPause());
         } else {
             askAt = now + intervals * interval;
             intervals = Math.min(2 * intervals, MAX_INTERVALS);
@@ -99,16 +107,27 @@ final class Suspect {
         return searchAt;
     }
 
-    /** Markers do not change, but the state of a coordinator's participants does. */
+    /** Empty until its logs were searched. Markers do not change, but the state of participants does. */
+    Optional<Evidence> searched() {
+        return isSearched ? Optional.of(evidence) : Optional.empty();
+    }
+
     void onEvidence(Evidence found, long now) {
         evidence = found;
-        searchAt = is(Presence.Forgotten.class)
-                ? Long.MAX_VALUE
-                : now + settings.minAge().toMillis();
+        isSearched = true;
+        searchAt = is(Presence.Forgotten.class) ? Long.MAX_VALUE : now + Math.min(now - kindSince, longestPause());
     }
 
     void onSearchFailed(long now) {
-        searchAt = now + MAX_INTERVALS * settings.interval().toMillis();
+        searchAt = now + longestPause();
+    }
+
+    boolean isLongUnknown(long now) {
+        return is(Presence.NotKnown.class) && now - knownAt >= longestPause();
+    }
+
+    private long longestPause() {
+        return MAX_INTERVALS * settings.interval().toMillis();
     }
 
     /** Only a coordinator knows when a transaction began, and not after it has lost the first record. */

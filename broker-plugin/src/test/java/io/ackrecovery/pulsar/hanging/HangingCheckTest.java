@@ -39,13 +39,15 @@ class HangingCheckTest {
     private final TransactionCoordinatorStats stats = new TransactionCoordinatorStats();
     private final Map<TxnID, List<Holder>> open = new HashMap<>(Map.of(ID, List.of()));
     private Instant now = Instant.parse("2026-01-01T00:00:00Z");
-    private HangingCheck check = new HangingCheck(SETTINGS, () -> now, coordinators, evidence, true);
+    private final HangingCheck check = new HangingCheck(SETTINGS, () -> now, coordinators, evidence);
 
     @BeforeEach
     void coordinatorIsOnAnotherBroker() {
         stats.state = "Ready";
         stats.leastSigBits = 1000;
         stats.ongoingTxnSize = 1;
+        when(coordinators.mayLoad()).thenReturn(true);
+        when(evidence.withParticipants(any(), any())).thenReturn(completedFuture(Evidence.NONE));
         when(coordinators.exists(0)).thenReturn(completedFuture(true));
         when(coordinators.stats(0)).thenReturn(completedFuture(Optional.of(stats)));
         when(coordinators.load(0)).thenReturn(CompletableFuture.failedFuture(new TimeoutException()));
@@ -84,7 +86,7 @@ class HangingCheckTest {
 
     @Test
     void asksAgainAboutARunningTransactionWhenTheLowWaterMarkHasPassedIt() {
-        answers(new Presence.Elsewhere(Long.MAX_VALUE));
+        answers(new Presence.Elsewhere(Long.MAX_VALUE, 1));
         assertThat(checks(20).count()).isZero();
         verify(coordinators).ask(ID);
 
@@ -95,13 +97,41 @@ class HangingCheckTest {
 
     @Test
     void limitsQueriesAndFollowedTransactions() {
-        answers(new Presence.Elsewhere(Long.MAX_VALUE));
+        answers(new Presence.Elsewhere(Long.MAX_VALUE, 1));
         LongStream.range(10, 100).forEach(number -> open.put(new TxnID(0, number), List.of()));
 
         assertThat(checks(3).incomplete()).isTrue();
         verify(coordinators, times(2)).ask(any());
         checks(30);
         verify(coordinators, times(50)).ask(any());
+    }
+
+    @Test
+    void countsTheParticipantsThatAQueryInvolves() {
+        answers(new Presence.Elsewhere(Long.MAX_VALUE, 500));
+        open.put(new TxnID(0, 6), List.of());
+
+        checks(3);
+
+        verify(coordinators).ask(any());
+    }
+
+    @Test
+    void newTransactionsDoNotKeepAnOlderOneFromBeingAskedAgain() {
+        answers(new Presence.Elsewhere(0, 1));
+        checks(2);
+        when(coordinators.ask(ID))
+                .thenReturn(completedFuture(
+                        new Presence.Elsewhere(now.plusSeconds(90).toEpochMilli(), 1)))
+                .thenReturn(completedFuture(new Presence.Forgotten()));
+
+        for (long number = 10; number < 50; number += 2) {
+            open.put(new TxnID(0, number), List.of());
+            open.put(new TxnID(0, number + 1), List.of());
+            checks(1);
+        }
+
+        assertThat(checks(1).count()).isOne();
     }
 
     @Test
@@ -119,7 +149,7 @@ class HangingCheckTest {
         when(coordinators.exists(0)).thenReturn(completedFuture(false));
         checks(5);
         when(coordinators.exists(0)).thenReturn(completedFuture(true));
-        check = new HangingCheck(SETTINGS, () -> now, coordinators, evidence, false);
+        when(coordinators.mayLoad()).thenReturn(false);
         checks(5);
 
         verify(coordinators, never()).load(anyLong());
@@ -136,6 +166,9 @@ class HangingCheckTest {
         open.clear();
         assertThat(checks(12).count()).isZero();
         assertThat(checks(1).transactions().get(0).kind()).isEqualTo("overdue");
+        checks(100);
+        verify(evidence).run(any(), any(), any());
+        verify(evidence, times(6)).withParticipants(any(), any());
 
         when(transaction.status()).thenReturn(TxnStatus.COMMITTING);
         when(evidence.run(any(), any(), any())).thenReturn(CompletableFuture.failedFuture(new TimeoutException()));

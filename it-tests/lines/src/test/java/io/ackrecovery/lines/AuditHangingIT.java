@@ -113,12 +113,7 @@ class AuditHangingIT {
             TxnID lateAck = cases.acknowledgeAfterAbort(TOPIC + "late-ack");
             TxnID lateMessage = cases.sendAfterCommit(TOPIC + "late-message");
             TxnID stuck = cases.sendAndDeleteNamespace(TOPIC + "survivor", "public/deleted", HOUR);
-            // A bundle that still has an owner would confirm the end for the missing topic.
-            Pause.until(() -> broker.broker()
-                    .getTransactionBufferClient()
-                    .abortTxnOnTopic("persistent://public/deleted/gone", 0, 0, 0)
-                    .handle((ended, failure) -> failure != null)
-                    .get());
+            cases.disown("public/deleted", broker);
             broker.broker().getTransactionMetadataStoreService().endTransactionForTimeout(stuck);
             Pause.until(() ->
                     broker.loaded(TOPIC + "survivor").getTransactionBuffer().getOngoingTxnCount() == 0);

@@ -16,12 +16,17 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.pulsar.broker.ServiceConfiguration;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.client.impl.ClientCnx;
+import org.apache.pulsar.client.impl.PulsarClientImpl;
+import org.apache.pulsar.common.api.proto.TxnAction;
+import org.apache.pulsar.transaction.coordinator.TxnMeta;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -37,6 +42,8 @@ class HangingIT {
     private static final String NEAR = "persistent://public/default/";
     private static final String FAR = "persistent://public/far/";
     private static final Duration HOUR = Duration.ofHours(1);
+
+    private static final int SEARCHED = 20;
 
     private static BrokerCluster cluster;
     private static RunningBroker near;
@@ -62,6 +69,7 @@ class HangingIT {
         HangingResource.configure(conf);
         HangingCases.allowForcedDeletion(conf);
         conf.setManagedLedgerMaxEntriesPerLedger(1000);
+        conf.getProperties().setProperty("ackRecoveryHangingMaxSearchEntries", String.valueOf(SEARCHED));
     }
 
     @AfterAll
@@ -113,27 +121,87 @@ class HangingIT {
 
     @Test
     void aTransactionInDoubtAlsoEndsWhereItsCoordinatorDoesNotListIt() throws Exception {
-        Coordinators coordinators = Coordinators.of(near.broker());
         Transaction transaction = cases.send(FAR + "unlisted", HOUR);
-        long beginning = Collections.max(coordinators.ledgers(0));
-        coordinators.unload(0);
-        coordinators.loadEventually(0);
+        long beginning = endLedgerOfCoordinator();
         cases.acknowledge(FAR + "listed", transaction);
-        near.broker().getBookKeeperClient().deleteLedger(beginning);
-        coordinators.unload(0);
-        RecoveryResource recovery = new RecoveryResource(near, Coordinators.log(0));
-        recovery.await("stopped");
-        recovery.skip();
+        loseAndSkip(beginning);
 
         JsonNode found = nearApi.awaitHanging(transaction.getTxnID());
+        TxnMeta inCoordinator = near.broker()
+                .getTransactionMetadataStoreService()
+                .getTxnMeta(transaction.getTxnID())
+                .get();
         assertThat(found.get("kind").asText()).isEqualTo("overdue");
         assertThat(found.get("commands")).hasSize(2);
         shell.paste(command(found));
 
+        // Otherwise a low-water mark could abort it there once the coordinator has forgotten it.
+        assertThat(inCoordinator.producedPartitions()).containsExactly(FAR + "unlisted");
         assertThat(delivered(FAR + "unlisted")).containsExactly(0, 1);
         assertThat(far.subscription(FAR + "listed").getNumberOfEntriesInBacklog(true))
                 .isOne();
         awaitNone();
+    }
+
+    @Test
+    void aTransactionInDoubtIsNotAbortedIfATopicHasCommittedIt() throws Exception {
+        String topic = FAR + "half-committed";
+        Transaction transaction = cases.send(NEAR + "half-open", HOUR);
+        long beginning = endLedgerOfCoordinator();
+        near.client().subscribe(topic).close();
+        near.client().produce(topic, transaction, 0, 1);
+        far.loaded(topic)
+                .endTxn(transaction.getTxnID(), TxnAction.COMMIT_VALUE, -1)
+                .get();
+        loseAndSkip(beginning);
+        nearApi.awaitHanging(transaction.getTxnID());
+        String end = endCommand(transaction.getTxnID());
+
+        assertThat(shell.pasteRefused(end + " --abort")).contains("the recorded decision is commit");
+        near.client().produce(topic, 1, SEARCHED);
+        assertThat(shell.pasteRefused(end + " --abort")).contains("may have been committed in " + topic);
+        shell.paste(end + " --commit");
+
+        assertThat(delivered(topic)).hasSize(1 + SEARCHED);
+        assertThat(delivered(NEAR + "half-open")).containsExactly(0, 1);
+        awaitNone();
+    }
+
+    @Test
+    void aCommitSaysWherePulsarHasAlreadyAborted() throws Exception {
+        TxnID transaction = cases.sendAfterCommit(NEAR + "part-open");
+        String aborted = FAR + "part-aborted";
+        TransactionClient.abort(cases.send(aborted, HOUR));
+        far.loaded(aborted).endTxn(transaction, TxnAction.ABORT_VALUE, -1).get();
+
+        assertThat(shell.pasteRefused(endCommand(transaction) + " --commit --topics " + aborted))
+                .contains("committed only in part", aborted);
+
+        assertThat(delivered(NEAR + "part-open")).containsExactly(0, 1, 2, 3);
+        awaitNone();
+    }
+
+    @Test
+    void aSlowCoordinatorDoesNotCloseTheConnectionsOfTheBrokersClient() throws Exception {
+        Transaction transaction = cases.send(FAR + "slow", HOUR);
+        ClientCnx shared = ((PulsarClientImpl) far.broker().getClient())
+                .getConnection(NEAR + "any")
+                .get();
+        Coordinators coordinators = Coordinators.of(near.broker());
+        List<Long> ledgers = coordinators.ledgers(0);
+        CompletableFuture<Void> slow = new CompletableFuture<>();
+        CompletableFuture<Void> answered = CompletableFuture.completedFuture(null);
+        near.tap().gate(ledger -> answered, ledger -> ledgers.contains(ledger) ? slow : answered);
+        coordinators.unload(0);
+
+        String preview = farApi.send(transaction.getTxnID(), "preview");
+        slow.complete(null);
+        coordinators.loadEventually(0);
+        TransactionClient.commit(transaction);
+
+        assertThat(preview).startsWith("503").contains("does not load");
+        assertThat(delivered(FAR + "slow")).containsExactly(0, 1);
+        assertThat(shared.ctx().channel().isActive()).isTrue();
     }
 
     @Test
@@ -174,20 +242,22 @@ class HangingIT {
         awaitNone();
     }
 
-    /** With several brokers, Pulsar may end it by itself. {@link HangingGiveUpIT} has the case in which it does not. */
     @Test
-    void aTransactionWithADeletedNamespaceEndsOrIsNamed() throws Exception {
+    void thePrintedCommandGivesUpADeletedNamespace() throws Exception {
         TxnID transaction = cases.sendAndDeleteNamespace(FAR + "survivor", "public/deleted", HOUR);
+        cases.disown("public/deleted", near, far);
         near.broker().getTransactionMetadataStoreService().endTransactionForTimeout(transaction);
+
+        JsonNode found = nearApi.awaitHanging(transaction);
+
+        assertThat(found.get("kind").asText()).isEqualTo("stuck_aborting");
+        assertThat(found.at("/participants/0").toString()).contains("public/deleted/gone", "was deleted");
+        assertThat(nearApi.send(transaction, "commit")).startsWith("409").contains("recorded its abort");
+        assertThat(nearApi.send(transaction, "abort")).startsWith("409").contains("--give-up");
+        shell.paste(command(found));
         Coordinators coordinators = Coordinators.of(near.broker());
-
-        JsonNode report =
-                nearApi.awaitReport(found -> !found.get("transactions").isEmpty()
-                        || !coordinators.unfinished(0).contains(transaction.getLeastSigBits()));
-        for (JsonNode found : report.get("transactions")) {
-            shell.paste(command(found));
-        }
-
+        coordinators.unload(0);
+        coordinators.loadEventually(0);
         assertThat(coordinators.unfinished(0)).doesNotContain(transaction.getLeastSigBits());
         assertThat(delivered(FAR + "survivor")).containsExactly(1);
         awaitNone();
@@ -247,6 +317,27 @@ class HangingIT {
 
         assertThat(delivered(topic)).containsExactly(0, 1, 2, 3, 4);
         awaitNone();
+    }
+
+    /** Returns the ledger that has its records so far. */
+    private static long endLedgerOfCoordinator() throws Exception {
+        Coordinators coordinators = Coordinators.of(near.broker());
+        long last = Collections.max(coordinators.ledgers(0));
+        coordinators.unload(0);
+        coordinators.loadEventually(0);
+        return last;
+    }
+
+    private static void loseAndSkip(long ledgerOfCoordinator) throws Exception {
+        near.broker().getBookKeeperClient().deleteLedger(ledgerOfCoordinator);
+        Coordinators.of(near.broker()).unload(0);
+        RecoveryResource recovery = new RecoveryResource(near, Coordinators.log(0));
+        recovery.await("stopped");
+        recovery.skip();
+    }
+
+    private static String endCommand(TxnID transaction) {
+        return "pulsar-admin ack-recovery end-transaction --yes --transaction '" + transaction + "'";
     }
 
     private void awaitNone() {

@@ -35,6 +35,15 @@ final class OperatorShell {
 
     /** Runs a command that must succeed, and returns its output. */
     String paste(String command) throws IOException, InterruptedException {
+        return run(command, true);
+    }
+
+    /** Runs a command that must fail, and returns its output. */
+    String pasteRefused(String command) throws IOException, InterruptedException {
+        return run(command, false);
+    }
+
+    private String run(String command, boolean succeeds) throws IOException, InterruptedException {
         Path out = folder.resolve("pasted");
         ProcessBuilder shell = new ProcessBuilder("sh", "-c", command)
                 .directory(folder.toFile())
@@ -48,7 +57,7 @@ final class OperatorShell {
         try {
             boolean succeeded = process.waitFor(3, TimeUnit.MINUTES) && process.exitValue() == 0;
             String output = Files.readString(out);
-            assertThat(succeeded).as("%s: %s", command, output).isTrue();
+            assertThat(succeeded).as("%s: %s", command, output).isEqualTo(succeeds);
             return output;
         } finally {
             process.descendants().forEach(ProcessHandle::destroyForcibly);

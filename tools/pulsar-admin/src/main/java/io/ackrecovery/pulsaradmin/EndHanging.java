@@ -2,12 +2,12 @@ package io.ackrecovery.pulsaradmin;
 
 import static io.ackrecovery.pulsaradmin.AckRecoveryCommands.refusal;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ackrecovery.pulsaradmin.EndPreviews.Name;
+import io.ackrecovery.pulsaradmin.EndPreviews.Preview;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,13 +15,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 import org.apache.pulsar.client.admin.PulsarAdminException;
 import org.apache.pulsar.common.naming.TopicName;
 
 /**
  * The command {@code end-transaction} for a hanging transaction. It compares the previews of all brokers before it ends
- * the transaction on any, because each sees only the decisions that its own topics have recorded.
+ * the transaction on any.
  *
  * @param topics full names of topics to load
  */
@@ -34,18 +33,6 @@ record EndHanging(BrokerApi api, Output out, String transaction, List<String> to
     private static final int MAX_TOPIC_BYTES = 4096;
 
     private static final int ATTEMPTS = 3;
-
-    /** The answer of one broker for some of the topics. */
-    private record Preview(String broker, List<String> topics, JsonNode answer) {
-
-        boolean says(String field, String value) {
-            return answer.path(field).asText().equals(value);
-        }
-
-        boolean hasWork() {
-            return says("coordinator", "here") || !answer.path("participants").isEmpty();
-        }
-    }
 
     /** Parses names that are separated by commas and may be percent-encoded. */
     static List<String> parseTopics(String list) throws PulsarAdminException {
@@ -61,29 +48,25 @@ record EndHanging(BrokerApi api, Output out, String transaction, List<String> to
     }
 
     void run(Optional<String> decision, boolean confirmed) throws Exception {
-        List<Preview> previews = previews();
+        EndPreviews previews = previewsOfAllParticipants();
         print(previews);
-        if (previews.stream()
-                .noneMatch(each -> each.says("coordinator", "here") || each.says("coordinator", "forgotten"))) {
+        if (!previews.hasAnswerOfCoordinator()) {
             throw refusal("It is not known whether the coordinator is still running transaction " + transaction);
         }
-        // A commit counts first: Pulsar aborts what arrives after a commit.
-        Optional<String> recorded = Stream.of(COMMIT, ABORT)
-                .filter(end -> previews.stream().anyMatch(each -> each.says("decision", end)))
-                .findFirst();
+        Optional<String> recorded = previews.decision();
         if (decision.isPresent() && recorded.isPresent() && !decision.equals(recorded)) {
             throw refusal("Cannot " + decision.get() + " transaction " + transaction + ": the recorded decision is "
                     + recorded.get());
         }
-        if (previews.stream().noneMatch(Preview::hasWork)) {
+        if (previews.all().stream().noneMatch(Preview::hasWork)) {
             requireRecovered(previews);
-            if (recorded.isEmpty()
-                    && values(previews, "examinedTopics").findAny().isEmpty()) {
+            if (recorded.isEmpty() && previews.values("examinedTopics").isEmpty()) {
                 throw refusal("Transaction " + transaction
                         + " is not in doubt, and not open in a loaded topic; name its topics with --topics");
             }
             out.note("Transaction " + transaction + " is no longer open in a loaded topic or in its coordinator.");
         } else if (confirmed) {
+            refuseIfUnsafe(previews, decision.orElseThrow());
             end(previews, decision.orElseThrow());
         } else {
             out.note(
@@ -95,34 +78,39 @@ record EndHanging(BrokerApi api, Output out, String transaction, List<String> to
         }
     }
 
-    /** A broker without an answer is tolerated only if the others have all the named topics. */
-    private List<Preview> previews() throws Exception {
-        List<Preview> previews = new ArrayList<>();
-        List<String> failures = new ArrayList<>();
+    /** A participant in which the transaction is no longer open may have the only record of its commit. */
+    private EndPreviews previewsOfAllParticipants() throws Exception {
+        Set<String> names = new TreeSet<>(topics);
+        EndPreviews first = previews(names);
+        return names.addAll(
+                        first.names("participants").stream().map(Name::topic).toList())
+                ? previews(names)
+                : first;
+    }
+
+    private EndPreviews previews(Set<String> names) throws Exception {
+        List<Preview> answers = new ArrayList<>();
         for (String broker : api.brokers()) {
             try {
-                for (List<String> some : topicsPerRequest()) {
-                    previews.add(new Preview(broker, some, send(broker, "preview", some)));
+                for (List<String> some : perRequest(names)) {
+                    answers.add(send(broker, "preview", some, List.of()));
                 }
             } catch (PulsarAdminException failed) {
-                if (topics.isEmpty() || (failed.getStatusCode() / 100 == 4 && failed.getStatusCode() != 404)) {
-                    throw failed;
-                }
-                failures.add("Broker " + broker + " was not examined: " + failed.getMessage());
+                throw refusal("Nothing was ended. Broker " + broker + ": " + failed.getMessage());
             }
         }
-        Set<String> unseen = new TreeSet<>(topics);
-        Stream.concat(values(previews, "examinedTopics"), values(previews, "missingTopics"))
-                .forEach(topic -> unseen.remove(topic.asText()));
+
+        EndPreviews previews = new EndPreviews(answers);
+        Set<String> unseen = new TreeSet<>(names);
+        previews.texts("examinedTopics").forEach(unseen::remove);
+        previews.texts("missingTopics").forEach(unseen::remove);
         if (!unseen.isEmpty()) {
-            failures.add("Nothing was ended, because no broker has examined " + String.join(", ", unseen));
-            throw refusal(failures.toArray(String[]::new));
+            throw refusal("Nothing was ended, because no broker has examined " + String.join(", ", unseen));
         }
-        failures.forEach(failure -> System.err.println(Output.escaped(failure)));
         return previews;
     }
 
-    private List<List<String>> topicsPerRequest() {
+    private static List<List<String>> perRequest(Set<String> topics) {
         List<List<String>> requests = new ArrayList<>();
         List<String> current = new ArrayList<>();
         int bytes = 0;
@@ -139,61 +127,77 @@ record EndHanging(BrokerApi api, Output out, String transaction, List<String> to
         return requests;
     }
 
-    private void print(List<Preview> previews) {
-        out.document(previews.stream().map(Preview::answer).toList());
+    private void print(EndPreviews previews) {
+        out.document(previews.all().stream().map(Preview::answer).toList());
         out.note("Transaction " + transaction);
-        Stream.concat(values(previews, "participants"), values(previews, "notRecovered"))
-                .forEach(out::participant);
-        values(previews, "missingTopics")
-                .forEach(topic -> out.note("  There is no topic or single partition " + topic.asText()));
-        for (Preview preview : previews) {
+        previews.values("participants").forEach(out::participant);
+        previews.values("notRecovered").forEach(out::participant);
+        previews.names("abortedIn").forEach(name -> out.note("  It was aborted in " + name));
+        previews.texts("missingTopics").forEach(topic -> out.note("  There is no topic or single partition " + topic));
+        previews.texts("obstacles").forEach(obstacle -> out.note("  It cannot end now: " + obstacle));
+        for (Preview preview : previews.all()) {
             preview.answer()
                     .path("notes")
                     .forEach(note -> out.note("  Broker " + preview.broker() + ": " + note.asText()));
         }
     }
 
-    /** First the coordinator, for which the others wait, then the brokers that store the decision that they found. */
-    private void end(List<Preview> previews, String decision) throws Exception {
-        List<Preview> ordered = previews.stream()
-                .filter(each -> each.hasWork() || each.says("decision", decision))
-                .sorted(Comparator.comparing((Preview each) -> !each.says("coordinator", "here"))
-                        .thenComparing(each -> !each.says("decision", decision)))
-                .toList();
-        for (Preview preview : ordered) {
+    private void refuseIfUnsafe(EndPreviews previews, String decision) throws PulsarAdminException {
+        List<String> obstacles = previews.texts("obstacles");
+        if (!obstacles.isEmpty()) {
+            throw refusal("Nothing was ended: " + obstacles.get(0));
+        }
+        if (previews.decision().isPresent()) {
+            return;
+        }
 
-            JsonNode ended = send(preview.broker(), decision, preview.topics());
-            if (!ended.path("examinedTopics").equals(preview.answer().path("examinedTopics"))
-                    || ended.path("notRecovered").size()
-                            > preview.answer().path("notRecovered").size()) {
+        if (!previews.values("notRecovered").isEmpty()) {
+            throw refusal("Nothing was ended: what is not recovered may have the decision; repair it first");
+        }
+        if (decision.equals(ABORT) && !previews.mayHaveCommitted().isEmpty()) {
+            throw refusal(
+                    "Nothing was ended: it may have been committed in "
+                            + String.join(", ", previews.mayHaveCommitted()),
+                    "If the application shows that it was not, end all older hanging transactions, then use"
+                            + " pulsar-admin transactions abort-transaction");
+        }
+    }
+
+    private void end(EndPreviews previews, String decision) throws Exception {
+        List<Preview> answers = new ArrayList<>(previews.all());
+        for (Preview preview : previews.inOrderOfEnd(decision)) {
+            List<Name> unlisted = preview.hasCoordinator() ? previews.unlisted() : List.of();
+            Preview ended = send(preview.broker(), decision, preview.topics(), unlisted);
+            if (ended.hasSeenLessThan(preview)) {
                 throw refusal("Topics were unloaded meanwhile; repeat the command");
             }
+            answers.add(ended);
         }
+
         requireRecovered(previews);
+        List<Name> aborted = new EndPreviews(answers).names("abortedIn");
+        if (decision.equals(COMMIT) && !aborted.isEmpty()) {
+            throw refusal(
+                    "Transaction " + transaction + " is committed only in part: Pulsar had aborted it in " + aborted);
+        }
         out.note("Transaction " + transaction + (decision.equals(COMMIT) ? " is committed." : " is aborted."));
     }
 
-    private void requireRecovered(List<Preview> previews) throws PulsarAdminException {
-        if (values(previews, "notRecovered").findAny().isPresent()) {
+    private void requireRecovered(EndPreviews previews) throws PulsarAdminException {
+        if (!previews.values("notRecovered").isEmpty()) {
             throw refusal("Transaction " + transaction
                     + " may still be open in what is not recovered; repeat the command after the recovery");
         }
     }
 
-    private static Stream<JsonNode> values(List<Preview> previews, String field) {
-        return previews.stream()
-                .flatMap(each -> StreamSupport.stream(each.answer().path(field).spliterator(), false))
-                .distinct();
-    }
-
-    private JsonNode send(String broker, String command, List<String> some) throws Exception {
+    private Preview send(String broker, String command, List<String> some, List<Name> unlisted) throws Exception {
         String path = "transactions/" + Recoveries.encode(transaction) + "/" + command + "?broker="
                 + Recoveries.encode(broker);
-        String body = Output.ascii(
-                new ObjectMapper().writeValueAsString(new TreeMap<>(Map.of("topics", some, "giveUp", giveUp))));
+        String body = Output.ascii(new ObjectMapper()
+                .writeValueAsString(new TreeMap<>(Map.of("topics", some, "unlisted", unlisted, "giveUp", giveUp))));
         for (int attempt = 1; ; attempt++) {
             try {
-                return api.post(path, body);
+                return new Preview(broker, some, api.post(path, body));
             } catch (PulsarAdminException failed) {
                 if (failed.getStatusCode() != 503 || attempt == ATTEMPTS) {
                     throw failed;

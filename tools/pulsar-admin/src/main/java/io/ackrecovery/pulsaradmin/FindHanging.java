@@ -30,12 +30,18 @@ record FindHanging(BrokerApi api, Output out) {
         reports.forEach(this::print);
         if (reports.values().stream().anyMatch(report -> report.path("count").asInt() > 0)) {
             out.note("Without --yes, end-transaction only shows what it would do.");
+        } else if (reports.values().stream().anyMatch(FindHanging::isInconclusive)) {
+            missing.add("For some transactions, it is not known whether they hang");
         } else if (missing.isEmpty()) {
             out.note("No hanging transaction was found in the loaded topics and coordinators.");
         }
         if (!missing.isEmpty()) {
             throw AckRecoveryCommands.refusal(missing.toArray(String[]::new));
         }
+    }
+
+    private static boolean isInconclusive(JsonNode report) {
+        return !report.path("notKnown").isEmpty() || report.path("incomplete").asBoolean();
     }
 
     private void print(String broker, JsonNode report) {

@@ -192,6 +192,9 @@ class AckRecoveryCommandsTest {
         broker.on("GET hanging?broker=b", 200, "{\"off\": \"it is off\"}");
         assertFails("Broker b has not checked: it is off", "find-hanging", Map.of());
 
+        broker.on("GET hanging?broker=b", 200, none.replace("}", ", \"notKnown\": [{}]}"));
+        assertFails("not known whether they hang", "find-hanging", Map.of());
+
         broker.on("GET hanging?broker=b", 200, none);
         assertThat(run("find-hanging", Map.of())).startsWith("No hanging transaction");
         assertThat(new ObjectMapper().readTree(run("find-hanging", Map.of("--json", true))))
@@ -216,19 +219,32 @@ class AckRecoveryCommandsTest {
     }
 
     @Test
-    void endsNothingIfABrokerWithoutAnAnswerMayHaveATopic() throws Exception {
+    void endsNothingUnlessEveryBrokerAndTopicWasExamined() {
         scriptHanging("a", "commit");
         Map<String, Object> options = new HashMap<>(Map.of("--transaction", "(0,1)", "--commit", true, "--yes", true));
 
-        assertFails("does not serve the API", "end-transaction", options);
+        options.put("--topics", TOPIC);
+        assertFails("Nothing was ended. Broker b", "end-transaction", options);
+        scriptHanging("b", "commit");
         options.put("--topics", TOPIC + ",t/n/a%2Cb");
         assertFails("no broker has examined persistent://t/n/a,b", "end-transaction", options);
         options.put("--topics", "100%");
         assertFails("--topics needs topic names", "end-transaction", options);
         assertThat(ends()).isEmpty();
+    }
 
-        options.put("--topics", TOPIC);
-        assertThat(run("end-transaction", options)).contains("is committed");
+    @Test
+    void endsNothingIfALaterBrokerObjects() {
+        scriptHanging("a", "none");
+        String preview = "POST transactions/%280%2C1%29/preview?broker=b";
+        Map<String, Object> options = Map.of("--transaction", "(0,1)", "--commit", true, "--yes", true);
+
+        broker.on(preview, 200, "{\"obstacles\": [\"another must end first\"]}");
+        assertFails("another must end first", "end-transaction", options);
+        broker.on(preview, 200, "{\"notRecovered\": [{}]}");
+        assertFails("may have the decision", "end-transaction", options);
+
+        assertThat(ends()).isEmpty();
     }
 
     @Test

@@ -7,6 +7,7 @@ import org.apache.bookkeeper.client.BKException;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.ServiceConfiguration;
 import org.apache.pulsar.broker.namespace.NamespaceService;
+import org.apache.pulsar.broker.namespace.OwnershipCache;
 import org.apache.pulsar.client.admin.PulsarAdmin;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.Message;
@@ -93,6 +94,23 @@ public record HangingCases(RunningBroker broker) {
         admin.namespaces().deleteNamespace(namespace, true);
 
         return transaction.getTxnID();
+    }
+
+    /** A lookup during the deletion can leave an owner, which would confirm every end for the missing topic. */
+    public void disown(String deletedNamespace, RunningBroker... brokers) {
+        Pause.until(() -> {
+            for (RunningBroker each : brokers) {
+                OwnershipCache ownership = each.broker().getNamespaceService().getOwnershipCache();
+                ownership.getOwnedBundles().keySet().stream()
+                        .filter(bundle -> bundle.getNamespaceObject().toString().equals(deletedNamespace))
+                        .forEach(ownership::removeOwnership);
+            }
+            return broker.broker()
+                    .getTransactionBufferClient()
+                    .abortTxnOnTopic("persistent://" + deletedNamespace + "/gone", 0, 0, 0)
+                    .handle((ended, failure) -> failure != null)
+                    .get();
+        });
     }
 
     /** Makes this broker the owner of a namespace that has one bundle, and no owner yet. */

@@ -13,4 +13,7 @@ public record EndPreview(
         List<String> examinedTopics,
         List<String> missingTopics,
         List<Participant> notRecovered,
+        List<String> mayHaveCommitted,
+        List<Participant> abortedIn,
+        List<String> obstacles,
         List<String> notes) {}

@@ -30,10 +30,12 @@ public interface HangingTransactions {
      * Ends the transaction on this broker and, if its coordinator is here, in the participants that the coordinator
      * knows. Durable on success; may be repeated after any result.
      *
+     * @param unlisted where other brokers have it open; a coordinator of this broker ends it there too
      * @param giveUp whether the coordinator may end it without the participants that were deleted
      * @return the state before
      */
-    CompletionStage<EndPreview> end(String transaction, List<String> topics, boolean commit, boolean giveUp);
+    CompletionStage<EndPreview> end(
+            String transaction, List<String> topics, List<Participant> unlisted, boolean commit, boolean giveUp);
 
     /** How long a preview or an end may take. */
     Duration timeout();

@@ -1,5 +1,6 @@
 package io.ackrecovery.admin.hanging;
 
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,4 +10,9 @@ import org.jspecify.annotations.Nullable;
  * @param state for people: what it holds back, or why it does not end the transaction
  * @param deleted whether the topic no longer exists
  */
-public record Participant(String topic, @Nullable String subscription, String state, boolean deleted) {}
+public record Participant(String topic, @Nullable String subscription, String state, boolean deleted) {
+
+    public boolean hasNameOf(Participant other) {
+        return topic.equals(other.topic) && Objects.equals(subscription, other.subscription);
+    }
+}

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.ackrecovery.admin.hanging.EndPreview;
 import io.ackrecovery.admin.hanging.HangingReport;
 import io.ackrecovery.admin.hanging.HangingTransactions;
+import io.ackrecovery.admin.hanging.Participant;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -25,9 +26,10 @@ public record HangingRequests(Optional<HangingTransactions> transactions) {
 
     private static final String BROKER = "broker";
     private static final String TOPICS = "topics";
+    private static final String UNLISTED = "unlisted";
     private static final String GIVE_UP = "giveUp";
 
-    private record Body(List<String> topics, boolean giveUp) {}
+    private record Body(List<String> topics, List<Participant> unlisted, boolean giveUp) {}
 
     public CompletionStage<Answer> list(Request request) {
         if (transactions.isEmpty() && request.parameters().isEmpty()) {
@@ -51,7 +53,7 @@ public record HangingRequests(Optional<HangingTransactions> transactions) {
         Body body = parse(request);
         return onBroker(
                 request,
-                here -> here.end(transaction, body.topics(), commit, body.giveUp())
+                here -> here.end(transaction, body.topics(), body.unlisted(), commit, body.giveUp())
                         .thenApply(ended -> Answer.ok(ended).withNote(note(ended))));
     }
 
@@ -87,18 +89,32 @@ public record HangingRequests(Optional<HangingTransactions> transactions) {
 
     private static Body parse(Request request) {
         if (request.body().length == 0) {
-            return new Body(List.of(), false);
+            return new Body(List.of(), List.of(), false);
         }
         JsonNode body = Json.object(request.body());
         List<JsonNode> topics = new ArrayList<>();
         body.path(TOPICS).forEach(topics::add);
-        int valid = (body.path(TOPICS).isArray() ? 1 : 0) + (body.path(GIVE_UP).isBoolean() ? 1 : 0);
+        int valid = (body.path(UNLISTED).isArray() ? 1 : 0)
+                + (body.path(TOPICS).isArray() ? 1 : 0)
+                + (body.path(GIVE_UP).isBoolean() ? 1 : 0);
         if (!body.isObject() || body.size() != valid || !topics.stream().allMatch(JsonNode::isTextual)) {
             throw new Refusal(
-                    400, "the body must be a JSON object with at most the strings topics and the boolean giveUp");
+                    400,
+                    "the body must be a JSON object with at most topics (strings), unlisted (list) and giveUp (boolean)");
         }
+        List<Participant> unlisted = new ArrayList<>();
+        body.path(UNLISTED).forEach(each -> unlisted.add(participant(each)));
         return new Body(
                 topics.stream().map(JsonNode::textValue).toList(),
+                unlisted,
                 body.path(GIVE_UP).asBoolean());
+    }
+
+    private static Participant participant(JsonNode named) {
+        JsonNode subscription = named.path("subscription");
+        if (!named.path("topic").isTextual() || (named.hasNonNull("subscription") && !subscription.isTextual())) {
+            throw new Refusal(400, "each of unlisted needs the string topic, and may have the string subscription");
+        }
+        return new Participant(named.path("topic").textValue(), subscription.textValue(), "holds it", false);
     }
 }

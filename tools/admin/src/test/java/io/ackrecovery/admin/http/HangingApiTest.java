@@ -50,6 +50,8 @@ class HangingApiTest {
                 "{\"topics\": \"a\"}",
                 "{\"topics\": [1]}",
                 "{\"giveUp\": 1}",
+                "{\"unlisted\": [1]}",
+                "{\"unlisted\": [{\"topic\": \"a\", \"subscription\": 1}]}",
                 "{\"a\": 1}"
             })
     void refusesAMalformedBody(String body) {
