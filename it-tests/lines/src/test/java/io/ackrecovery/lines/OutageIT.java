@@ -47,7 +47,8 @@ class OutageIT {
             SubscriptionLogs.write(
                     ours.broker(), topic, TransactionClient.SUBSCRIPTION, ENTRIES / 4, Acks.distinct(ENTRIES));
 
-            CountingHandle.Replayed replayed = CountingHandle.replay(ours.subscription(topic), ENTRIES / 5);
+            // The read-ahead must end within a ledger: at a first entry, the tap also counts BookKeeper's fallback.
+            CountingHandle.Replayed replayed = CountingHandle.replay(ours.subscription(topic), ENTRIES / 10);
             CompletableFuture<Consumer<Integer>> consumer = clientWithLongTimeout.subscribeAsync(topic);
             replayed.held().get(Pause.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             cluster.stopBookies();
