@@ -56,6 +56,11 @@ final class DeferredAcks {
 
     /** Does not keep the record. */
     void apply(PendingAckMetadataEntry record) {
+        if (!isDeferring) {
+            handle.apply(record);
+            return;
+        }
+
         boolean isIndividual = record.getAckType() == AckType.Individual;
         boolean isAck = record.getPendingAckOp() == PendingAckOp.ACK;
         boolean isWellFormed = !isAck || isWellFormed(record);
@@ -63,7 +68,7 @@ final class DeferredAcks {
             return;
         }
 
-        if (!isDeferring || !isIndividual || !isWellFormed || hasPart(record)) {
+        if (!isIndividual || !isWellFormed || hasPart(record)) {
             finish();
             handle.apply(record);
         } else if (isAck) {
