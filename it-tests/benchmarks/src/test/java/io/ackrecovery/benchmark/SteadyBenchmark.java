@@ -16,6 +16,8 @@ import org.apache.pulsar.broker.service.persistent.PersistentTopic;
  */
 record SteadyBenchmark(Options options, SteadyBroker ours, SteadyBroker stock) {
 
+    private static final List<String> CASES = List.of("traffic", "heap");
+
     /** The subscriptions whose heap is measured have this fraction of the history each. */
     private static final int HEAP_HISTORY_DIVISOR = 1_000;
 
@@ -34,6 +36,19 @@ record SteadyBenchmark(Options options, SteadyBroker ours, SteadyBroker stock) {
         List<Integer> histories = options.list("--history", "100000,1000000").stream()
                 .map(Integer::valueOf)
                 .toList();
+        List<String> cases = options.list("--case", String.join(",", CASES));
+        if (!CASES.containsAll(cases)) {
+            throw new IllegalArgumentException("--case must be some of " + CASES + ", not " + cases);
+        }
+        if (cases.contains("traffic")) {
+            measureTraffic(histories, findings);
+        }
+        if (cases.contains("heap")) {
+            measureHeap(histories, findings);
+        }
+    }
+
+    private void measureTraffic(List<Integer> histories, Findings findings) throws Exception {
         int warmUps = options.number("--warm-ups", 6);
         for (int history : histories) {
             for (boolean isStuck : List.of(false, true)) {
@@ -42,7 +57,10 @@ record SteadyBenchmark(Options options, SteadyBroker ours, SteadyBroker stock) {
                 warmUps = Math.min(warmUps, 1);
             }
         }
+    }
 
+    /** More exact without earlier traffic, whose caches expire meanwhile. */
+    private void measureHeap(List<Integer> histories, Findings findings) throws Exception {
         for (int history : histories) {
             int each = Math.max(1, history / HEAP_HISTORY_DIVISOR);
             for (boolean isStuck : List.of(false, true)) {
