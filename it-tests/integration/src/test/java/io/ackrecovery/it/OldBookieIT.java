@@ -63,7 +63,8 @@ class OldBookieIT {
                 assertThat(bookie.closedConnections()).isEqualTo(1);
             }
             audit(cluster);
-            assertThat(bookie.closedConnections()).isEqualTo(2);
+            // The audit connects and probes anew for each of its two looks at the forgotten transaction.
+            assertThat(bookie.closedConnections()).isEqualTo(4);
         }
     }
 
