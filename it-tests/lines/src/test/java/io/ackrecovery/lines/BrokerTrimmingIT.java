@@ -129,13 +129,15 @@ class BrokerTrimmingIT {
             assertThat(deliveredAfterRewind(stock, topic)).isEmpty();
 
             String busy = topic + "-long";
+            // The first commit creates the cursor ledger, and with it the position to which the cursor rewinds.
+            commit(stock, busy, 1);
             commit(stock, busy, MESSAGES);
             ManagedCursor log = stock.cursorOfLog(busy);
-            Position start = log.getMarkDeletedPosition();
+            Position committed = log.getManagedLedger().getLastConfirmedEntry();
             Pause.until(() -> {
                 // Only an append trims the log.
                 commit(stock, busy, 1);
-                return !log.getMarkDeletedPosition().equals(start);
+                return log.getMarkDeletedPosition().compareTo(committed) >= 0;
             });
             awaitPersisted(log);
             assertThat(deliveredAfterRewind(stock, busy)).isNotEmpty();
