@@ -106,6 +106,26 @@ class ComparisonTest {
     }
 
     @Test
+    void aDroppedRecordExcusesAnUndoneSeekOnlyAfterTheReturnToStock() {
+        Function<Operation, Verdict> after = reload -> verdict(
+                sequence(
+                        ACK,
+                        COMMIT,
+                        SEEK,
+                        reload,
+                        new TxnAck(2, Messages.of(0, 1)),
+                        new End(2, Ending.COMMIT),
+                        SEEK,
+                        new Unload(),
+                        new Receive()),
+                allBut(1),
+                allBut(0, 1));
+
+        assertThat(after.apply(new Operation.ReturnToStock())).isInstanceOf(KnownDefects.class);
+        assertFails(after.apply(new Unload()), Kind.WORSE_THAN_STOCK);
+    }
+
+    @Test
     void aCommitAfterASeekMustLast() {
         Sequence sequence = sequence(
                 ACK,

@@ -42,6 +42,7 @@ final class Exposure {
     private boolean movedBack;
 
     private boolean hasReturnedToStock;
+    private int commitsBeforeReturn;
     private Messages refusedBeforeReturn = Messages.NONE;
     private Messages refusedAfterReturn = Messages.NONE;
     private Messages contested = Messages.NONE;
@@ -84,7 +85,20 @@ final class Exposure {
     Messages cancelling(Symptom symptom) {
         return toAny(defect -> !defect.involvesLog() && defect.causes(symptom))
                 .within(toAny(defect -> defect.involvesLog() && !defect.causes(symptom)))
-                .plus(contested);
+                .plus(contested)
+                .plus(symptom == WITHHELD ? repeatedAfterReturn() : Messages.NONE);
+    }
+
+    /**
+     * Both brokers are stock now, and their replays undo a seek. The reference drops such a record, only because its
+     * log still has an earlier commit of some of the same messages.
+     */
+    private Messages repeatedAfterReturn() {
+        Messages earlier = messagesOf(committed.stream().limit(commitsBeforeReturn));
+        return messagesOf(committed.stream()
+                        .skip(commitsBeforeReturn)
+                        .filter(request -> request.messages().intersects(earlier)))
+                .within(to(Defect.REPLAY_UNDOES_SEEK));
     }
 
     /** Call this before the model applies the operation. */
@@ -185,6 +199,9 @@ final class Exposure {
 
     private void onCommit(Request request) {
         committed.add(request);
+        if (!hasReturnedToStock) {
+            commitsBeforeReturn++;
+        }
         if (request.cumulative()) {
             onMarkDelete(request.messages());
         } else {

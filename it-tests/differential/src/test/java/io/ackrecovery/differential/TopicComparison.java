@@ -27,6 +27,11 @@ record TopicComparison(TopicSequence sequence, List<TopicAnswer> stock, List<Top
                     : List.of(Deviation.UNANSWERED);
             stockWrong |= !ofStock.isEmpty();
             for (Deviation deviation : ourModel.apply(operations.get(i), ours.get(i))) {
+                if (deviation.symptom() == Deviation.Symptom.REOPENED
+                        && sequence.settings().lines().containsKey(Topics.COORDINATORS)) {
+                    defects.add(TopicDefect.STOCK_COORDINATOR_REOPENS);
+                    continue;
+                }
                 Set<TopicDefect> causes = ourModel.explain(deviation);
                 if (ofStock.stream().noneMatch(other -> covers(other, deviation))) {
                     return new Failure(Kind.WORSE_THAN_STOCK, i, deviation, causes);

@@ -9,5 +9,8 @@ enum TopicDefect {
      * An abort before the topic's first transactional message leaves no marker. A late message opens the transaction
      * again, and holds back all that follow.
      */
-    LATE_MESSAGE_BLOCKS_TOPIC
+    LATE_MESSAGE_BLOCKS_TOPIC,
+
+    /** Only if both brokers use Pulsar's coordinator. Which ended transactions it opens again depends on timing. */
+    STOCK_COORDINATOR_REOPENS
 }
