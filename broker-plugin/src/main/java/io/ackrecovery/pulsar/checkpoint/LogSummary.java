@@ -52,6 +52,8 @@ final class LogSummary {
     private final Set<TxnId> openCumulative = new LinkedHashSet<>();
     /** The entries of which a repeated group acknowledges parts. */
     private final Set<TopicPosition> contestedBatches = new HashSet<>();
+    /** Those with an aborted part without a batch size. A second replay of that abort can release the whole batch. */
+    private final Set<TopicPosition> releasableBatches = new HashSet<>();
 
     private Set<TopicPosition> heldWhole = Set.of();
     private long records;
@@ -204,6 +206,7 @@ final class LogSummary {
 
     private void repeat(List<LoggedTransaction> group, List<PendingAckRecord> all) {
         dependsOnAbortedList |= group.stream().anyMatch(LoggedTransaction::dependsOnAbortedList);
+        group.forEach(member -> releasableBatches.addAll(member.abortedWithoutBatchSize()));
         endsCumulative |= all.stream().anyMatch(LogSummary::isCumulativeEnd);
         all.stream()
                 .filter(IndividualAck.class::isInstance)
@@ -245,8 +248,14 @@ final class LogSummary {
                 .flatMap(List::stream)
                 .flatMap(LoggedTransaction::pendingPositions)
                 .anyMatch(held -> held.isWholeEntry() && contestedBatches.contains(held.position()));
+        boolean holdsReleasableBatch = open.stream()
+                .flatMap(List::stream)
+                .flatMap(LoggedTransaction::pendingPositions)
+                .anyMatch(held -> releasableBatches.contains(held.position()));
         // After a seek, the old entries lose messages in any case.
-        return dependsOnAbortedList && !hasUndone || holdsContestedBatch || endsCumulative && !openCumulative.isEmpty()
+        return (dependsOnAbortedList || holdsReleasableBatch) && !hasUndone
+                        || holdsContestedBatch
+                        || endsCumulative && !openCumulative.isEmpty()
                 ? Optional.empty()
                 : Optional.of(checkpoint.finish());
     }

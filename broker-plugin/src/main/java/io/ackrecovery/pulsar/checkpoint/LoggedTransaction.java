@@ -35,6 +35,7 @@ final class LoggedTransaction {
     /** Those for which the broker may have refused an acknowledgement of this one. */
     private final Set<LoggedTransaction> holders = new HashSet<>();
 
+    private final List<TopicPosition> abortedWithoutBatchSize = new ArrayList<>();
     private boolean isAborted;
     private boolean hasAbortedList;
 
@@ -78,6 +79,10 @@ final class LoggedTransaction {
         return (isOpen() || !isAborted) && holders.stream().anyMatch(holder -> holder.hasAbortedList);
     }
 
+    List<TopicPosition> abortedWithoutBatchSize() {
+        return abortedWithoutBatchSize;
+    }
+
     Stream<LoggedTransaction> holders() {
         return holders.stream();
     }
@@ -118,7 +123,10 @@ final class LoggedTransaction {
             records.add(ack);
             if (ack.record() instanceof IndividualAck individual) {
                 hasAbortedList |= !AckSets.isSingleMessage(individual.positions());
-                individual.positions().stream().filter(AckSets::lacksBatchSize).forEach(this::affects);
+                individual.positions().stream().filter(AckSets::lacksBatchSize).forEach(part -> {
+                    affects(part);
+                    abortedWithoutBatchSize.add(part.position());
+                });
             }
         }
         records.add(abort);
