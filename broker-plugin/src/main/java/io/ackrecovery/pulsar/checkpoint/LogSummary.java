@@ -244,14 +244,13 @@ final class LogSummary {
     Optional<List<byte[]>> finish() {
         List<List<LoggedTransaction>> open = groups.openGroups();
         open.stream().map(this::withoutAbortedParts).forEach(this::writeOpen);
-        boolean holdsContestedBatch = open.stream()
+        List<AckedPosition> pending = open.stream()
                 .flatMap(List::stream)
                 .flatMap(LoggedTransaction::pendingPositions)
-                .anyMatch(held -> held.isWholeEntry() && contestedBatches.contains(held.position()));
-        boolean holdsReleasableBatch = open.stream()
-                .flatMap(List::stream)
-                .flatMap(LoggedTransaction::pendingPositions)
-                .anyMatch(held -> releasableBatches.contains(held.position()));
+                .toList();
+        boolean holdsContestedBatch =
+                pending.stream().anyMatch(held -> held.isWholeEntry() && contestedBatches.contains(held.position()));
+        boolean holdsReleasableBatch = pending.stream().anyMatch(held -> releasableBatches.contains(held.position()));
         // After a seek, the old entries lose messages in any case.
         return (dependsOnAbortedList || holdsReleasableBatch) && !hasUndone
                         || holdsContestedBatch

@@ -19,19 +19,7 @@ import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.api.proto.CommandAck.AckType;
 
 /** A handle that receives replayed records. Use it on the handle's thread, before it learns how its load has ended. */
-final class ReplayedHandle {
-
-    private final PendingAckHandleImpl handle;
-    private final MLPendingAckReplyCallBack callBack;
-    private final ManagedCursor cursor;
-    /** Spares a log that has only parts of batches a lookup for each. */
-    private boolean hasSeenWholeEntry;
-
-    ReplayedHandle(PendingAckHandleImpl handle, MLPendingAckReplyCallBack callBack, ManagedCursor cursor) {
-        this.handle = handle;
-        this.callBack = callBack;
-        this.cursor = cursor;
-    }
+record ReplayedHandle(PendingAckHandleImpl handle, MLPendingAckReplyCallBack callBack, ManagedCursor cursor) {
 
     void apply(PendingAckMetadataEntry record) {
         if (cannotReplay(record)) {
@@ -55,9 +43,7 @@ final class ReplayedHandle {
     private boolean cannotReplay(PendingAckMetadataEntry record) {
         for (int i = 0; record.getAckType() == AckType.Individual && i < record.getPendingAckMetadatasCount(); i++) {
             PendingAckMetadata part = record.getPendingAckMetadataAt(i);
-            if (part.getAckSetsCount() == 0) {
-                hasSeenWholeEntry = true;
-            } else if (hasSeenWholeEntry) {
+            if (part.getAckSetsCount() > 0) {
                 Position held =
                         handle.getPositionInPendingAck(PositionFactory.create(part.getLedgerId(), part.getEntryId()));
                 if (held != null && !AckSetStateUtil.hasAckSet(held)) {

@@ -63,7 +63,7 @@ class OldBookieIT {
                 assertThat(bookie.closedConnections()).isEqualTo(1);
             }
             audit(cluster);
-            // The audit connects and probes anew for each of its two looks at the forgotten transaction.
+            // The audit reconnects twice to check the hanging transaction, and probes the bookie each time.
             assertThat(bookie.closedConnections()).isEqualTo(4);
         }
     }
