@@ -4,8 +4,14 @@ import io.ackrecovery.store.record.AckedPosition;
 import io.ackrecovery.store.record.PendingAckRecord;
 import io.ackrecovery.store.record.PendingAckRecord.CumulativeAck;
 import io.ackrecovery.store.record.PendingAckRecord.IndividualAck;
+import io.ackrecovery.store.record.TopicPosition;
 import java.util.BitSet;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /** Operations on acknowledgements of the same entry. In an ack set, a bit is clear if its message is acknowledged. */
 final class AckSets {
@@ -22,6 +28,28 @@ final class AckSets {
         return either.isEmpty() || either.cardinality() < size;
     }
 
+    /**
+     * Whether the handle may treat these differently the second time. It misses an overlap with a part once the rest of
+     * the batch is held too, and an abort uses the batch size of whichever part it has accepted last.
+     */
+    static boolean conflictInBatch(AckedPosition one, AckedPosition other) {
+        return !(one.isWholeEntry() && other.isWholeEntry())
+                && (overlap(one, other) || one.batchSize() != other.batchSize());
+    }
+
+    /** The entries of which these acknowledge some message twice. */
+    static Set<TopicPosition> repeatedEntries(Stream<AckedPosition> positions) {
+        Set<TopicPosition> repeated = new HashSet<>();
+        Map<TopicPosition, AckedPosition> seen = new HashMap<>();
+        positions.forEach(position -> seen.merge(position.position(), position, (earlier, next) -> {
+            if (overlap(earlier, next)) {
+                repeated.add(next.position());
+            }
+            return earlier.and(next);
+        }));
+        return repeated;
+    }
+
     /** Whether the first acknowledges every message that the second does. */
     static boolean covers(AckedPosition all, AckedPosition part) {
         BitSet missing = of(all);
@@ -32,13 +60,6 @@ final class AckSets {
     /** The abort of such a part releases the other parts of its batch instead of its own. */
     static boolean lacksBatchSize(AckedPosition position) {
         return !position.isWholeEntry() && position.batchSize() == AckedPosition.NO_BATCH_SIZE;
-    }
-
-    static boolean isSingleMessage(List<AckedPosition> positions) {
-        return positions.size() == 1
-                && (positions.get(0).isWholeEntry()
-                        || of(positions.get(0)).cardinality()
-                                == positions.get(0).batchSize() - 1);
     }
 
     static BitSet of(AckedPosition position) {

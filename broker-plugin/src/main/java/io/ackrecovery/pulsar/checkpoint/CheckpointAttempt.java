@@ -14,7 +14,6 @@ import io.ackrecovery.pulsar.checkpoint.CheckpointResult.Shortened;
 import io.ackrecovery.pulsar.checkpoint.CheckpointResult.Unchanged;
 import io.ackrecovery.pulsar.checkpoint.LogSummary.SeekFilter;
 import io.ackrecovery.pulsar.checkpoint.SeekWatch.Seek;
-import io.ackrecovery.store.record.AckedPosition;
 import io.ackrecovery.store.record.MalformedRecord;
 import io.ackrecovery.store.record.TopicPosition;
 import io.ackrecovery.supervisor.policy.Causes;
@@ -46,6 +45,8 @@ final class CheckpointAttempt {
     /** The memory of all attempts of a broker, in multiples of {@code max-bytes}. */
     private static final int LARGEST_AT_ONCE = 2;
 
+    private static final String UNSAFE = "some transactions cannot be repeated safely";
+
     private final LogStorage log;
     private final SubscriptionCursor subscription;
     private final HeldAcks held;
@@ -57,7 +58,7 @@ final class CheckpointAttempt {
     private final LogPosition start;
     private LogPosition next;
     private TopicPosition durable = TopicPosition.EARLIEST;
-    private List<AckedPosition> heldAtStart = List.of();
+
     private long reservedBytes;
 
     CheckpointAttempt(
@@ -103,29 +104,19 @@ final class CheckpointAttempt {
     private CompletableFuture<Void> awaitCommits() {
         return seek.isEmpty()
                 ? done()
-                : pause.run(CheckpointAttempt::done, this::readHeld).thenAccept(quiet -> {
+                : pause.run(CheckpointAttempt::done, () -> {}).thenAccept(quiet -> {
                     if (!quiet) {
                         postponeForAppends();
                     }
                 });
     }
 
-    private void readHeld() {
-        heldAtStart = held.transactions().stream()
-                .flatMap(open -> held.of(open).stream())
-                .toList();
-    }
-
     private LogSummary newSummary() {
-        LogSummary summary = new LogSummary(durable, subscription.topicEnd(), filter(), log.maxEntryBytes());
-        summary.dropAbortedPartsOf(heldAtStart.stream());
-        return summary;
+        return new LogSummary(durable, subscription.topicEnd(), filter(), log.maxEntryBytes());
     }
 
     private SeekFilter filter() {
-        return seek.<SeekFilter>map(last -> (committedAt, ack) -> committedAt.isAfter(last.logEnd())
-                        ? Optional.of(ack)
-                        : subscription.remaining(ack, last.left()))
+        return seek.map(last -> new SeekFilter(last.logEnd(), ack -> subscription.remaining(ack, last.left())))
                 .orElse(SeekFilter.NONE);
     }
 
@@ -192,7 +183,9 @@ final class CheckpointAttempt {
             }
         }
         long max = setup.settings().maxBytes();
-        if (summary.bytes() > max) {
+        if (seek.isEmpty() && summary.isUnrepeatable()) {
+            result.complete(new Declined(UNSAFE));
+        } else if (summary.bytes() > max) {
             result.complete(new Declined("it would exceed ackRecoveryCheckpointMaxBytes"));
         } else if (reserve(summary.bytes()) > LARGEST_AT_ONCE * max) {
             result.complete(new Postponed("other checkpoints take the memory"));
@@ -222,7 +215,7 @@ final class CheckpointAttempt {
         }
         Optional<List<byte[]>> entries = summary.finish();
         if (entries.isEmpty()) {
-            result.complete(new Postponed("conflicting transactions cannot be repeated safely"));
+            result.complete(new Postponed(UNSAFE));
         } else if (entries.get().stream().anyMatch(entry -> entry.length > log.maxEntryBytes())) {
             result.complete(new Declined("records that must stay together exceed " + log.maxEntryBytes() + " bytes"));
         } else if (seek.isEmpty() && !summary.pays()) {

@@ -16,6 +16,10 @@ final class CheckpointEntries {
     /** Only records that must stay together exceed this. */
     static final int ENTRY_BYTES = 128 * 1024;
 
+    /** Enough for the header of an entry and a commit. */
+    private static final int RESERVED_BYTES = 64;
+
+    private final int maxEntryBytes;
     private final int entryBytes;
     private final List<byte[]> entries = new ArrayList<>();
     private final List<PendingAckRecord> current = new ArrayList<>();
@@ -27,9 +31,11 @@ final class CheckpointEntries {
     private TxnId transaction = next(Checkpoint.TRANSACTION);
 
     private boolean needsCommit;
+    private boolean splitsTransaction;
 
     /** @param maxEntryBytes what the log accepts */
     CheckpointEntries(int maxEntryBytes) {
+        this.maxEntryBytes = maxEntryBytes;
         entryBytes = Math.min(ENTRY_BYTES, maxEntryBytes / 2);
     }
 
@@ -49,14 +55,18 @@ final class CheckpointEntries {
         needsCommit = true;
     }
 
-    /** Adds acknowledgements that must take effect in one commit, and without others. Very many span entries. */
+    /** Adds acknowledgements that must take effect in one commit, and without others. */
     void addTransaction(List<List<AckedPosition>> acks) {
         commit();
-        List<IndividualAck> records = acks.stream()
-                .map(acked -> new IndividualAck(transaction, acked))
+        List<PendingAckRecord> records = acks.stream()
+                .<PendingAckRecord>map(acked -> new IndividualAck(transaction, acked))
                 .toList();
-        makeRoom(records.stream().mapToLong(CheckpointEntries::bytes).sum());
-        records.forEach(record -> add(List.of(record)));
+        if (records.stream().mapToLong(CheckpointEntries::bytes).sum() <= maxEntryBytes - RESERVED_BYTES) {
+            add(records);
+        } else {
+            splitsTransaction = true;
+            records.forEach(record -> add(List.of(record)));
+        }
         needsCommit = true;
         commit();
     }
@@ -82,6 +92,11 @@ final class CheckpointEntries {
     List<byte[]> encoded() {
         endEntry();
         return entries;
+    }
+
+    /** Whether a transaction was too large for one entry. */
+    boolean splitsTransaction() {
+        return splitsTransaction;
     }
 
     long bytes() {

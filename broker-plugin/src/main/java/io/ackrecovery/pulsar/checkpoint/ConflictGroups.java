@@ -1,5 +1,6 @@
 package io.ackrecovery.pulsar.checkpoint;
 
+import io.ackrecovery.store.record.AckType;
 import io.ackrecovery.store.record.AckedPosition;
 import io.ackrecovery.store.record.PendingAckRecord;
 import io.ackrecovery.store.record.PendingAckRecord.IndividualAck;
@@ -7,12 +8,15 @@ import io.ackrecovery.store.record.PendingAckRecordFormat;
 import io.ackrecovery.store.record.TopicPosition;
 import io.ackrecovery.store.record.TxnId;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,8 +27,6 @@ import org.jspecify.annotations.Nullable;
 final class ConflictGroups {
     /** The approximate heap that a position of an open group takes, beyond its encoded size. */
     private static final int POSITION_BYTES = 300;
-    /** The same for a batch with committed parts. */
-    private static final int BATCH_BYTES = 130;
 
     private static final class Group {
         final List<Member> members = new ArrayList<>(1);
@@ -55,20 +57,21 @@ final class ConflictGroups {
         }
     }
 
-    /** What transactions have committed of batches. */
-    private final Map<TopicPosition, AckedPosition> committed = new HashMap<>();
-
+    private final CommittedMessages committed = new CommittedMessages();
     private final Map<TxnId, Member> open = new LinkedHashMap<>();
     /** What the members of open groups have acknowledged, also those that have ended. */
     private final Map<TopicPosition, Map<Member, Part>> acked = new HashMap<>();
     /** A member of the open group with cumulative acknowledgements, which is then the only open group. */
     private @Nullable Member cumulative;
 
+    private final Set<AckType> types = EnumSet.noneOf(AckType.class);
+    private boolean hasBatchConflict;
     private long bytes;
 
     /** Returns the transaction of an acknowledgement, after it has joined the groups that it conflicts with. */
     LoggedTransaction enter(PendingAckRecord ack) {
         Member member = open.computeIfAbsent(ack.txnId(), id -> new Member(new LoggedTransaction(id)));
+        types.add(ack instanceof IndividualAck ? AckType.INDIVIDUAL : AckType.CUMULATIVE);
         if (cumulative != null) {
             merge(member, cumulative);
         }
@@ -87,16 +90,22 @@ final class ConflictGroups {
 
     private void index(Member member, AckedPosition position) {
         Map<Member, Part> others = acked.computeIfAbsent(position.position(), entry -> new HashMap<>(2));
-        AckedPosition earlier = committed.get(position.position());
-        boolean isOrdered = AckSets.lacksBatchSize(position)
-                || earlier != null && AckSets.overlap(earlier, position)
-                || others.values().stream().anyMatch(held -> AckSets.overlap(held.position(), position));
+        Optional<AckedPosition> earlier = committed.of(position.position());
+        List<AckedPosition> known = Stream.concat(
+                        earlier.stream(), others.values().stream().map(Part::position))
+                .toList();
+        hasBatchConflict |= known.stream().anyMatch(other -> AckSets.conflictInBatch(other, position));
+        boolean isOrdered =
+                AckSets.lacksBatchSize(position) || known.stream().anyMatch(other -> AckSets.overlap(other, position));
+        if (earlier.filter(taken -> AckSets.overlap(taken, position)).isPresent()) {
+            member.transaction.conflictsWithCommit();
+        }
         others.forEach((other, held) -> {
-            if (other != member && (isOrdered || held.isOrdered())) {
+            if (isOrdered || held.isOrdered()) {
                 merge(member, other);
-                if (AckSets.overlap(held.position(), position)) {
-                    member.transaction.conflictsWith(other.transaction);
-                }
+            }
+            if (AckSets.overlap(held.position(), position)) {
+                member.transaction.conflictsWith(other.transaction);
             }
         });
         if (!others.containsKey(member)) {
@@ -107,12 +116,7 @@ final class ConflictGroups {
 
     /** Takes a committed position. */
     void committed(AckedPosition position) {
-        if (!position.isWholeEntry()) {
-            if (!committed.containsKey(position.position())) {
-                bytes += BATCH_BYTES + position.batchSize() / Byte.SIZE;
-            }
-            committed.merge(position.position(), position, AckedPosition::and);
-        }
+        committed.add(position);
     }
 
     private static void merge(Member one, Member other) {
@@ -158,9 +162,14 @@ final class ConflictGroups {
                 .toList();
     }
 
+    /** Whether there was a {@linkplain AckSets#conflictInBatch conflict in a batch}, or both types of acknowledgement. */
+    boolean hasUnstableConflict() {
+        return hasBatchConflict || types.size() > 1;
+    }
+
     /** The approximate heap that this takes. */
     long bytes() {
-        return bytes;
+        return bytes + committed.bytes();
     }
 
     private static List<LoggedTransaction> transactions(Group group) {

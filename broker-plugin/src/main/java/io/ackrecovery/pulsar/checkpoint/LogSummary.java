@@ -14,34 +14,39 @@ import io.ackrecovery.store.record.PendingAckRecord.IndividualAck;
 import io.ackrecovery.store.record.PendingAckRecordFormat;
 import io.ackrecovery.store.record.TopicPosition;
 import io.ackrecovery.store.record.TxnId;
+import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.function.Function;
 
 /**
  * Turns the entries of a log into those of its checkpoint. A replay of the checkpoint has the effect of a replay of the
- * log, with any state of the cursor. So has a replay of the log and then of a part of the checkpoint, as after a crash.
+ * log, with any state of the cursor. So has a replay of the log and then of a part of the checkpoint, as after a crash,
+ * and of the end of the log and then of the checkpoint, as after a rewind of the log's own cursor.
  *
  * <p>Acknowledgements keep their type, positions, ack sets and batch sizes, because a replay accepts or refuses each as
  * a whole. The log gets shorter in three ways: aborted transactions are left out, committed ones share commits, and
- * records share entries. Transactions that {@linkplain ConflictGroups conflict} are repeated unchanged.
+ * records share entries. Transactions that {@linkplain ConflictGroups conflict} keep their ids and their order.
  * Not thread-safe.
  */
 final class LogSummary {
     /** A bookie stores at least the ledger id and the entry id with each entry. */
     private static final int ENTRY_HEADER_BYTES = 2 * Long.BYTES;
 
-    /** Removes what a seek has undone. */
-    interface SeekFilter {
-        SeekFilter NONE = (committedAt, ack) -> Optional.of(ack);
-
-        Optional<PendingAckRecord> remaining(LogPosition committedAt, PendingAckRecord ack);
+    /**
+     * Removes what a seek has undone.
+     *
+     * @param logEnd commits after this entry came after the seek
+     * @param remaining returns what the seek has left of an earlier acknowledgement
+     */
+    record SeekFilter(LogPosition logEnd, Function<PendingAckRecord, Optional<PendingAckRecord>> remaining) {
+        static final SeekFilter NONE = new SeekFilter(LogPosition.EARLIEST, Optional::of);
     }
 
     private final TopicPosition durable;
@@ -50,17 +55,12 @@ final class LogSummary {
     private final CheckpointEntries checkpoint;
     private final ConflictGroups groups = new ConflictGroups();
     private final Set<TxnId> openCumulative = new LinkedHashSet<>();
-    /** The entries of which a repeated group acknowledges parts. */
-    private final Set<TopicPosition> contestedBatches = new HashSet<>();
-    /** Those with an aborted part without a batch size. A second replay of that abort can release the whole batch. */
-    private final Set<TopicPosition> releasableBatches = new HashSet<>();
+    private final ReplayHazards hazards = new ReplayHazards();
 
-    private Set<TopicPosition> heldWhole = Set.of();
     private long records;
     private long grownBytes;
     private boolean hasUndone;
-    private boolean endsCumulative;
-    private boolean dependsOnAbortedList;
+    private boolean hasUnrepeatable;
 
     /**
      * @param durable the cursor cannot come back before this position, so transactions up to it are left out
@@ -71,16 +71,6 @@ final class LogSummary {
         this.topicEnd = topicEnd;
         this.seek = seek;
         this.checkpoint = new CheckpointEntries(maxEntryBytes);
-    }
-
-    /**
-     * Leaves out aborted transactions with a part of an entry that is held whole. The handle no longer has that part,
-     * and it would prevent the repair of a seek: see {@link #finish}. Call this before the first entry.
-     */
-    void dropAbortedPartsOf(Stream<AckedPosition> held) {
-        heldWhole = held.filter(AckedPosition::isWholeEntry)
-                .map(AckedPosition::position)
-                .collect(Collectors.toSet());
     }
 
     /** Takes the next entry of the log. */
@@ -97,7 +87,13 @@ final class LogSummary {
     private void add(LogPosition at, Numbered next) {
         TxnId id = next.record().txnId();
         if (next.record() instanceof Commit commit) {
-            end(id, transaction -> transaction.commit(next, commit.ackType(), ack -> onCommitted(at, ack)));
+            boolean isBeforeSeek = !at.isAfter(seek.logEnd());
+            end(id, transaction -> {
+                transaction.commit(next, commit.ackType(), ack -> onCommitted(isBeforeSeek, ack));
+                if (isBeforeSeek && !transaction.isOpen()) {
+                    transaction.forgetHolders();
+                }
+            });
             if (commit.ackType() == AckType.CUMULATIVE) {
                 // Only the holder can commit, so the acknowledgements of all others were refused.
                 List.copyOf(openCumulative).forEach(refused -> end(refused, transaction -> {}));
@@ -108,13 +104,14 @@ final class LogSummary {
             groups.enter(next.record()).acknowledge(next);
             if (next.record() instanceof CumulativeAck) {
                 openCumulative.add(id);
+                hasUnrepeatable |= openCumulative.size() > 1;
             }
         }
     }
 
     /** Returns what the seek has left of the acknowledgement. */
-    private Optional<PendingAckRecord> onCommitted(LogPosition committedAt, PendingAckRecord ack) {
-        Optional<PendingAckRecord> left = seek.remaining(committedAt, ack);
+    private Optional<PendingAckRecord> onCommitted(boolean isBeforeSeek, PendingAckRecord ack) {
+        Optional<PendingAckRecord> left = isBeforeSeek ? seek.remaining().apply(ack) : Optional.of(ack);
         hasUndone |= !left.equals(Optional.of(ack));
         left.filter(IndividualAck.class::isInstance)
                 .ifPresent(kept -> AckSets.positionsOf(kept).forEach(groups::committed));
@@ -141,41 +138,48 @@ final class LogSummary {
                 .filter(LoggedTransaction::isOpen)
                 .toList();
         for (LoggedTransaction transaction : open) {
+            transaction.pending().forEach(hazards::beforeRepair);
             if (!held.cumulativeHolder().equals(Optional.of(transaction.id()))
                     && openCumulative.remove(transaction.id())) {
                 transaction.dropCumulative();
                 hasUndone = true;
             }
-            hasUndone |= transaction.dropUnlessHeld(held.of(transaction.id()));
+            hasUndone |= transaction.keepHeld(held.of(transaction.id()));
             leaveIfEnded(transaction);
         }
     }
 
     private void leaveIfEnded(LoggedTransaction transaction) {
         if (!transaction.isOpen()) {
-            groups.leave(transaction.id()).map(this::withoutAbortedParts).ifPresent(this::writeEnded);
+            groups.leave(transaction.id()).ifPresent(this::writeEnded);
         }
     }
 
-    /** Keeps one because of which another may have been refused. */
-    private List<LoggedTransaction> withoutAbortedParts(List<LoggedTransaction> group) {
-        if (heldWhole.isEmpty()) {
+    /** Keeps those because of which a remaining acknowledgement may have been refused. */
+    private static List<LoggedTransaction> withoutAborted(List<LoggedTransaction> group) {
+        if (group.stream().noneMatch(LoggedTransaction::isOnlyAborted)) {
             return group;
         }
-        Set<LoggedTransaction> holders =
-                group.stream().flatMap(LoggedTransaction::holders).collect(Collectors.toSet());
-        return group.stream()
-                .filter(member -> holders.contains(member) || !member.isAbortedWithPartOf(heldWhole))
-                .toList();
+        Set<LoggedTransaction> kept = new HashSet<>();
+        Queue<LoggedTransaction> needed = new ArrayDeque<>(group);
+        needed.removeIf(LoggedTransaction::isOnlyAborted);
+        while (!needed.isEmpty()) {
+            LoggedTransaction next = needed.remove();
+            if (kept.add(next)) {
+                needed.addAll(next.holders());
+            }
+        }
+        return List.copyOf(kept);
     }
 
     private void writeEnded(List<LoggedTransaction> group) {
         if (group.stream().allMatch(ended -> ended.highestAffected().compareTo(durable) <= 0)) {
             return;
         }
-        List<PendingAckRecord> all = inLogOrder(group);
+        hasUnrepeatable |= group.stream().anyMatch(LoggedTransaction::isUnrepeatable);
+        List<PendingAckRecord> all = inLogOrder(withoutAborted(group));
         if (!isIndependent(group, all)) {
-            repeat(group, all);
+            repeat(all);
             return;
         }
         List<List<AckedPosition>> acks = all.stream()
@@ -195,37 +199,28 @@ final class LogSummary {
     }
 
     private void writeOpen(List<LoggedTransaction> group) {
-        List<PendingAckRecord> all = inLogOrder(group);
+        group.stream().flatMap(LoggedTransaction::pending).forEach(hazards::open);
+        hasUnrepeatable |= group.stream().anyMatch(LoggedTransaction::isUnrepeatable);
+        List<PendingAckRecord> all = inLogOrder(withoutAborted(group));
         if (!isIndependent(group, all)) {
-            repeat(group, all);
+            repeat(all);
         } else if (!CheckpointEntries.isOwn(group.get(0).id())) {
             // Otherwise it is left from an interrupted checkpoint, and the log also has the original.
-            all.forEach(record -> checkpoint.add(List.of(record)));
+            all.forEach(record -> repeat(List.of(record)));
         }
     }
 
-    private void repeat(List<LoggedTransaction> group, List<PendingAckRecord> all) {
-        dependsOnAbortedList |= group.stream().anyMatch(LoggedTransaction::dependsOnAbortedList);
-        group.forEach(member -> releasableBatches.addAll(member.abortedWithoutBatchSize()));
-        endsCumulative |= all.stream().anyMatch(LogSummary::isCumulativeEnd);
-        all.stream()
-                .filter(IndividualAck.class::isInstance)
-                .flatMap(ack -> AckSets.positionsOf(ack).stream())
-                .filter(position -> !position.isWholeEntry())
-                .forEach(part -> contestedBatches.add(part.position()));
+    private void repeat(List<PendingAckRecord> all) {
+        all.forEach(hazards::written);
         checkpoint.add(all);
     }
 
     private static boolean isIndependent(List<LoggedTransaction> group, List<PendingAckRecord> records) {
         return group.size() == 1
                 && records.stream()
-                        .noneMatch(record ->
-                                record instanceof CumulativeAck || record instanceof Abort || isCumulativeEnd(record));
-    }
-
-    private static boolean isCumulativeEnd(PendingAckRecord record) {
-        return record instanceof Commit commit && commit.ackType() == AckType.CUMULATIVE
-                || record instanceof Abort abort && abort.ackType() == AckType.CUMULATIVE;
+                        .noneMatch(record -> record instanceof CumulativeAck
+                                || record instanceof Abort
+                                || ReplayHazards.isCumulativeEnd(record));
     }
 
     private static List<PendingAckRecord> inLogOrder(List<LoggedTransaction> group) {
@@ -237,24 +232,19 @@ final class LogSummary {
     }
 
     /**
-     * Returns the entries of the checkpoint. Call this once, after the last entry. Empty if a crash before the trim
-     * could do harm: Pulsar's replay applies any cumulative end to the open acknowledgement, throws at a part of
-     * an entry that is held whole, and {@linkplain LoggedTransaction#dependsOnAbortedList can undo a refusal}.
+     * Whether old entries before the checkpoint could change the result of a replay. Later entries do not clear this.
+     * Pulsar logs an acknowledgement before it checks it, and may decide a conflict differently the second time. A split
+     * transaction could stay without its commit.
      */
+    boolean isUnrepeatable() {
+        return hasUnrepeatable || groups.hasUnstableConflict() || checkpoint.splitsTransaction();
+    }
+
+    /** Returns the entries of the checkpoint, or none if it could do harm. Call this once, after the last entry. */
     Optional<List<byte[]>> finish() {
-        List<List<LoggedTransaction>> open = groups.openGroups();
-        open.stream().map(this::withoutAbortedParts).forEach(this::writeOpen);
-        List<AckedPosition> pending = open.stream()
-                .flatMap(List::stream)
-                .flatMap(LoggedTransaction::pendingPositions)
-                .toList();
-        boolean holdsContestedBatch =
-                pending.stream().anyMatch(held -> held.isWholeEntry() && contestedBatches.contains(held.position()));
-        boolean holdsReleasableBatch = pending.stream().anyMatch(held -> releasableBatches.contains(held.position()));
-        // After a seek, the old entries lose messages in any case.
-        return (dependsOnAbortedList || holdsReleasableBatch) && !hasUndone
-                        || holdsContestedBatch
-                        || endsCumulative && !openCumulative.isEmpty()
+        groups.openGroups().forEach(this::writeOpen);
+        // The repair of a seek takes the outcome of conflicts from the cursor and the handle.
+        return hazards.mustWait() || isUnrepeatable() && !hasUndone
                 ? Optional.empty()
                 : Optional.of(checkpoint.finish());
     }

@@ -32,12 +32,11 @@ final class LoggedTransaction {
 
     private TopicPosition highestAffected = TopicPosition.EARLIEST;
 
-    /** Those for which the broker may have refused an acknowledgement of this one. */
     private final Set<LoggedTransaction> holders = new HashSet<>();
 
-    private final List<TopicPosition> abortedWithoutBatchSize = new ArrayList<>();
+    private boolean hasAbortedPart;
     private boolean isAborted;
-    private boolean hasAbortedList;
+    private boolean mayBeRefused;
 
     LoggedTransaction(TxnId id) {
         this.id = id;
@@ -61,44 +60,49 @@ final class LoggedTransaction {
         return Stream.concat(records.stream(), pending.stream());
     }
 
-    Stream<AckedPosition> pendingPositions() {
-        return pending.stream().flatMap(ack -> AckSets.positionsOf(ack.record()).stream());
+    Stream<PendingAckRecord> pending() {
+        return pending.stream().map(Numbered::record);
     }
 
+    /** @param earlier may be this one */
     void conflictsWith(LoggedTransaction earlier) {
         if (earlier.isOpen()) {
-            holders.add(earlier);
+            mayBeRefused = true;
+            if (earlier != this) {
+                holders.add(earlier);
+            }
         }
     }
 
+    void conflictsWithCommit() {
+        mayBeRefused = true;
+    }
+
     /**
-     * Whether a second replay could accept what the first has refused. It drops an aborted list if a later transaction
-     * has taken one of its messages, and the others are then free.
+     * Whether a second replay could accept an acknowledgement that was refused and is not aborted, or release the parts
+     * that other transactions hold of a batch.
      */
-    boolean dependsOnAbortedList() {
-        return (isOpen() || !isAborted) && holders.stream().anyMatch(holder -> holder.hasAbortedList);
+    boolean isUnrepeatable() {
+        return mayBeRefused && (isOpen() || !isAborted) || hasAbortedPart;
     }
 
-    List<TopicPosition> abortedWithoutBatchSize() {
-        return abortedWithoutBatchSize;
+    /** Those for which the broker may have refused one of the remaining acknowledgements. */
+    Set<LoggedTransaction> holders() {
+        return holders;
     }
 
-    Stream<LoggedTransaction> holders() {
-        return holders.stream();
+    /** Call this when the cursor or the handle has confirmed all remaining acknowledgements. */
+    void forgetHolders() {
+        holders.clear();
     }
 
-    /** Only for one that has nothing but individual acknowledgements and their abort. */
-    boolean isAbortedWithPartOf(Set<TopicPosition> entries) {
+    /** Whether it has nothing but individual acknowledgements and their abort. */
+    boolean isOnlyAborted() {
         return !isOpen()
                 && records()
                         .map(Numbered::record)
                         .allMatch(record ->
-                                record instanceof IndividualAck || record.equals(new Abort(id, AckType.INDIVIDUAL)))
-                && records()
-                        .map(Numbered::record)
-                        .filter(IndividualAck.class::isInstance)
-                        .flatMap(ack -> AckSets.positionsOf(ack).stream())
-                        .anyMatch(part -> !part.isWholeEntry() && entries.contains(part.position()));
+                                record instanceof IndividualAck || record.equals(new Abort(id, AckType.INDIVIDUAL)));
     }
 
     void acknowledge(Numbered ack) {
@@ -117,20 +121,26 @@ final class LoggedTransaction {
         isAborted = false;
     }
 
-    /** Without a batch size, the handle cannot release a part of a batch, and goes on refusing others because of it. */
     void abort(Numbered abort, AckType type) {
         for (Numbered ack : take(type)) {
             records.add(ack);
             if (ack.record() instanceof IndividualAck individual) {
-                hasAbortedList |= !AckSets.isSingleMessage(individual.positions());
-                individual.positions().stream().filter(AckSets::lacksBatchSize).forEach(part -> {
-                    affects(part);
-                    abortedWithoutBatchSize.add(part.position());
-                });
+
+                individual.positions().stream()
+                        .filter(position -> !position.isWholeEntry())
+                        .forEach(this::abortPart);
             }
         }
         records.add(abort);
         isAborted = true;
+    }
+
+    /** Without a batch size, the handle cannot release a part of a batch, and goes on refusing others because of it. */
+    private void abortPart(AckedPosition part) {
+        hasAbortedPart = true;
+        if (AckSets.lacksBatchSize(part)) {
+            affects(part);
+        }
     }
 
     private void affects(AckedPosition position) {
@@ -142,15 +152,32 @@ final class LoggedTransaction {
         take(AckType.CUMULATIVE);
     }
 
-    /** Returns whether there was an individual acknowledgement with a message that is not among these. */
-    boolean dropUnlessHeld(List<AckedPosition> positions) {
+    /**
+     * Keeps the individual acknowledgements that the handle holds, so that a replay accepts them without the records of
+     * other transactions: one position per record, and for an entry with a repeated message all that is held of it.
+     *
+     * @return whether there were others
+     */
+    boolean keepHeld(List<AckedPosition> positions) {
         Map<TopicPosition, AckedPosition> held =
                 positions.stream().collect(Collectors.toMap(AckedPosition::position, Function.identity()));
         Predicate<AckedPosition> isHeld = position -> Optional.ofNullable(held.get(position.position()))
                 .filter(all -> AckSets.covers(all, position))
                 .isPresent();
-        return pending.removeIf(next -> next.record() instanceof IndividualAck ack
+        boolean hadOthers = pending.removeIf(next -> next.record() instanceof IndividualAck ack
                 && !ack.positions().stream().allMatch(isHeld));
+        List<Numbered> acks = take(AckType.INDIVIDUAL);
+        held.keySet()
+                .retainAll(AckSets.repeatedEntries(
+                        acks.stream().flatMap(ack -> AckSets.positionsOf(ack.record()).stream())));
+        for (Numbered ack : acks) {
+            for (AckedPosition position : AckSets.positionsOf(ack.record())) {
+                AckedPosition kept = held.getOrDefault(position.position(), position);
+                pending.add(new Numbered(ack.number(), new IndividualAck(id, List.of(kept))));
+            }
+        }
+        forgetHolders();
+        return hadOthers;
     }
 
     private List<Numbered> take(AckType type) {

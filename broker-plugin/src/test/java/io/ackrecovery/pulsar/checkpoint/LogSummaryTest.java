@@ -10,21 +10,23 @@ import static io.ackrecovery.pulsar.checkpoint.TestRecords.own;
 import static io.ackrecovery.pulsar.checkpoint.TestRecords.part;
 import static io.ackrecovery.pulsar.checkpoint.TestRecords.txn;
 import static io.ackrecovery.pulsar.checkpoint.TestRecords.upTo;
+import static io.ackrecovery.pulsar.checkpoint.TestSummaries.addAfterSeek;
+import static io.ackrecovery.pulsar.checkpoint.TestSummaries.addAll;
+import static io.ackrecovery.pulsar.checkpoint.TestSummaries.seekFilter;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Named.named;
 
-import io.ackrecovery.log.LogEntry;
-import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.pulsar.checkpoint.LogSummary.SeekFilter;
-import io.ackrecovery.store.record.AckedPosition;
 import io.ackrecovery.store.record.MalformedRecord;
 import io.ackrecovery.store.record.PendingAckRecord;
-import io.ackrecovery.store.record.PendingAckRecordFormat;
-import io.ackrecovery.store.record.TopicPosition;
 import io.ackrecovery.store.record.TxnId;
 import java.util.BitSet;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class LogSummaryTest {
     private static final TxnId A = txn(1);
@@ -43,11 +45,11 @@ class LogSummaryTest {
 
     @Test
     void partsOfBatchesKeepTheirCommitAndTheirBatchSize() throws Exception {
-        add(part(A, 1, 0, 0b1100), commit(A), part(B, 1, 4, 0b1011), commit(B));
+        add(part(A, 1, 0, 0b1100), commit(A), part(B, 2, 4, 0b1011), commit(B));
 
         assertThat(checkpoint())
                 .containsExactly(
-                        part(own(1), 1, 0, 0b1100), commit(own(1)), part(own(2), 1, 4, 0b1011), commit(own(2)), END);
+                        part(own(1), 1, 0, 0b1100), commit(own(1)), part(own(2), 2, 4, 0b1011), commit(own(2)), END);
     }
 
     @Test
@@ -59,38 +61,37 @@ class LogSummaryTest {
     }
 
     @Test
-    void theReasonForARefusalStays() throws Exception {
-        add(ack(A, 1), ack(B, 1), abort(A), commit(B));
+    void aRefusedTransactionThatAbortsIsLeftOut() throws Exception {
+        add(ack(A, 1), ack(B, 1), abort(B), commit(A));
 
-        assertThat(checkpoint()).containsExactly(ack(A, 1), ack(B, 1), abort(A), commit(B), END);
+        assertThat(checkpoint()).containsExactly(ack(A, 1), commit(A), END);
     }
 
     @Test
-    void anAbortThatReleasesNothingStays() throws Exception {
-        add(part(A, 1, 0, 0b10), abort(A), part(B, 2, 2, 0b10), abort(B));
+    void anAbortedPartCanBeCommittedByTheNextTransaction() throws Exception {
+        add(part(A, 1, 2, 0b10), abort(A), part(B, 1, 2, 0b10), commit(B));
 
-        assertThat(checkpoint()).containsExactly(part(A, 1, 0, 0b10), abort(A), END);
+        assertThat(checkpoint()).containsExactly(part(own(1), 1, 2, 0b10), commit(own(1)), END);
     }
 
-    @Test
-    void aRefusalBecauseOfAnAbortedListIsNotRepeated() throws Exception {
-        add(ack(A, 1, 2), ack(B, 1), abort(A), commit(B), ack(C, 2), commit(C));
+    @ParameterizedTest
+    @MethodSource
+    void aLogThatASecondReplayCouldChangeGetsNoCheckpoint(List<PendingAckRecord> log) throws Exception {
+        addAll(summary, log);
 
         assertThat(summary.finish()).isEmpty();
     }
 
-    @Test
-    void partsWithoutABatchSizeKeepTheirOrder() throws Exception {
-        add(part(A, 1, 0, 0b110), part(B, 1, 0, 0b101), abort(B), abort(A));
-
-        assertThat(checkpoint()).containsExactly(part(A, 1, 0, 0b110), part(B, 1, 0, 0b101), abort(B), abort(A), END);
-    }
-
-    @Test
-    void aRepeatedMessageStaysBeforeThePartThatCompletesItsBatch() throws Exception {
-        add(part(A, 1, 2, 0b01), commit(A), part(B, 1, 2, 0b01), part(C, 1, 2, 0b10), commit(C));
-
-        assertThat(checkpoint()).endsWith(part(B, 1, 2, 0b01), part(C, 1, 2, 0b10), commit(C), END);
+    static Stream<Named<List<PendingAckRecord>>> aLogThatASecondReplayCouldChangeGetsNoCheckpoint() {
+        return Stream.of(
+                named("commit after a refusal", List.of(ack(A, 1), ack(B, 1), abort(A), commit(B))),
+                named("open after a refusal", List.of(ack(A, 1), commit(A), ack(B, 1))),
+                named("refused by itself", List.of(ack(A, 1, 2), ack(A, 1))),
+                named("refused part", List.of(part(A, 1, 2, 0b10), part(B, 1, 2, 0b10), abort(B))),
+                named("abort without a batch size", List.of(part(A, 1, 0, 0b10), abort(A))),
+                named("two batch sizes", List.of(part(A, 1, 0, 0b10), part(B, 1, 2, 0b01))),
+                named("two cumulative", List.of(upTo(A, 5), upTo(B, 9), commitUpTo(A))),
+                named("both types", List.of(upTo(A, 5), commitUpTo(A), ack(B, 9))));
     }
 
     @Test
@@ -104,7 +105,7 @@ class LogSummaryTest {
 
     @Test
     void aCumulativeAcknowledgementKeepsItsKind() throws Exception {
-        add(upTo(A, 5), upTo(B, 9), commitUpTo(A));
+        add(upTo(A, 5), commitUpTo(A));
 
         assertThat(checkpoint()).containsExactly(upTo(A, 5), commitUpTo(A), END);
     }
@@ -117,26 +118,21 @@ class LogSummaryTest {
     }
 
     @Test
-    void aPartOfABatchIsNotRepeatedWhileTheWholeBatchIsHeld() throws Exception {
-        add(part(A, 1, 2, 0b10), ack(B, 1), abort(A), ack(B, 1));
+    void aRepairLeavesOutAnAbortedListThatOnlyAnUndoneCommitHasKeptOut() throws Exception {
+        StockHandle handle = seekToStartAfter(ack(A, 1), commit(A), ack(B, 1, 2), ack(C, 2), abort(B));
 
-        assertThat(summary.finish()).isEmpty();
+        summary.dropRefused(handle);
+
+        assertThat(checkpoint()).containsExactly(ack(C, 2), END);
     }
 
     @Test
-    void anAbortedPartOfAHeldBatchDoesNotPreventARepair() throws Exception {
-        summary.dropAbortedPartsOf(Stream.of(new AckedPosition(1, 1)));
-        add(part(A, 1, 0, 0b10), abort(A), ack(B, 1));
+    void aRepairKeepsTheReasonForARefusalThatWasCommittedAfterTheSeek() throws Exception {
+        seekToStartAfter(ack(C, 3), commit(C), ack(A, 1), ack(B, 1), abort(A));
 
-        assertThat(checkpoint()).containsExactly(ack(B, 1), END);
-    }
+        addAfterSeek(summary, commit(B));
 
-    @Test
-    void anAbortedPartThatHasKeptOutAnotherStillPreventsARepair() throws Exception {
-        summary.dropAbortedPartsOf(Stream.of(new AckedPosition(1, 1)));
-        add(part(A, 1, 2, 0b10), ack(B, 1, 2), abort(A), commit(B), ack(C, 1));
-
-        assertThat(summary.finish()).isEmpty();
+        assertThat(checkpoint()).containsExactly(ack(A, 1), ack(B, 1), abort(A), commit(B), END);
     }
 
     @Test
@@ -144,7 +140,7 @@ class LogSummaryTest {
         FakeCursor cursor = new FakeCursor();
         cursor.markDelete = 3;
         SubscriptionCursor subscription = new SubscriptionCursor(cursor.cursor());
-        summary = summary(-1, (at, ack) -> subscription.remaining(ack, subscription.upToFirstGap()));
+        summary = summary(-1, seekFilter(subscription));
 
         add(ack(A, 2, 4), part(A, 5, 2, 0b10), commit(A), upTo(B, 8), commitUpTo(B), ack(C, 9));
 
@@ -154,19 +150,25 @@ class LogSummaryTest {
     }
 
     @Test
-    void aLargeTransactionSpansSmallEntriesWithOneCommit() throws Exception {
-        for (int message = 0; message < 2_000; message++) {
-            BitSet others = new BitSet();
-            others.set(0, 2_000);
-            others.clear(message);
-            add(part(A, 1, 2_000, others.toLongArray()));
-        }
-        add(commit(A));
+    void aLargeTransactionStaysInOneEntry() throws Exception {
+        add(eachMessageOfABatch(1_000));
 
         List<byte[]> entries = summary.finish().orElseThrow();
 
-        assertThat(entries).hasSizeGreaterThan(4).allMatch(entry -> entry.length < CheckpointEntries.ENTRY_BYTES + 20);
-        assertThat(decode(entries)).hasSize(2_002).endsWith(commit(own(1)), END);
+        assertThat(decode(entries.subList(0, 1))).hasSize(1_001).endsWith(commit(own(1)));
+    }
+
+    @Test
+    void onlyARepairSplitsATransactionThatExceedsAnEntry() throws Exception {
+        add(eachMessageOfABatch(3_000));
+        assertThat(summary.finish()).isEmpty();
+
+        seekToStartAfter(ack(B, 2), commit(B));
+        addAfterSeek(summary, eachMessageOfABatch(3_000));
+        List<byte[]> entries = summary.finish().orElseThrow();
+
+        assertThat(entries).allMatch(entry -> entry.length < CheckpointEntries.ENTRY_BYTES + 20);
+        assertThat(decode(entries)).hasSize(3_002).endsWith(commit(own(1)), END);
     }
 
     @Test
@@ -185,7 +187,29 @@ class LogSummaryTest {
     }
 
     private static LogSummary summary(long durable, SeekFilter seek) {
-        return new LogSummary(new TopicPosition(1, durable), new TopicPosition(1, 1_000_000), seek, 1 << 20);
+        return TestSummaries.summary(durable, seek, 1 << 20);
+    }
+
+    private StockHandle seekToStartAfter(PendingAckRecord... records) throws Exception {
+        FakeCursor cursor = new FakeCursor();
+        StockHandle handle = new StockHandle(cursor);
+        handle.replay(List.of(records));
+        cursor.seek(0);
+        summary = summary(-1, seekFilter(new SubscriptionCursor(cursor.cursor())));
+        add(records);
+        return handle;
+    }
+
+    private static PendingAckRecord[] eachMessageOfABatch(int size) {
+        PendingAckRecord[] records = new PendingAckRecord[size + 1];
+        for (int message = 0; message < size; message++) {
+            BitSet others = new BitSet();
+            others.set(0, size);
+            others.clear(message);
+            records[message] = part(A, 1, size, others.toLongArray());
+        }
+        records[size] = commit(A);
+        return records;
     }
 
     private void commitEach(int from, int to) throws MalformedRecord {
@@ -195,9 +219,7 @@ class LogSummaryTest {
     }
 
     private void add(PendingAckRecord... records) throws MalformedRecord {
-        for (PendingAckRecord record : records) {
-            summary.add(new LogEntry(new LogPosition(7, 0), PendingAckRecordFormat.encode(record)));
-        }
+        addAll(summary, List.of(records));
     }
 
     private List<PendingAckRecord> checkpoint() throws MalformedRecord {

@@ -88,7 +88,7 @@ class CheckpointEquivalenceIT {
         topic = (PersistentTopic)
                 broker.getBrokerService().getOrCreateTopic(TOPIC).get(30, TimeUnit.SECONDS);
         entries = SubscriptionLogs.addAll(
-                topic.getManagedLedger(), Stream.generate(() -> new byte[1]).limit(300));
+                topic.getManagedLedger(), Stream.generate(() -> new byte[1]).limit(4_000));
     }
 
     @AfterAll
@@ -126,6 +126,26 @@ class CheckpointEquivalenceIT {
         });
     }
 
+    /** Once the whole batch is held, Pulsar no longer sees the conflict. The commit would then lose a message. */
+    @Test
+    void aRefusedPartStaysRefusedAfterACrashBeforeTheTrim() throws Exception {
+        TxnId holder = new TxnId(0, 1);
+        TxnId refused = new TxnId(0, 2);
+        List<byte[]> log = Stream.of(
+                        ack(holder, 1, 0b110),
+                        ack(refused, 1, 0b110),
+                        new Commit(refused, AckType.INDIVIDUAL),
+                        ack(holder, 1, 0b001))
+                .map(PendingAckRecordFormat::encode)
+                .toList();
+        BrokerCluster.use(broker, new ActorPendingAckStoreProvider());
+        List<byte[]> crashed = concat(log, checkpoint(0, log).checkpoint());
+
+        BrokerCluster.use(broker, new MLPendingAckStoreProvider());
+
+        assertThat(replay(subscribe(crashed))).isEqualTo(replay(subscribe(log)));
+    }
+
     /** Its open transactions come first, and all of its commits have the same id. */
     @Test
     void aCheckpointOfTheFirstFormatOpensWhole() throws Exception {
@@ -160,8 +180,8 @@ class CheckpointEquivalenceIT {
 
     /** The fewer entries a log acknowledges, the more conflicts it has. */
     private static Written checkpoint(long seed) throws Exception {
-        RandomRecords records = new RandomRecords(seed, entries.subList(0, seed % 2 == 0 ? 80 : entries.size()));
-        return checkpoint(seed, records.withFreshIds(seed % 3 == 0));
+        RandomRecords records = new RandomRecords(seed, entries.subList(0, seed % 2 == 0 ? 1_000 : entries.size()));
+        return checkpoint(seed, records.withFreshIds(seed % 10 == 0));
     }
 
     private static Written checkpoint(long seed, List<byte[]> records) throws Exception {

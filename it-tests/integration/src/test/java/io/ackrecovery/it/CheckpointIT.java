@@ -218,7 +218,7 @@ class CheckpointIT {
     }
 
     /**
-     * Message 0 stays unacknowledged. Message 1 is held by a transaction that aborts, and a refused one commits. Of the others, most are committed, some aborted, some held by
+     * Message 0 stays unacknowledged. Message 1 is held by a transaction that aborts, as does a refused one. Of the others, most are committed, some aborted, some held by
      * open transactions, and some acknowledged without a transaction. Of the aborted ones, some are committed when they are delivered again.
      */
     private static void acknowledge(
@@ -228,8 +228,12 @@ class CheckpointIT {
         Transaction refused = client.begin();
         MessageId contested = messages.get(1).getMessageId();
         consumer.acknowledgeAsync(contested, holder).get(15, TimeUnit.SECONDS);
-        assertThatThrownBy(() -> consumer.acknowledgeAsync(contested, refused).get(15, TimeUnit.SECONDS))
-                .hasMessageContaining("pending ack");
+        // A conflict in a batch would prevent the checkpoint.
+        if (!topic.batches) {
+            assertThatThrownBy(
+                            () -> consumer.acknowledgeAsync(contested, refused).get(15, TimeUnit.SECONDS))
+                    .hasMessageContaining("pending ack");
+        }
         List<CompletableFuture<?>> ending = new ArrayList<>();
         int aborted = 0;
         for (int i = 2; i < MESSAGES; i++) {
@@ -260,8 +264,7 @@ class CheckpointIT {
             }
         }
         TransactionClient.abort(holder);
-        // The client's own commit would fail.
-        client.end(refused.getTxnID(), true);
+        client.end(refused.getTxnID(), false);
     }
 
     /** Message by message through the first batch, so that the mark-delete position advances only at its end. */

@@ -66,13 +66,17 @@ class AcknowledgementsIT {
         assertThat(orders.delivered()).isEqualTo(numbers(600, 620));
     }
 
+    /** The second transaction does not fit into an entry of a checkpoint. */
     @Test
     void aLogWithHugeAckSetsStaysUsable() throws Exception {
         DirectSubscription orders = new DirectSubscription(broker, "huge-batch", 8_000, 8_000);
         ManagedCursor log = openLog(orders);
         Position start = log.getMarkDeletedPosition();
-        orders.commit(orders.acknowledgeEach(2, 8_000));
+        orders.commit(orders.acknowledgeEach(2, 600));
         Pause.until(() -> !log.getMarkDeletedPosition().equals(start));
+        orders.commit(orders.acknowledgeEach(600, 8_000));
+        // The longer log has its turn first.
+        checkpoint(new DirectSubscription(broker, "after-huge-batch", 1, 1));
 
         orders.commit(orders.acknowledgeEach(1, 2));
         orders.reload();
@@ -200,7 +204,8 @@ class AcknowledgementsIT {
         DirectSubscription orders = new DirectSubscription(broker, "long-history", 13_000, 500);
         DirectSubscription other = new DirectSubscription(broker, "short-history", 1, 1);
         ManagedLedger log = openLog(orders).getManagedLedger();
-        orders.commit(orders.acknowledgeEach(1, 10_000));
+        orders.commit(orders.acknowledgeEach(1, 5_000));
+        orders.commit(orders.acknowledgeEach(5_000, 10_000));
         for (int first = 10_000; first < 13_000; first += 500) {
             // The longer log would have had its turn first.
             checkpoint(other);
@@ -256,6 +261,23 @@ class AcknowledgementsIT {
         orders.reload();
 
         assertThat(orders.delivered()).isEqualTo(numbers(0, 4));
+    }
+
+    @Test
+    void aListThatWasRefusedAndAbortedBeforeASeekKeepsOutNoOther() throws Exception {
+        DirectSubscription orders = new DirectSubscription(broker, "aborted-before-seek", 4, 1);
+        orders.commit(orders.acknowledgeEach(1, 2));
+        TxnID refused = orders.begin();
+        assertThatThrownBy(() -> await(orders.request(refused, 1, 3)))
+                .hasCauseInstanceOf(TransactionConflictException.class);
+        TxnID holder = orders.acknowledgeEach(2, 3);
+        orders.abort(refused);
+
+        await(orders.subscription().resetCursor(orders.entry(0)));
+        orders.reload();
+        orders.commit(holder);
+
+        assertThat(orders.delivered()).containsExactly(0, 1, 3);
     }
 
     @Test

@@ -1,0 +1,73 @@
+package io.ackrecovery.pulsar.checkpoint;
+
+import static java.util.function.Predicate.not;
+
+import io.ackrecovery.store.record.AckType;
+import io.ackrecovery.store.record.AckedPosition;
+import io.ackrecovery.store.record.PendingAckRecord;
+import io.ackrecovery.store.record.PendingAckRecord.Abort;
+import io.ackrecovery.store.record.PendingAckRecord.Commit;
+import io.ackrecovery.store.record.PendingAckRecord.CumulativeAck;
+import io.ackrecovery.store.record.PendingAckRecord.IndividualAck;
+import io.ackrecovery.store.record.TopicPosition;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Finds the open transactions for which a checkpoint has to wait. After a crash before the trim, a replay of the old
+ * entries holds their acknowledgements, also refused ones, when it reaches the checkpoint. Pulsar then applies any
+ * cumulative end to the open acknowledgement, and throws at a part of an entry that is held whole. Not thread-safe.
+ */
+final class ReplayHazards {
+    private final Set<TopicPosition> writtenInParts = new HashSet<>();
+    private final Set<TopicPosition> openWhole = new HashSet<>();
+    private final Set<TopicPosition> listedInParts = new HashSet<>();
+    private final Set<TopicPosition> requestedWhole = new HashSet<>();
+    private boolean endsCumulative;
+    private boolean hasOpenCumulative;
+
+    /** Takes a record that the checkpoint repeats. */
+    void written(PendingAckRecord record) {
+        endsCumulative |= isCumulativeEnd(record);
+        entries(record, not(AckedPosition::isWholeEntry)).forEach(writtenInParts::add);
+    }
+
+    /** Takes an acknowledgement that stays open in the checkpoint. */
+    void open(PendingAckRecord ack) {
+        hasOpenCumulative |= ack instanceof CumulativeAck;
+        entries(ack, AckedPosition::isWholeEntry).forEach(openWhole::add);
+    }
+
+    /**
+     * Takes an open acknowledgement that a repair may leave out or split. If a replay drops the old list, it can accept
+     * a whole entry that was refused because of a part in that list.
+     */
+    void beforeRepair(PendingAckRecord ack) {
+        hasOpenCumulative |= ack instanceof CumulativeAck;
+        entries(ack, AckedPosition::isWholeEntry).forEach(requestedWhole::add);
+        if (AckSets.positionsOf(ack).size() > 1) {
+            entries(ack, not(AckedPosition::isWholeEntry)).forEach(listedInParts::add);
+        }
+    }
+
+    boolean mustWait() {
+        return endsCumulative && hasOpenCumulative || writtenInParts.stream().anyMatch(this::mayBeHeldWhole);
+    }
+
+    private boolean mayBeHeldWhole(TopicPosition entry) {
+        return openWhole.contains(entry) || requestedWhole.contains(entry) && listedInParts.contains(entry);
+    }
+
+    private static Stream<TopicPosition> entries(PendingAckRecord record, Predicate<AckedPosition> which) {
+        return record instanceof IndividualAck ack
+                ? ack.positions().stream().filter(which).map(AckedPosition::position)
+                : Stream.empty();
+    }
+
+    static boolean isCumulativeEnd(PendingAckRecord record) {
+        return record instanceof Commit commit && commit.ackType() == AckType.CUMULATIVE
+                || record instanceof Abort abort && abort.ackType() == AckType.CUMULATIVE;
+    }
+}

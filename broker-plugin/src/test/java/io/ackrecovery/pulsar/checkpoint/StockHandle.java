@@ -1,0 +1,176 @@
+package io.ackrecovery.pulsar.checkpoint;
+
+import com.google.common.collect.Maps;
+import io.ackrecovery.pulsar.compat.StockInternals;
+import io.ackrecovery.pulsar.logs.TxnIds;
+import io.ackrecovery.store.record.AckedPosition;
+import io.ackrecovery.store.record.PendingAckRecord;
+import io.ackrecovery.store.record.PendingAckRecordFormat;
+import io.ackrecovery.store.record.TxnId;
+import java.lang.reflect.Field;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.bookkeeper.mledger.ManagedCursor;
+import org.apache.bookkeeper.mledger.Position;
+import org.apache.bookkeeper.mledger.impl.AckSetStateUtil;
+import org.apache.commons.lang3.reflect.FieldUtils;
+import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
+import org.apache.pulsar.broker.transaction.pendingack.impl.MLPendingAckReplyCallBack;
+import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl;
+import org.apache.pulsar.broker.transaction.pendingack.proto.PendingAckMetadataEntry;
+import org.apache.pulsar.common.api.proto.CommandAck.AckType;
+import org.objenesis.ObjenesisHelper;
+
+/** Pulsar's own handle and replay callback on a {@link FakeCursor}. Skips their constructors, which need a broker. */
+final class StockHandle implements HeldAcks {
+    private static final Field SUBSCRIPTION =
+            FieldUtils.getDeclaredField(PendingAckHandleImpl.class, "persistentSubscription", true);
+
+    private final PendingAckHandleImpl handle = ObjenesisHelper.newInstance(PendingAckHandleImpl.class);
+    private final FakeCursor cursor;
+    private final ManagedCursor managed;
+
+    StockHandle(FakeCursor cursor) throws IllegalAccessException {
+        this.cursor = cursor;
+        managed = cursor.cursor();
+        Subscription subscription = ObjenesisHelper.newInstance(Subscription.class);
+        subscription.owner = this;
+        SUBSCRIPTION.set(handle, subscription);
+    }
+
+    /** Returns false if Pulsar's replay throws, as it does at a part of an entry that is held whole. */
+    boolean replay(List<PendingAckRecord> records) {
+        MLPendingAckReplyCallBack callback = new MLPendingAckReplyCallBack(handle);
+        for (PendingAckRecord record : records) {
+            PendingAckMetadataEntry entry = new PendingAckMetadataEntry();
+            entry.parseFrom(PendingAckRecordFormat.encode(record));
+            try {
+                callback.handleMetadataEntry(entry);
+            } catch (IllegalStateException noAckSet) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** All that later requests depend on. */
+    List<Object> state() {
+        return List.of(
+                cursor.toString(), String.valueOf(StockInternals.cumulativeAck(handle)), Set.copyOf(pending()), held());
+    }
+
+    boolean isAcknowledged(AckedPosition message) {
+        return covers(new SubscriptionCursor(managed).acknowledged(message.position()).stream(), message);
+    }
+
+    /** Whether consumers do not get the message. */
+    boolean isWithheld(AckedPosition message) {
+        return isAcknowledged(message) || covers(pending().stream(), message);
+    }
+
+    /** The transactions whose commit would acknowledge the message. */
+    Set<TxnId> holders(AckedPosition message) {
+        return isAcknowledged(message)
+                ? Set.of()
+                : transactions().stream()
+                        .filter(id -> covers(of(id).stream(), message))
+                        .collect(Collectors.toSet());
+    }
+
+    private static boolean covers(Stream<AckedPosition> acks, AckedPosition message) {
+        return acks.anyMatch(ack -> ack.entryId() == message.entryId() && AckSets.covers(ack, message));
+    }
+
+    private List<AckedPosition> pending() {
+        return isEmpty()
+                ? List.of()
+                : handle.getIndividualAckPositions().values().stream()
+                        .filter(held -> !managed.isMessageDeleted(held.left))
+                        .map(held -> acked(held.left, held.right))
+                        .toList();
+    }
+
+    private Map<TxnId, Set<AckedPosition>> held() {
+        return Maps.toMap(transactions(), id -> Set.copyOf(of(id)));
+    }
+
+    private int batchSize(Position position) {
+        var pending = handle.getIndividualAckPositions().get(position);
+        return pending == null ? AckedPosition.NO_BATCH_SIZE : pending.right;
+    }
+
+    private static AckedPosition acked(Position position, int batchSize) {
+        long[] ackSet = AckSetStateUtil.getAckSetArrayOrNull(position);
+        return new AckedPosition(
+                1,
+                position.getEntryId(),
+                batchSize,
+                ackSet == null ? new long[0] : Arrays.copyOf(ackSet, Math.max(1, ackSet.length)));
+    }
+
+    @Override
+    public boolean isEmpty() {
+        return handle.getIndividualAckPositions() == null;
+    }
+
+    @Override
+    public Set<TxnId> transactions() {
+        return StockInternals.individualAcks(handle).keySet().stream()
+                .map(TxnIds::fromPulsar)
+                .collect(Collectors.toSet());
+    }
+
+    @Override
+    public boolean contains(TxnId transaction) {
+        return transactions().contains(transaction);
+    }
+
+    @Override
+    public List<AckedPosition> of(TxnId transaction) {
+        return StockInternals.individualAcks(handle)
+                .getOrDefault(TxnIds.toPulsar(transaction), Map.of())
+                .values()
+                .stream()
+                .map(position -> acked(position, batchSize(position)))
+                .toList();
+    }
+
+    @Override
+    public Optional<TxnId> cumulativeHolder() {
+        return Optional.ofNullable(StockInternals.cumulativeAck(handle)).map(held -> TxnIds.fromPulsar(held.getKey()));
+    }
+
+    @Override
+    public Optional<AckedPosition> highestOf(TxnId transaction) {
+        throw new UnsupportedOperationException("a summary does not ask");
+    }
+
+    private static final class Subscription extends PersistentSubscription {
+        private StockHandle owner;
+
+        Subscription() {
+            super(null, null, null, null);
+        }
+
+        @Override
+        public ManagedCursor getCursor() {
+            return owner.managed;
+        }
+
+        @Override
+        public void acknowledgeMessage(List<Position> positions, AckType type, Map<String, Long> properties) {
+            if (type == AckType.Cumulative) {
+                owner.cursor.deleteUpTo(positions.get(0).getEntryId());
+                return;
+            }
+            positions.forEach(position ->
+                    owner.cursor.delete(position.getEntryId(), AckSetStateUtil.getAckSetArrayOrNull(position)));
+            positions.stream().filter(owner.managed::isMessageDeleted).forEach(owner.handle::clearIndividualPosition);
+        }
+    }
+}
