@@ -12,6 +12,7 @@ import io.ackrecovery.differential.Operation.Kill;
 import io.ackrecovery.differential.Operation.Receive;
 import io.ackrecovery.differential.Operation.Seek;
 import io.ackrecovery.differential.Operation.TxnAck;
+import io.ackrecovery.differential.Operation.TxnAckUpTo;
 import io.ackrecovery.differential.Operation.Unload;
 import io.ackrecovery.differential.Verdict.BothRight;
 import io.ackrecovery.differential.Verdict.Failure;
@@ -120,6 +121,26 @@ class ComparisonTest {
                         new Receive()),
                 allBut(1),
                 allBut(0, 1));
+
+        assertThat(after.apply(new Operation.ReturnToStock())).isInstanceOf(KnownDefects.class);
+        assertFails(after.apply(new Unload()), Kind.WORSE_THAN_STOCK);
+    }
+
+    @Test
+    void aWidenedCommitExcusesALostHolderOnlyAfterTheReturnToStock() {
+        Answer done = Answer.DONE;
+        Answer refused = new Answer.Refused();
+        Function<Operation, Verdict> after = reload -> new Comparison(
+                        sequence(
+                                new TxnAckUpTo(1, 3),
+                                COMMIT,
+                                new TxnAckUpTo(2, 4),
+                                new TxnAckUpTo(3, 4),
+                                reload,
+                                new TxnAckUpTo(4, 4)),
+                        List.of(done, done, done, refused, done, refused),
+                        List.of(done, done, done, refused, done, done))
+                .verdict();
 
         assertThat(after.apply(new Operation.ReturnToStock())).isInstanceOf(KnownDefects.class);
         assertFails(after.apply(new Unload()), Kind.WORSE_THAN_STOCK);

@@ -86,7 +86,8 @@ final class Exposure {
         return toAny(defect -> !defect.involvesLog() && defect.causes(symptom))
                 .within(toAny(defect -> defect.involvesLog() && !defect.causes(symptom)))
                 .plus(contested)
-                .plus(symptom == WITHHELD ? repeatedAfterReturn() : Messages.NONE);
+                .plus(symptom == WITHHELD ? repeatedAfterReturn() : Messages.NONE)
+                .plus(symptom == Symptom.FORGOTTEN ? widenedAfterReturn() : Messages.NONE);
     }
 
     /**
@@ -99,6 +100,22 @@ final class Exposure {
                         .skip(commitsBeforeReturn)
                         .filter(request -> request.messages().intersects(earlier)))
                 .within(to(Defect.REPLAY_UNDOES_SEEK));
+    }
+
+    /**
+     * Both brokers are stock now, and their replays drop an open cumulative acknowledgement behind a widened commit. The
+     * reference still refuses others, only because it accepts a refused one that the plug-in has not logged.
+     */
+    private Messages widenedAfterReturn() {
+        return hasReturnedToStock
+                ? widenedCommits().within(model.pendingCumulatively()).within(refusedBeforeReturn)
+                : Messages.NONE;
+    }
+
+    /** What a replay of stock acknowledges beyond the cumulative commits. */
+    private Messages widenedCommits() {
+        Messages covered = messagesOf(committed.stream().filter(Request::cumulative));
+        return topic.wholeEntries(covered).minus(covered);
     }
 
     /** Call this before the model applies the operation. */
@@ -267,7 +284,10 @@ final class Exposure {
     private boolean meetsOtherAck(Request request) {
         if (request.cumulative()) {
             return request.messages().intersects(refusedCumulatively)
-                    || open.contains(request) && model.possiblyAcknowledged().containsAll(request.messages());
+                    || open.contains(request)
+                            && model.possiblyAcknowledged()
+                                    .plus(widenedCommits())
+                                    .containsAll(request.messages());
         }
         Messages others =
                 messagesOf(Stream.concat(open.stream(), committed.stream()).filter(other -> other != request));
