@@ -4,14 +4,10 @@ import io.ackrecovery.store.record.AckedPosition;
 import io.ackrecovery.store.record.PendingAckRecord;
 import io.ackrecovery.store.record.PendingAckRecord.CumulativeAck;
 import io.ackrecovery.store.record.PendingAckRecord.IndividualAck;
-import io.ackrecovery.store.record.TopicPosition;
 import java.util.BitSet;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.stream.Stream;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Operations on acknowledgements of the same entry. In an ack set, a bit is clear if its message is acknowledged. */
 final class AckSets {
@@ -37,17 +33,19 @@ final class AckSets {
                 && (overlap(one, other) || one.batchSize() != other.batchSize());
     }
 
-    /** The entries of which these acknowledge some message twice. */
-    static Set<TopicPosition> repeatedEntries(Stream<AckedPosition> positions) {
-        Set<TopicPosition> repeated = new HashSet<>();
-        Map<TopicPosition, AckedPosition> seen = new HashMap<>();
-        positions.forEach(position -> seen.merge(position.position(), position, (earlier, next) -> {
-            if (overlap(earlier, next)) {
-                repeated.add(next.position());
-            }
-            return earlier.and(next);
-        }));
-        return repeated;
+    /** Empty if no message is left. Without a batch size, an overlap stays: the handle does not look for it. */
+    static Optional<AckedPosition> without(AckedPosition position, @Nullable AckedPosition other) {
+        if (other == null) {
+            return Optional.of(position);
+        }
+        if (covers(other, position)) {
+            return Optional.empty();
+        }
+        BitSet left = new BitSet();
+        left.set(0, position.batchSize());
+        left.andNot(of(other));
+        left.or(of(position));
+        return Optional.of(left.isEmpty() ? position : with(position, left));
     }
 
     /** Whether the first acknowledges every message that the second does. */

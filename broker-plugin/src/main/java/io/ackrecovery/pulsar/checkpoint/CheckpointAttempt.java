@@ -116,7 +116,8 @@ final class CheckpointAttempt {
     }
 
     private SeekFilter filter() {
-        return seek.map(last -> new SeekFilter(last.logEnd(), ack -> subscription.remaining(ack, last.left())))
+        return seek.map(last ->
+                        new SeekFilter(last.logEnd(), ack -> subscription.remaining(ack, last.left()), last.commits()))
                 .orElse(SeekFilter.NONE);
     }
 

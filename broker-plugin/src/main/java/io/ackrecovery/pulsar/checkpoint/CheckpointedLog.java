@@ -76,19 +76,21 @@ public final class CheckpointedLog {
             return Stages.call(append);
         }
         Optional<AckedPosition> highest = held.highestOf(transaction);
-        return gate.append(
-                () -> {
-                    if (held.cumulativeHolder().isPresent()) {
-                        seeks.watchWholeEntriesOnly();
-                    } else {
-                        seeks.check();
-                    }
-                    return append.get();
-                },
-                () -> {
-                    overtaken.ended(transaction);
-                    highest.ifPresent(this::onCommitted);
-                });
+        return gate.append(() -> appendCommit(transaction, append), () -> {
+            overtaken.ended(transaction);
+            highest.ifPresent(this::onCommitted);
+        });
+    }
+
+    private CompletionStage<Void> appendCommit(TxnId transaction, Supplier<CompletionStage<Void>> append) {
+        if (held.cumulativeHolder().isPresent()) {
+            seeks.watchWholeEntriesOnly();
+            return append.get();
+        }
+        Optional<CommitsAfterSeek> commits = seeks.check().map(SeekWatch.Seek::commits);
+        return commits.isEmpty() || commits.get().isFull() || !setup.settings().afterSeek()
+                ? append.get()
+                : append.get().thenRun(() -> commits.get().add(transaction, held.of(transaction)));
     }
 
     /** If the append was faster than the owner, the cursor receives the commit later in the owner's current task. */
@@ -119,17 +121,16 @@ public final class CheckpointedLog {
     /**
      * Writes {@link OvertakenAcks} again. Never fails.
      *
-     * @param all see {@link OvertakenAcks#check}
      * @return false if appends could not be held in time, so that a retry can help
      */
-    CompletableFuture<Boolean> repeatOvertaken(boolean all) {
+    CompletableFuture<Boolean> repeatOvertaken() {
         if (held.isEmpty()) {
             return CompletableFuture.completedFuture(true);
         }
         // A close has the handle's lock already, and must not wait for the shared thread unless there is work.
-        Executor checking = all ? Runnable::run : owner;
-        return Stages.call(() -> CompletableFuture.supplyAsync(() -> overtaken.check(all), checking))
-                .thenCompose(found -> found ? writeOvertaken() : CompletableFuture.completedFuture(true))
+        return Stages.call(() -> overtaken.records().findAny().isPresent()
+                        ? writeOvertaken()
+                        : CompletableFuture.completedFuture(true))
                 .thenCompose(written -> overtakenStored.thenApply(stored -> written))
                 .exceptionally(failure -> {
                     LOG.debug(
@@ -141,16 +142,13 @@ public final class CheckpointedLog {
     private CompletableFuture<Boolean> writeOvertaken() {
         return pause.run(
                 () -> CompletableFuture.completedFuture(null),
-                () -> overtakenStored = pause.append(this::appendOvertaken).exceptionally(failure -> {
-                    overtaken.failed();
-                    return null;
-                }));
+                () -> overtakenStored = pause.append(this::appendOvertaken));
     }
 
     private CompletableFuture<Void> appendOvertaken() {
         CheckpointEntries entries = new CheckpointEntries(storage.maxEntryBytes());
         overtaken
-                .take()
+                .records()
                 .takeWhile(record -> entries.bytes() < setup.settings().maxBytes())
                 .forEach(record -> entries.add(List.of(record)));
         return CompletableFuture.allOf(

@@ -98,14 +98,14 @@ final class ConflictGroups {
         boolean isOrdered =
                 AckSets.lacksBatchSize(position) || known.stream().anyMatch(other -> AckSets.overlap(other, position));
         if (earlier.filter(taken -> AckSets.overlap(taken, position)).isPresent()) {
-            member.transaction.conflictsWithCommit();
+            member.transaction.conflicts();
         }
         others.forEach((other, held) -> {
             if (isOrdered || held.isOrdered()) {
                 merge(member, other);
             }
-            if (AckSets.overlap(held.position(), position)) {
-                member.transaction.conflictsWith(other.transaction);
+            if (other.transaction.isOpen() && AckSets.overlap(held.position(), position)) {
+                member.transaction.conflicts();
             }
         });
         if (!others.containsKey(member)) {

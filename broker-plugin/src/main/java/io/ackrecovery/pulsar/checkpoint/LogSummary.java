@@ -14,13 +14,10 @@ import io.ackrecovery.store.record.PendingAckRecord.IndividualAck;
 import io.ackrecovery.store.record.PendingAckRecordFormat;
 import io.ackrecovery.store.record.TopicPosition;
 import io.ackrecovery.store.record.TxnId;
-import java.util.ArrayDeque;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -45,8 +42,11 @@ final class LogSummary {
      * @param logEnd commits after this entry came after the seek
      * @param remaining returns what the seek has left of an earlier acknowledgement
      */
-    record SeekFilter(LogPosition logEnd, Function<PendingAckRecord, Optional<PendingAckRecord>> remaining) {
-        static final SeekFilter NONE = new SeekFilter(LogPosition.EARLIEST, Optional::of);
+    record SeekFilter(
+            LogPosition logEnd,
+            Function<PendingAckRecord, Optional<PendingAckRecord>> remaining,
+            CommitsAfterSeek commits) {
+        static final SeekFilter NONE = new SeekFilter(LogPosition.EARLIEST, Optional::of, new CommitsAfterSeek());
     }
 
     private final TopicPosition durable;
@@ -89,10 +89,10 @@ final class LogSummary {
         if (next.record() instanceof Commit commit) {
             boolean isBeforeSeek = !at.isAfter(seek.logEnd());
             end(id, transaction -> {
-                transaction.commit(next, commit.ackType(), ack -> onCommitted(isBeforeSeek, ack));
-                if (isBeforeSeek && !transaction.isOpen()) {
-                    transaction.forgetHolders();
+                if (!isBeforeSeek && commit.ackType() == AckType.INDIVIDUAL) {
+                    seek.commits().heldBy(id).ifPresent(held -> hasUndone |= transaction.keepHeld(held));
                 }
+                transaction.commit(next, commit.ackType(), ack -> onCommitted(isBeforeSeek, ack));
             });
             if (commit.ackType() == AckType.CUMULATIVE) {
                 // Only the holder can commit, so the acknowledgements of all others were refused.
@@ -138,7 +138,8 @@ final class LogSummary {
                 .filter(LoggedTransaction::isOpen)
                 .toList();
         for (LoggedTransaction transaction : open) {
-            transaction.pending().forEach(hazards::beforeRepair);
+            // A replay of the old entries may accept a cumulative acknowledgement that is dropped here.
+            transaction.pending().filter(CumulativeAck.class::isInstance).forEach(hazards::open);
             if (!held.cumulativeHolder().equals(Optional.of(transaction.id()))
                     && openCumulative.remove(transaction.id())) {
                 transaction.dropCumulative();
@@ -155,30 +156,19 @@ final class LogSummary {
         }
     }
 
-    /** Keeps those because of which a remaining acknowledgement may have been refused. */
-    private static List<LoggedTransaction> withoutAborted(List<LoggedTransaction> group) {
-        if (group.stream().noneMatch(LoggedTransaction::isOnlyAborted)) {
-            return group;
-        }
-        Set<LoggedTransaction> kept = new HashSet<>();
-        Queue<LoggedTransaction> needed = new ArrayDeque<>(group);
-        needed.removeIf(LoggedTransaction::isOnlyAborted);
-        while (!needed.isEmpty()) {
-            LoggedTransaction next = needed.remove();
-            if (kept.add(next)) {
-                needed.addAll(next.holders());
-            }
-        }
-        return List.copyOf(kept);
+    /** Nothing else depends on the aborted ones, unless the group is unrepeatable. */
+    private List<LoggedTransaction> withoutAborted(List<LoggedTransaction> group) {
+        hasUnrepeatable |= group.stream().anyMatch(LoggedTransaction::isUnrepeatable);
+        return group.stream().filter(member -> !member.isOnlyAborted()).toList();
     }
 
     private void writeEnded(List<LoggedTransaction> group) {
         if (group.stream().allMatch(ended -> ended.highestAffected().compareTo(durable) <= 0)) {
             return;
         }
-        hasUnrepeatable |= group.stream().anyMatch(LoggedTransaction::isUnrepeatable);
-        List<PendingAckRecord> all = inLogOrder(withoutAborted(group));
-        if (!isIndependent(group, all)) {
+        List<LoggedTransaction> kept = withoutAborted(group);
+        List<PendingAckRecord> all = inLogOrder(kept);
+        if (!isIndependent(kept, all)) {
             repeat(all);
             return;
         }
@@ -200,11 +190,11 @@ final class LogSummary {
 
     private void writeOpen(List<LoggedTransaction> group) {
         group.stream().flatMap(LoggedTransaction::pending).forEach(hazards::open);
-        hasUnrepeatable |= group.stream().anyMatch(LoggedTransaction::isUnrepeatable);
-        List<PendingAckRecord> all = inLogOrder(withoutAborted(group));
-        if (!isIndependent(group, all)) {
+        List<LoggedTransaction> kept = withoutAborted(group);
+        List<PendingAckRecord> all = inLogOrder(kept);
+        if (!isIndependent(kept, all)) {
             repeat(all);
-        } else if (!CheckpointEntries.isOwn(group.get(0).id())) {
+        } else if (!CheckpointEntries.isOwn(kept.get(0).id())) {
             // Otherwise it is left from an interrupted checkpoint, and the log also has the original.
             all.forEach(record -> repeat(List.of(record)));
         }
@@ -216,7 +206,7 @@ final class LogSummary {
     }
 
     private static boolean isIndependent(List<LoggedTransaction> group, List<PendingAckRecord> records) {
-        return group.size() == 1
+        return group.size() <= 1
                 && records.stream()
                         .noneMatch(record -> record instanceof CumulativeAck
                                 || record instanceof Abort

@@ -9,11 +9,11 @@ import io.ackrecovery.store.record.PendingAckRecord.IndividualAck;
 import io.ackrecovery.store.record.TopicPosition;
 import io.ackrecovery.store.record.TxnId;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -31,8 +31,6 @@ final class LoggedTransaction {
     private final List<Numbered> pending = new ArrayList<>(1);
 
     private TopicPosition highestAffected = TopicPosition.EARLIEST;
-
-    private final Set<LoggedTransaction> holders = new HashSet<>();
 
     private boolean hasAbortedPart;
     private boolean isAborted;
@@ -64,17 +62,8 @@ final class LoggedTransaction {
         return pending.stream().map(Numbered::record);
     }
 
-    /** @param earlier may be this one */
-    void conflictsWith(LoggedTransaction earlier) {
-        if (earlier.isOpen()) {
-            mayBeRefused = true;
-            if (earlier != this) {
-                holders.add(earlier);
-            }
-        }
-    }
-
-    void conflictsWithCommit() {
+    /** One of its messages is already held or committed. */
+    void conflicts() {
         mayBeRefused = true;
     }
 
@@ -84,16 +73,6 @@ final class LoggedTransaction {
      */
     boolean isUnrepeatable() {
         return mayBeRefused && (isOpen() || !isAborted) || hasAbortedPart;
-    }
-
-    /** Those for which the broker may have refused one of the remaining acknowledgements. */
-    Set<LoggedTransaction> holders() {
-        return holders;
-    }
-
-    /** Call this when the cursor or the handle has confirmed all remaining acknowledgements. */
-    void forgetHolders() {
-        holders.clear();
     }
 
     /** Whether it has nothing but individual acknowledgements and their abort. */
@@ -125,7 +104,6 @@ final class LoggedTransaction {
         for (Numbered ack : take(type)) {
             records.add(ack);
             if (ack.record() instanceof IndividualAck individual) {
-
                 individual.positions().stream()
                         .filter(position -> !position.isWholeEntry())
                         .forEach(this::abortPart);
@@ -153,8 +131,9 @@ final class LoggedTransaction {
     }
 
     /**
-     * Keeps the individual acknowledgements that the handle holds, so that a replay accepts them without the records of
-     * other transactions: one position per record, and for an entry with a repeated message all that is held of it.
+     * Keeps the individual acknowledgements that the handle holds, and each message once, so that a replay accepts them
+     * without the records of other transactions. Lists stay lists: a replay drops one that a later seek has undone in
+     * part, but would apply its single positions.
      *
      * @return whether there were others
      */
@@ -166,17 +145,20 @@ final class LoggedTransaction {
                 .isPresent();
         boolean hadOthers = pending.removeIf(next -> next.record() instanceof IndividualAck ack
                 && !ack.positions().stream().allMatch(isHeld));
-        List<Numbered> acks = take(AckType.INDIVIDUAL);
-        held.keySet()
-                .retainAll(AckSets.repeatedEntries(
-                        acks.stream().flatMap(ack -> AckSets.positionsOf(ack.record()).stream())));
-        for (Numbered ack : acks) {
-            for (AckedPosition position : AckSets.positionsOf(ack.record())) {
-                AckedPosition kept = held.getOrDefault(position.position(), position);
-                pending.add(new Numbered(ack.number(), new IndividualAck(id, List.of(kept))));
+        Map<TopicPosition, AckedPosition> kept = new HashMap<>();
+        for (Numbered ack : take(AckType.INDIVIDUAL)) {
+            List<AckedPosition> rest = new ArrayList<>();
+            for (AckedPosition logged : AckSets.positionsOf(ack.record())) {
+                TopicPosition entry = logged.position();
+                AckedPosition all = Objects.requireNonNull(held.get(entry));
+                AckedPosition position = logged.isWholeEntry() == all.isWholeEntry() ? logged : all;
+                AckSets.without(position, kept.get(entry)).ifPresent(rest::add);
+                kept.merge(entry, position, AckedPosition::and);
+            }
+            if (!rest.isEmpty()) {
+                pending.add(new Numbered(ack.number(), new IndividualAck(id, rest)));
             }
         }
-        forgetHolders();
         return hadOthers;
     }
 

@@ -5,7 +5,6 @@ import io.ackrecovery.store.record.PendingAckRecord;
 import io.ackrecovery.store.record.PendingAckRecord.IndividualAck;
 import io.ackrecovery.store.record.TxnId;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
@@ -15,7 +14,9 @@ import java.util.stream.Stream;
  * one of its messages, as after a skip, an expiry or an ordinary acknowledgement. It cannot do better: a refused
  * record looks the same. Only the live handle knows the difference, so the other entries are written again, one per
  * record. Parts of batches are not: Pulsar's replay throws if one meets a refused acknowledgement of the whole batch.
- * Thread-safe.
+ *
+ * <p>This is only for a close, when the replay is certain. If the transaction committed first, the new records would
+ * have no use, and could undo a seek that the dropped one leaves alone. Thread-safe.
  */
 final class OvertakenAcks {
     private final HeldAcks held;
@@ -28,9 +29,6 @@ final class OvertakenAcks {
 
     /** Keeps the cost of an end constant, however many the handle still holds. */
     private volatile int pruneAt;
-
-    private final Map<TxnId, Set<AckedPosition>> written = new ConcurrentHashMap<>();
-    private volatile Set<TxnId> openAtLastCheck = Set.of();
 
     OvertakenAcks(HeldAcks held, SubscriptionCursor subscription) {
         this.held = held;
@@ -46,45 +44,21 @@ final class OvertakenAcks {
         }
     }
 
-    /**
-     * Whether there is something to write.
-     *
-     * @param all false to ignore the transactions that have begun since the last call, most of which end in a moment
-     */
-    boolean check(boolean all) {
-        Set<TxnId> before = openAtLastCheck;
-        openAtLastCheck = held.transactions();
-        written.keySet().retainAll(openAtLastCheck);
-        return openAtLastCheck.stream()
-                .filter(transaction -> all || before.contains(transaction))
-                .anyMatch(transaction -> !unwritten(transaction).isEmpty());
+    /** Returns the records to append. They are exact only while the handle has processed all appends. */
+    Stream<PendingAckRecord> records() {
+        return held.transactions().stream()
+                .filter(transaction -> !ended.contains(transaction))
+                .flatMap(transaction -> endangered(held.of(transaction))
+                        .map(position -> new IndividualAck(transaction, List.of(position))));
     }
 
-    /** Returns the records to append, each only once. Call this while the handle has processed all appends. */
-    Stream<PendingAckRecord> take() {
-        return held.transactions().stream().flatMap(transaction -> {
-            List<AckedPosition> positions = unwritten(transaction);
-            written.computeIfAbsent(transaction, first -> ConcurrentHashMap.newKeySet())
-                    .addAll(positions);
-            return positions.stream().map(position -> new IndividualAck(transaction, List.of(position)));
-        });
-    }
-
-    /** The records that were taken may not be in the log. */
-    void failed() {
-        written.clear();
-    }
-
-    private List<AckedPosition> unwritten(TxnId transaction) {
-        List<AckedPosition> positions = ended.contains(transaction) ? List.of() : held.of(transaction);
-        if (positions.stream().noneMatch(this::isOvertaken)) {
-            return List.of();
-        }
-        Set<AckedPosition> known = written.getOrDefault(transaction, Set.of());
-        return positions.stream()
-                .filter(position -> position.isWholeEntry() && !known.contains(position))
-                .filter(position -> subscription.progress(position.position()) != SubscriptionCursor.WHOLE_ENTRY)
-                .toList();
+    private Stream<AckedPosition> endangered(List<AckedPosition> positions) {
+        return positions.stream().noneMatch(this::isOvertaken)
+                ? Stream.empty()
+                : positions.stream()
+                        .filter(AckedPosition::isWholeEntry)
+                        .filter(position ->
+                                subscription.progress(position.position()) != SubscriptionCursor.WHOLE_ENTRY);
     }
 
     /** A replay compares ack sets only if the record has a batch size. */

@@ -10,6 +10,7 @@ import io.ackrecovery.store.record.PendingAckRecord.Commit;
 import io.ackrecovery.store.record.PendingAckRecord.CumulativeAck;
 import io.ackrecovery.store.record.PendingAckRecord.IndividualAck;
 import io.ackrecovery.store.record.TopicPosition;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -23,8 +24,6 @@ import java.util.stream.Stream;
 final class ReplayHazards {
     private final Set<TopicPosition> writtenInParts = new HashSet<>();
     private final Set<TopicPosition> openWhole = new HashSet<>();
-    private final Set<TopicPosition> listedInParts = new HashSet<>();
-    private final Set<TopicPosition> requestedWhole = new HashSet<>();
     private boolean endsCumulative;
     private boolean hasOpenCumulative;
 
@@ -34,30 +33,14 @@ final class ReplayHazards {
         entries(record, not(AckedPosition::isWholeEntry)).forEach(writtenInParts::add);
     }
 
-    /** Takes an acknowledgement that stays open in the checkpoint. */
+    /** Takes an acknowledgement without an end. */
     void open(PendingAckRecord ack) {
         hasOpenCumulative |= ack instanceof CumulativeAck;
         entries(ack, AckedPosition::isWholeEntry).forEach(openWhole::add);
     }
 
-    /**
-     * Takes an open acknowledgement that a repair may leave out or split. If a replay drops the old list, it can accept
-     * a whole entry that was refused because of a part in that list.
-     */
-    void beforeRepair(PendingAckRecord ack) {
-        hasOpenCumulative |= ack instanceof CumulativeAck;
-        entries(ack, AckedPosition::isWholeEntry).forEach(requestedWhole::add);
-        if (AckSets.positionsOf(ack).size() > 1) {
-            entries(ack, not(AckedPosition::isWholeEntry)).forEach(listedInParts::add);
-        }
-    }
-
     boolean mustWait() {
-        return endsCumulative && hasOpenCumulative || writtenInParts.stream().anyMatch(this::mayBeHeldWhole);
-    }
-
-    private boolean mayBeHeldWhole(TopicPosition entry) {
-        return openWhole.contains(entry) || requestedWhole.contains(entry) && listedInParts.contains(entry);
+        return endsCumulative && hasOpenCumulative || !Collections.disjoint(writtenInParts, openWhole);
     }
 
     private static Stream<TopicPosition> entries(PendingAckRecord record, Predicate<AckedPosition> which) {

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.apache.commons.lang3.ObjectUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,7 +35,7 @@ final class ScheduledLog {
     private final Consumer<CheckpointResult> observer;
     private final LogGrowth growth;
     private CompletableFuture<?> running = CompletableFuture.completedFuture(null);
-    private CompletableFuture<?> repeating = CompletableFuture.completedFuture(null);
+
     private int failures;
     private long notBefore;
     private long lastSeek;
@@ -82,9 +83,6 @@ final class ScheduledLog {
                     "Deleted the acknowledgements from before a seek: log={}",
                     log.storage().name());
         }
-        if (repeating.isDone()) {
-            repeating = log.repeatOvertaken(false);
-        }
         boolean isLong = growth.isDue(entries) && settings.forSize();
         if (failures > 0 && setup.ticker().nanos() - notBefore < 0) {
             return Need.NONE;
@@ -95,7 +93,8 @@ final class ScheduledLog {
     /** Starts the attempt that {@link #check} has asked for. */
     synchronized void start() {
         if (!isClosing) {
-            running = repeating.thenComposeAsync(repeated -> attempt(settings.timeout()), setup.worker());
+            running = CompletableFuture.completedFuture(settings.timeout())
+                    .thenComposeAsync(this::attempt, setup.worker());
         }
     }
 
@@ -106,33 +105,35 @@ final class ScheduledLog {
     CompletableFuture<Void> close(Duration limit) {
         long deadline = setup.ticker().nanos() + limit.toNanos();
         boolean needsRepair = seek().isPresent();
-        CompletableFuture<Void> earlier = stop(needsRepair);
-        return Stages.withTimeout(
-                        limit, earlier.thenCompose(ended -> finish(deadline, ATTEMPTS)), TimeoutException::new)
-                .handle((none, late) -> {
-                    seek().ifPresent(unrepaired -> warnOfSeek("the subscription is closing"));
-                    return null;
-                });
+        CompletableFuture<Void> finished = stop(needsRepair)
+                .thenCompose(ended -> retry(this::repair, deadline, ATTEMPTS))
+                .thenCompose(repaired -> retry(left -> log.repeatOvertaken(), deadline, ATTEMPTS));
+        return Stages.withTimeout(limit, finished, TimeoutException::new).handle((none, late) -> {
+            seek().ifPresent(unrepaired -> warnOfSeek("the subscription is closing"));
+            return null;
+        });
     }
 
     /** An attempt may be interrupted at any point, so only a repair has to wait for it. */
-    private synchronized CompletableFuture<Void> stop(boolean needsRepair) {
+    private synchronized CompletableFuture<?> stop(boolean needsRepair) {
         isClosing = true;
-        return needsRepair ? CompletableFuture.allOf(running, repeating) : CompletableFuture.completedFuture(null);
+        return needsRepair ? running : CompletableFuture.completedFuture(null);
     }
 
-    private CompletableFuture<Void> finish(long deadline, int attemptsLeft) {
-        Duration left = Duration.ofNanos(deadline - setup.ticker().nanos());
-        if (attemptsLeft == 0 || left.isNegative()) {
-            return CompletableFuture.completedFuture(null);
-        }
-        CompletableFuture<Boolean> repaired = seek().isEmpty()
+    /** @param step takes the time that is left, and answers false if a retry can help */
+    private CompletableFuture<Void> retry(
+            Function<Duration, CompletableFuture<Boolean>> step, long deadline, int attemptsLeft) {
+        long left = deadline - setup.ticker().nanos();
+        return attemptsLeft == 0 || left <= 0
+                ? CompletableFuture.completedFuture(null)
+                : step.apply(Duration.ofNanos(left))
+                        .thenCompose(isDone -> retry(step, deadline, isDone ? 0 : attemptsLeft - 1));
+    }
+
+    private CompletableFuture<Boolean> repair(Duration timeout) {
+        return seek().isEmpty()
                 ? CompletableFuture.completedFuture(true)
-                : attempt(left).thenApply(result -> !(result instanceof Postponed));
-        return repaired.thenCompose(isRepaired -> setup.ticker().nanos() - deadline >= 0
-                        ? CompletableFuture.completedFuture(true)
-                        : log.repeatOvertaken(true).thenApply(repeated -> repeated && isRepaired))
-                .thenCompose(isDone -> finish(deadline, isDone ? 0 : attemptsLeft - 1));
+                : attempt(timeout).thenApply(result -> !(result instanceof Postponed));
     }
 
     private CompletableFuture<CheckpointResult> attempt(Duration timeout) {
@@ -163,6 +164,11 @@ final class ScheduledLog {
             growth.declined();
             if (wasSeek) {
                 warnOfSeek(declined.reason());
+            } else {
+                LOG.info(
+                        "No checkpoint for the size: log={} cause={}",
+                        log.storage().name(),
+                        declined.reason());
             }
         } else {
             failures = 0;

@@ -19,7 +19,7 @@ final class SeekWatch {
      * @param number counts the seeks of this subscription
      * @param logEnd commits after this entry came after the seek
      */
-    record Seek(long number, LogPosition logEnd, Acknowledged left) {}
+    record Seek(long number, LogPosition logEnd, Acknowledged left, CommitsAfterSeek commits) {}
 
     private final SubscriptionCursor subscription;
     private final Supplier<LogPosition> logEnd;
@@ -84,7 +84,7 @@ final class SeekWatch {
         if (subscription.cursor().isClosed()) {
             return; // It has refused a commit, which only the log has now.
         }
-        unrepaired = new Seek(++seeks, logEnd.get(), left);
+        unrepaired = new Seek(++seeks, logEnd.get(), left, new CommitsAfterSeek());
         writesAtSeek = OptionalLong.of(subscription.writes());
         watched = subscription.highestAcknowledged();
         progress = SubscriptionCursor.WHOLE_ENTRY;
@@ -98,7 +98,7 @@ final class SeekWatch {
     synchronized void repeatedUpTo(LogPosition entry, Optional<Seek> repaired) {
         check().filter(seek -> entry.isAfter(seek.logEnd())
                         && !repaired.map(Seek::number).equals(Optional.of(seek.number())))
-                .ifPresent(seek -> unrepaired = new Seek(seek.number(), entry, seek.left()));
+                .ifPresent(seek -> unrepaired = new Seek(seek.number(), entry, seek.left(), seek.commits()));
     }
 
     /** The repair of this seek is done or impossible. Has no effect after a later seek. */

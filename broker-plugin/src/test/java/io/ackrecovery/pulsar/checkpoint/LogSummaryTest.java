@@ -64,7 +64,7 @@ class LogSummaryTest {
     void aRefusedTransactionThatAbortsIsLeftOut() throws Exception {
         add(ack(A, 1), ack(B, 1), abort(B), commit(A));
 
-        assertThat(checkpoint()).containsExactly(ack(A, 1), commit(A), END);
+        assertThat(checkpoint()).containsExactly(ack(own(1), 1), commit(own(1)), END);
     }
 
     @Test
@@ -127,12 +127,13 @@ class LogSummaryTest {
     }
 
     @Test
-    void aRepairKeepsTheReasonForARefusalThatWasCommittedAfterTheSeek() throws Exception {
-        seekToStartAfter(ack(C, 3), commit(C), ack(A, 1), ack(B, 1), abort(A));
+    void aRepairWritesEachHeldMessageOnce() throws Exception {
+        StockHandle handle = seekToStartAfter(
+                ack(A, 2), commit(A), part(B, 1, 3, 0b110), part(B, 1, 3, 0b110), part(B, 1, 3, 0b101));
 
-        addAfterSeek(summary, commit(B));
+        summary.dropRefused(handle);
 
-        assertThat(checkpoint()).containsExactly(ack(A, 1), ack(B, 1), abort(A), commit(B), END);
+        assertThat(checkpoint()).containsExactly(part(B, 1, 3, 0b110), part(B, 1, 3, 0b101), END);
     }
 
     @Test
@@ -164,7 +165,7 @@ class LogSummaryTest {
         assertThat(summary.finish()).isEmpty();
 
         seekToStartAfter(ack(B, 2), commit(B));
-        addAfterSeek(summary, eachMessageOfABatch(3_000));
+        addAfterSeek(summary, List.of(eachMessageOfABatch(3_000)));
         List<byte[]> entries = summary.finish().orElseThrow();
 
         assertThat(entries).allMatch(entry -> entry.length < CheckpointEntries.ENTRY_BYTES + 20);

@@ -82,7 +82,12 @@ final class StockHandle implements HeldAcks {
                         .collect(Collectors.toSet());
     }
 
-    private static boolean covers(Stream<AckedPosition> acks, AckedPosition message) {
+    /** Pulsar can give a part of a batch to two transactions. No result of a replay is right after that. */
+    boolean hasSingleHolders(List<AckedPosition> messages) {
+        return messages.stream().allMatch(message -> holders(message).size() <= 1);
+    }
+
+    static boolean covers(Stream<AckedPosition> acks, AckedPosition message) {
         return acks.anyMatch(ack -> ack.entryId() == message.entryId() && AckSets.covers(ack, message));
     }
 

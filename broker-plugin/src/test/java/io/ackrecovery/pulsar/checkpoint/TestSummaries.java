@@ -21,16 +21,21 @@ final class TestSummaries {
 
     /** For a seek that has just moved this cursor. */
     static SeekFilter seekFilter(SubscriptionCursor subscription) {
-        return new SeekFilter(BEFORE_SEEK, ack -> subscription.remaining(ack, subscription.upToFirstGap()));
+        SubscriptionCursor.Acknowledged left = subscription.upToFirstGap();
+        return new SeekFilter(BEFORE_SEEK, ack -> subscription.remaining(ack, left), new CommitsAfterSeek());
     }
 
     static void addAll(LogSummary summary, List<PendingAckRecord> records) throws MalformedRecord {
-        for (PendingAckRecord record : records) {
-            summary.add(new LogEntry(BEFORE_SEEK, PendingAckRecordFormat.encode(record)));
-        }
+        add(summary, BEFORE_SEEK, records);
     }
 
-    static void addAfterSeek(LogSummary summary, PendingAckRecord... records) throws MalformedRecord {
-        summary.add(new LogEntry(BEFORE_SEEK.next(), PendingAckRecordFormat.encodeBatch(List.of(records))));
+    static void addAfterSeek(LogSummary summary, List<PendingAckRecord> records) throws MalformedRecord {
+        add(summary, BEFORE_SEEK.next(), records);
+    }
+
+    private static void add(LogSummary summary, LogPosition at, List<PendingAckRecord> records) throws MalformedRecord {
+        for (PendingAckRecord record : records) {
+            summary.add(new LogEntry(at, PendingAckRecordFormat.encode(record)));
+        }
     }
 }

@@ -281,6 +281,21 @@ class AcknowledgementsIT {
     }
 
     @Test
+    void aListThatWasRefusedBeforeASeekIsNotCommittedAfterIt() throws Exception {
+        DirectSubscription orders = new DirectSubscription(broker, "committed-after-seek", 4, 1);
+        orders.commit(orders.acknowledgeEach(1, 2));
+        TxnID transaction = orders.acknowledgeEach(3, 4);
+        assertThatThrownBy(() -> await(orders.request(transaction, 1, 3)))
+                .hasCauseInstanceOf(TransactionConflictException.class);
+
+        await(orders.subscription().resetCursor(orders.entry(0)));
+        orders.commit(transaction);
+        orders.reload();
+
+        assertThat(orders.delivered()).isEqualTo(numbers(0, 3));
+    }
+
+    @Test
     void aLogWithPartsOfABatchAndARefusedWholeBatchLoads() throws Exception {
         DirectSubscription orders = new DirectSubscription(broker, "part-and-whole", 10, 5);
         TxnID transaction = orders.begin();
