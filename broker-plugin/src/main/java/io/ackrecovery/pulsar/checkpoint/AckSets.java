@@ -42,7 +42,10 @@ final class AckSets {
             return Optional.empty();
         }
         BitSet left = new BitSet();
-        left.set(0, position.batchSize());
+        // The batch size is whatever the client has sent.
+        left.set(
+                0,
+                Math.min(position.batchSize(), Long.SIZE * Math.max(position.ackSet().length, other.ackSet().length)));
         left.andNot(of(other));
         left.or(of(position));
         return Optional.of(left.isEmpty() ? position : with(position, left));

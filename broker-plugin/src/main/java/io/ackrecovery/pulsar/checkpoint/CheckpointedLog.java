@@ -85,12 +85,14 @@ public final class CheckpointedLog {
     private CompletionStage<Void> appendCommit(TxnId transaction, Supplier<CompletionStage<Void>> append) {
         if (held.cumulativeHolder().isPresent()) {
             seeks.watchWholeEntriesOnly();
-            return append.get();
+        } else {
+            seeks.check();
         }
-        Optional<CommitsAfterSeek> commits = seeks.check().map(SeekWatch.Seek::commits);
-        return commits.isEmpty() || commits.get().isFull() || !setup.settings().afterSeek()
-                ? append.get()
-                : append.get().thenRun(() -> commits.get().add(transaction, held.of(transaction)));
+        // A seek can also be noticed while the commit is being written.
+        return append.get()
+                .thenRun(() -> seeks.unrepaired()
+                        .filter(seek -> setup.settings().afterSeek())
+                        .ifPresent(seek -> seek.commits().add(transaction, held.of(transaction))));
     }
 
     /** If the append was faster than the owner, the cursor receives the commit later in the owner's current task. */

@@ -223,8 +223,8 @@ final class LogSummary {
 
     /**
      * Whether old entries before the checkpoint could change the result of a replay. Later entries do not clear this.
-     * Pulsar logs an acknowledgement before it checks it, and may decide a conflict differently the second time. A split
-     * transaction could stay without its commit.
+     * Pulsar logs an acknowledgement before it checks it, and may decide a conflict differently the second time. A
+     * split transaction could stay without its commit.
      */
     boolean isUnrepeatable() {
         return hasUnrepeatable || groups.hasUnstableConflict() || checkpoint.splitsTransaction();

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 
 /**
  * Finds the open transactions for which a checkpoint has to wait. After a crash before the trim, a replay of the old
- * entries holds their acknowledgements, also refused ones, when it reaches the checkpoint. Pulsar then applies any
+ * entries holds their acknowledgements when it reaches the checkpoint. Pulsar then applies any
  * cumulative end to the open acknowledgement, and throws at a part of an entry that is held whole. Not thread-safe.
  */
 final class ReplayHazards {

@@ -77,6 +77,11 @@ final class SeekWatch {
         if (subscription.progress(watched) < progress) {
             onSeek(subscription.upToFirstGap());
         }
+        return unrepaired();
+    }
+
+    /** The result of the last {@link #check}. */
+    synchronized Optional<Seek> unrepaired() {
         return Optional.ofNullable(unrepaired);
     }
 

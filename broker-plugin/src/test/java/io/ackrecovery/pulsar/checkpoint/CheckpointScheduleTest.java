@@ -43,13 +43,14 @@ class CheckpointScheduleTest {
     private final class Subscription {
         final FakeStorage storage = new FakeStorage();
         final FakeCursor cursor = new FakeCursor();
+        List<AckedPosition> held = List.of(new AckedPosition(1, 9));
         final CheckpointedLog log = schedule.newLog(
                 storage,
                 cursor.cursor(),
                 FakeCursor.proxy(HeldAcks.class, (self, method, arguments) -> switch (method.getName()) {
-                    case "of" -> List.of(new AckedPosition(1, 9));
+                    case "of" -> held;
                     case "transactions" -> Set.of(txn(9));
-                    case "isEmpty" -> true;
+                    case "isEmpty", "contains" -> true;
                     default -> Optional.empty();
                 }),
                 CheckpointScheduleTest.this::execute);
@@ -63,8 +64,15 @@ class CheckpointScheduleTest {
         }
 
         CompletableFuture<Void> append(PendingAckRecord record) {
-            return log.append(
-                    () -> storage.append(PendingAckRecordFormat.encode(record)).thenAccept(at -> {}));
+            return log.append(() -> store(record));
+        }
+
+        void commitOpen() {
+            log.commit(txn(9), () -> store(commit(txn(9)))).thenRun(() -> held = List.of());
+        }
+
+        private CompletableFuture<Void> store(PendingAckRecord record) {
+            return storage.append(PendingAckRecordFormat.encode(record)).thenAccept(at -> {});
         }
     }
 
@@ -152,6 +160,35 @@ class CheckpointScheduleTest {
 
         assertThat(orders.storage.records().stream().flatMap(record -> AckSets.positionsOf(record).stream()))
                 .containsOnly(new AckedPosition(1, 1), new AckedPosition(1, 9));
+    }
+
+    @Test
+    void aCommitThatASeekOvertakesSurvivesItsRepetition() throws Exception {
+        Subscription orders = new Subscription();
+        orders.storage.appends = new CompletableFuture<>();
+        orders.commitOpen();
+        orders.cursor.markDelete = -1;
+        orders.log.seeks().check();
+        orders.storage.appends.complete(null);
+
+        orders.commitOpen();
+        check(1);
+
+        assertThat(orders.storage.records()).containsExactly(ack(own(1), 9), commit(own(1)), END);
+    }
+
+    @Test
+    void aRepairKeepsALateAcknowledgementThatARepeatedCommitHasApplied() throws Exception {
+        Subscription orders = new Subscription();
+        orders.cursor.markDelete = -1;
+        orders.commitOpen();
+        orders.append(ack(txn(9), 10));
+        orders.held = List.of(new AckedPosition(1, 10));
+
+        orders.commitOpen();
+        check(1);
+
+        assertThat(orders.storage.records()).containsExactly(ack(own(1), 9), ack(own(1), 10), commit(own(1)), END);
     }
 
     @Test

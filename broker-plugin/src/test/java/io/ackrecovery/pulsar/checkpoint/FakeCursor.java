@@ -36,7 +36,7 @@ final class FakeCursor {
     }
 
     void deleteUpTo(long entry) {
-        markDelete = deleted.nextClearBit((int) Math.max(entry, markDelete) + 1) - 1;
+        markDelete = deleted.nextClearBit((int) Math.max(entry, markDelete) + 1) - 1L;
         deleted.clear(0, (int) markDelete + 1);
         ackSets.keySet().removeIf(this::isDeleted);
     }

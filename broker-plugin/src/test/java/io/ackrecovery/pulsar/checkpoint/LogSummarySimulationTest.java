@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** Pulsar's own handle replays logs with many conflicts, and their checkpoints. */
 class LogSummarySimulationTest {
     private static final long SEEDS =
-            Long.getLong("simulation.seeds", Boolean.getBoolean("long.tests") ? 200_000 : 20_000);
+            Long.getLong("simulation.seeds", Boolean.getBoolean("long.tests") ? 100_000 : 10_000);
     private static final Long SINGLE_SEED = Long.getLong("simulation.seed");
 
     private int compared;

@@ -137,6 +137,17 @@ class LogSummaryTest {
     }
 
     @Test
+    void aWrongBatchSizeDoesNotEnlargeARepair() throws Exception {
+        PendingAckRecord first = part(B, 1, 1_000, ~0b01);
+        PendingAckRecord second = part(B, 1, 1_000, ~0b10);
+        StockHandle handle = seekToStartAfter(ack(A, 2), commit(A), first, second);
+
+        summary.dropRefused(handle);
+
+        assertThat(checkpoint()).containsExactly(first, second, END);
+    }
+
+    @Test
     void aSeekRemovesCommittedPositionsFromItsTargetOn() throws Exception {
         FakeCursor cursor = new FakeCursor();
         cursor.markDelete = 3;
