@@ -162,7 +162,7 @@ final class ConflictGroups {
                 .toList();
     }
 
-    /** Whether there was a {@linkplain AckSets#conflictInBatch conflict in a batch}, or both types of acknowledgement. */
+    /** Whether there was a {@linkplain AckSets#conflictInBatch conflict in a batch}, or both ack types. */
     boolean hasUnstableConflict() {
         return hasBatchConflict || types.size() > 1;
     }

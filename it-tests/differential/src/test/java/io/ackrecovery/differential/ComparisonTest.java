@@ -147,6 +147,26 @@ class ComparisonTest {
     }
 
     @Test
+    void anAbortMayBeMissingFromTheLogOnlyAfterTheReturnToStock() {
+        Function<Operation, Verdict> after = reload -> verdict(
+                sequence(
+                        ACK,
+                        COMMIT,
+                        new TxnAck(2, Messages.of(0)),
+                        new Seek(1, true),
+                        reload,
+                        new End(2, Ending.ABORT),
+                        SEEK,
+                        new Unload(),
+                        new Receive()),
+                allBut(1),
+                allBut(0));
+
+        assertThat(after.apply(new Operation.ReturnToStock())).isInstanceOf(KnownDefects.class);
+        assertFails(after.apply(new Unload()), Kind.WORSE_THAN_STOCK);
+    }
+
+    @Test
     void aCommitAfterASeekMustLast() {
         Sequence sequence = sequence(
                 ACK,

@@ -22,6 +22,8 @@ enum Defect {
     REPLAY_WIDENS_CUMULATIVE_ACK(WITHHELD),
     /** A replayed abort clears the cumulative acknowledgement of any transaction. */
     REPLAY_ABORTS_OTHER_TRANSACTION(FORGOTTEN),
+    /** A handle that has dropped every record logs no aborts. After a seek, a replay holds their messages. */
+    REPLAY_MISSES_ABORT(WITHHELD),
     /** While the handle has a cumulative acknowledgement, it does not end individual ones. */
     CUMULATIVE_ACK_HIDES_END(WITHHELD, FORGOTTEN),
     /** A cumulative acknowledgement inside a batch replaces the batch indexes of the cursor. */

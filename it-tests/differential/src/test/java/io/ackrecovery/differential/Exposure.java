@@ -86,7 +86,7 @@ final class Exposure {
         return toAny(defect -> !defect.involvesLog() && defect.causes(symptom))
                 .within(toAny(defect -> defect.involvesLog() && !defect.causes(symptom)))
                 .plus(contested)
-                .plus(symptom == WITHHELD ? repeatedAfterReturn() : Messages.NONE)
+                .plus(symptom == WITHHELD ? repeatedAfterReturn().plus(abortedAfterReturn()) : Messages.NONE)
                 .plus(symptom == Symptom.FORGOTTEN ? widenedAfterReturn() : Messages.NONE);
     }
 
@@ -103,13 +103,18 @@ final class Exposure {
     }
 
     /**
-     * Both brokers are stock now, and their replays drop an open cumulative acknowledgement behind a widened commit. The
-     * reference still refuses others, only because it accepts a refused one that the plug-in has not logged.
+     * Both brokers are stock now, and their replays drop an open cumulative acknowledgement behind a widened commit.
+     * The reference still refuses others, only because it accepts a refused one that the plug-in has not logged.
      */
     private Messages widenedAfterReturn() {
         return hasReturnedToStock
                 ? widenedCommits().within(model.pendingCumulatively()).within(refusedBeforeReturn)
                 : Messages.NONE;
+    }
+
+    /** Both brokers are stock now. The reference logs an abort, only because its replay has undone a seek. */
+    private Messages abortedAfterReturn() {
+        return to(Defect.REPLAY_UNDOES_SEEK).isEmpty() ? Messages.NONE : to(Defect.REPLAY_MISSES_ABORT);
     }
 
     /** What a replay of stock acknowledges beyond the cumulative commits. */
@@ -196,6 +201,9 @@ final class Exposure {
                     // A replay that has lost the cumulative acknowledgement avoids this defect.
                     contested = contested.plus(request.messages());
                 }
+            }
+            if (hasReturnedToStock && end.ending() != Ending.COMMIT) {
+                afterLoad(Defect.REPLAY_MISSES_ABORT, request.messages().within(to(Defect.REPLAY_DROPS_RECORD)));
             }
             if (end.ending() == Ending.COMMIT) {
                 onCommit(request);
