@@ -129,6 +129,8 @@ final class FaultScript implements Runnable {
         bookies.stop();
         logs.forEach(log -> log.target().release());
         if (sleep(outage)) {
+            // The last recovery can end before the last bookie is back.
+            stage = Stage.AFTER;
             bookies.start();
         }
     }

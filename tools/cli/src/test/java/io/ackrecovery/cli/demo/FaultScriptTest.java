@@ -34,6 +34,7 @@ class FaultScriptTest {
     private final CompletableFuture<Void> fencedStarted = new CompletableFuture<>();
     private final CompletableFuture<Void> down = new CompletableFuture<>();
     private FaultScript script;
+    private volatile FaultScript.Stage stageAtStart;
     private CompletableFuture<Void> run;
 
     @AfterEach
@@ -51,6 +52,7 @@ class FaultScriptTest {
 
         assertFinished();
         assertThat(done).containsExactly("opened " + fenced.written().name(), "stopped", "started");
+        assertThat(stageAtStart).isEqualTo(FaultScript.Stage.AFTER);
     }
 
     @Test
@@ -191,6 +193,7 @@ class FaultScriptTest {
         @Override
         public void start() {
             done.add("started");
+            stageAtStart = script.stage();
         }
     }
 }
