@@ -56,6 +56,11 @@ public final class CheckpointedLog {
         batches.forEach(seeks::watch);
     }
 
+    /** Whether a seek since the load has had its repair, or will get it. */
+    public boolean repairsSeek() {
+        return setup.settings().enabled() && setup.settings().afterSeek() && seeks.hasNoticedAny();
+    }
+
     /** Appends an acknowledgement. */
     public CompletableFuture<Void> append(Supplier<CompletionStage<Void>> append) {
         if (!setup.settings().enabled()) {

@@ -80,6 +80,10 @@ final class SeekWatch {
         return unrepaired();
     }
 
+    synchronized boolean hasNoticedAny() {
+        return seeks > 0;
+    }
+
     /** The result of the last {@link #check}. */
     synchronized Optional<Seek> unrepaired() {
         return Optional.ofNullable(unrepaired);

@@ -4,6 +4,7 @@ import io.ackrecovery.pulsar.compat.StockInternals;
 import io.ackrecovery.pulsar.logs.Cursors;
 import io.ackrecovery.supervisor.policy.Ticker;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.commons.lang3.tuple.Pair;
@@ -27,10 +28,14 @@ public record GuardedSubscription(
     /** A low-water mark that ends no other transaction. */
     static final long KEEP_OTHERS = Long.MIN_VALUE;
 
-    /** Puts the active guards in front of the log. The last one here sees a request first. */
-    public Appends guard(Appends unguarded, GuardSettings settings, Ticker ticker) {
+    /**
+     * Puts the active guards in front of the log. The last one here sees a request first.
+     *
+     * @param repairsSeek whether the log has had, or will get, the repair of a seek since its load
+     */
+    public Appends guard(Appends unguarded, GuardSettings settings, Ticker ticker, BooleanSupplier repairsSeek) {
         PulsarService broker = owner.getTopic().getBrokerService().getPulsar();
-        Appends appends = unguarded;
+        Appends appends = new LeftoverParts(unguarded, this, repairsSeek);
         if (settings.isOn(Guard.COMMIT_BEHIND_CURSOR)) {
             appends = new CommitBehindCursor(appends, this);
         }

@@ -88,7 +88,8 @@ final class ActorPendingAckStore extends MLPendingAckStore {
                 .guard(
                         new Writes(new MixedAcks(handle, load.log())),
                         load.settings().guards(),
-                        Ticker.system());
+                        Ticker.system(),
+                        checkpoints::repairsSeek);
         load.replayInto(handle, executor, this);
     }
 

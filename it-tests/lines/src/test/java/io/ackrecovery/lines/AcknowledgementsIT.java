@@ -11,8 +11,10 @@ import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.SharedCluster;
 import io.ackrecovery.it.support.SubscriptionLogs;
+import io.ackrecovery.it.support.SubscriptionRequests;
 import io.ackrecovery.it.support.TransactionClient;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.bookkeeper.mledger.ManagedCursor;
@@ -21,6 +23,7 @@ import org.apache.bookkeeper.mledger.Position;
 import org.apache.commons.lang3.tuple.MutablePair;
 import org.apache.pulsar.broker.ServiceConfiguration;
 import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.common.api.proto.TxnAction;
 import org.apache.pulsar.transaction.common.exception.TransactionConflictException;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -293,6 +296,29 @@ class AcknowledgementsIT {
         orders.reload();
 
         assertThat(orders.delivered()).isEqualTo(numbers(0, 3));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aListThatIsRefusedForAPartFromBeforeASeekIsNotCommitted(boolean wholeBatch) throws Exception {
+        DirectSubscription orders = new DirectSubscription(broker, "leftover-part-" + wholeBatch, 9, 3);
+        orders.commit(orders.acknowledgeEach(0, 4));
+        await(orders.subscription().resetCursor(orders.entry(0)));
+        checkpoint(orders);
+        TxnID transaction = orders.begin();
+        List<MutablePair<Position, Integer>> list =
+                List.of(MutablePair.of(orders.part(3, wholeBatch ? 6 : 5), 3), MutablePair.of(orders.part(6, 9), 3));
+        TxnID aborting = orders.acknowledgeEach(4, 5);
+        CompletableFuture<Void> aborted = SubscriptionRequests.end(orders.subscription(), aborting, TxnAction.ABORT);
+        assertThatThrownBy(() -> await(orders.subscription().transactionIndividualAcknowledge(transaction, list)))
+                .hasCauseInstanceOf(TransactionConflictException.class);
+        await(aborted);
+        await(orders.request(transaction, 5, 6));
+
+        orders.reload();
+        orders.commit(transaction);
+
+        assertThat(orders.delivered()).containsExactly(0, 1, 2, 3, 4, 6, 7, 8);
     }
 
     @Test
