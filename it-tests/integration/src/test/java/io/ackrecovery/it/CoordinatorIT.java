@@ -111,10 +111,16 @@ class CoordinatorIT {
 
         ours.unload(id);
         ours.load(id);
-        ours.unload(id);
-        ours.load(id);
 
-        assertThat(recovery.awaitRecovered().get("gaps")).isEmpty();
+        assertThat(ours.managedLedger(id).getCursors())
+                .singleElement()
+                .matches(cursor -> cursor.getMarkDeletedPosition().getLedgerId() >= lost);
+        // An unload can overtake the write of that position. The next load then moves the cursor again.
+        Pause.until(() -> {
+            ours.unload(id);
+            ours.load(id);
+            return recovery.awaitRecovered().get("gaps").isEmpty();
+        });
         ours.unload(id);
         stock.load(id);
         assertThat(stock.unfinished(id)).hasSize(15);
