@@ -120,7 +120,20 @@ record Comparison(Sequence sequence, List<Answer> stock, List<Answer> ours) impl
         return stock.get(finding.index()) instanceof Answer.Entries reference
                 && ours.get(finding.index()) instanceof Answer.Entries backlog
                 && Math.abs(backlog.count() - reference.count())
-                        <= sequence.topic().entriesOf(opposite).size();
+                        <= sequence.topic()
+                                .entriesOf(opposite.plus(justDeliveredOnlyByOurs(finding)))
+                                .size();
+    }
+
+    /** That step has its own verdict. After a rewind, the model allows both answers. */
+    private Messages justDeliveredOnlyByOurs(Finding finding) {
+        int before = finding.index() - 1;
+        return before >= 0
+                        && finding.deviation().symptom() == Deviation.Symptom.FORGOTTEN
+                        && stock.get(before) instanceof Answer.Delivered reference
+                        && ours.get(before) instanceof Answer.Delivered delivered
+                ? delivered.messages().minus(reference.messages())
+                : Messages.NONE;
     }
 
     /** The steps up to the failure, if there is one, with the answers. */
