@@ -58,7 +58,6 @@ final class CheckpointAttempt {
     private final LogPosition start;
     private LogPosition next;
     private TopicPosition durable = TopicPosition.EARLIEST;
-
     private long reservedBytes;
 
     CheckpointAttempt(

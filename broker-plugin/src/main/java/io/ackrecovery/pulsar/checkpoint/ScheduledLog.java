@@ -35,7 +35,6 @@ final class ScheduledLog {
     private final Consumer<CheckpointResult> observer;
     private final LogGrowth growth;
     private CompletableFuture<?> running = CompletableFuture.completedFuture(null);
-
     private int failures;
     private long notBefore;
     private long lastSeek;
