@@ -16,6 +16,7 @@ import io.ackrecovery.differential.Operation.Seek;
 import io.ackrecovery.differential.Operation.TxnAck;
 import io.ackrecovery.differential.Operation.TxnAckUpTo;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
@@ -87,7 +88,7 @@ final class Exposure {
                 .within(toAny(defect -> defect.involvesLog() && !defect.causes(symptom)))
                 .plus(contested)
                 .plus(symptom == WITHHELD ? repeatedAfterReturn().plus(abortedAfterReturn()) : Messages.NONE)
-                .plus(symptom == Symptom.FORGOTTEN ? widenedAfterReturn() : Messages.NONE);
+                .plus(symptom == Symptom.FORGOTTEN ? widenedAfterReturn().plus(droppedUnderRefusal()) : Messages.NONE);
     }
 
     /**
@@ -115,6 +116,13 @@ final class Exposure {
     /** Both brokers are stock now. The reference logs an abort, only because its replay has undone a seek. */
     private Messages abortedAfterReturn() {
         return to(Defect.REPLAY_UNDOES_SEEK).isEmpty() ? Messages.NONE : to(Defect.REPLAY_MISSES_ABORT);
+    }
+
+    /** Both replays drop these commits. Stock hides that if it accepts a refused cumulative acknowledgement of them. */
+    private Messages droppedUnderRefusal() {
+        return messagesOf(committed.stream().filter(request -> !request.cumulative()))
+                .within(to(Defect.REPLAY_DROPS_RECORD))
+                .within(refusedCumulatively);
     }
 
     /** What a replay of stock acknowledges beyond the cumulative commits. */
@@ -283,7 +291,8 @@ final class Exposure {
     /** Includes the accepted acknowledgements that these can displace. */
     private Messages overlappingRefusals() {
         Messages overlapping = Messages.union(refused.stream()
-                .filter(one -> refused.stream().anyMatch(other -> !other.equals(one) && other.intersects(one))));
+                .filter(one -> hasReturnedToStock && Collections.frequency(refused, one) > 1
+                        || refused.stream().anyMatch(other -> !other.equals(one) && other.intersects(one))));
         return overlapping.plus(messagesOf(Stream.concat(open.stream(), committed.stream())
                 .filter(request -> !request.cumulative() && request.messages().intersects(overlapping))));
     }
