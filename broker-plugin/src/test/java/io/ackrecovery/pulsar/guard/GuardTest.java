@@ -21,6 +21,7 @@ class GuardTest {
             "Guard",
             "GuardSettings",
             "GuardedSubscription",
+            "LeftoverParts",
             "package-info");
 
     @Test
