@@ -1,9 +1,12 @@
 package io.ackrecovery.pulsar.checkpoint;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import io.ackrecovery.supervisor.settings.SettingsBinder;
 import io.ackrecovery.supervisor.settings.SettingsBinder.Bounds;
 import io.ackrecovery.supervisor.settings.SettingsBinder.Section;
 import java.time.Duration;
+import java.util.Map;
 
 /** The settings of {@link CheckpointSchedule}, explained in {@code reference.conf}. */
 @Section("ack-recovery.checkpoint")
@@ -11,6 +14,7 @@ public record CheckpointSettings(
         boolean enabled,
         boolean forSize,
         boolean afterSeek,
+        boolean openAcks,
         @Bounds(min = "100", max = "100000000") int minEntries,
         @Bounds(min = "64KiB", max = "512MiB") int maxBytes,
         @Bounds(min = "100ms", max = "1h") Duration interval,
@@ -24,6 +28,7 @@ public record CheckpointSettings(
                 enabled,
                 forSize,
                 afterSeek,
+                openAcks,
                 minEntries,
                 maxBytes,
                 interval,
@@ -32,8 +37,22 @@ public record CheckpointSettings(
                 timeout);
     }
 
+    /**
+     * Turns on the optional checkpoints that other settings ask for, unless their own switch is set.
+     *
+     * @param given the operator's settings, without defaults
+     */
+    public static Config withImplied(Config given) {
+        String section = "ack-recovery.checkpoint.";
+        // With the value false, it overrides what is implied here.
+        boolean asksForAll = given.hasPath(section + "enabled");
+        boolean hasThreshold = given.hasPath(section + "min-entries") || given.hasPath(section + "max-rate");
+        return given.withFallback(ConfigFactory.parseMap(
+                Map.of(section + "for-size", asksForAll || hasThreshold, section + "open-acks", asksForAll)));
+    }
+
     public CheckpointSettings disabled() {
         return new CheckpointSettings(
-                false, forSize, afterSeek, minEntries, maxBytes, interval, maxHold, maxRate, timeout);
+                false, forSize, afterSeek, openAcks, minEntries, maxBytes, interval, maxHold, maxRate, timeout);
     }
 }

@@ -106,7 +106,7 @@ final class ScheduledLog {
         boolean needsRepair = seek().isPresent();
         CompletableFuture<Void> finished = stop(needsRepair)
                 .thenCompose(ended -> retry(this::repair, deadline, ATTEMPTS))
-                .thenCompose(repaired -> retry(left -> log.repeatOvertaken(), deadline, ATTEMPTS));
+                .thenCompose(repaired -> retry(left -> repeatOvertaken(), deadline, ATTEMPTS));
         return Stages.withTimeout(limit, finished, TimeoutException::new).handle((none, late) -> {
             seek().ifPresent(unrepaired -> warnOfSeek("the subscription is closing"));
             return null;
@@ -133,6 +133,10 @@ final class ScheduledLog {
         return seek().isEmpty()
                 ? CompletableFuture.completedFuture(true)
                 : attempt(timeout).thenApply(result -> !(result instanceof Postponed));
+    }
+
+    private CompletableFuture<Boolean> repeatOvertaken() {
+        return settings.openAcks() ? log.repeatOvertaken() : CompletableFuture.completedFuture(true);
     }
 
     private CompletableFuture<CheckpointResult> attempt(Duration timeout) {

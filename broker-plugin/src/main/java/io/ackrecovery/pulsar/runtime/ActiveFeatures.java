@@ -41,7 +41,10 @@ public final class ActiveFeatures implements BiFunction<ServiceConfiguration, Co
     }
 
     private static Stream<String> kinds(CheckpointSettings settings) {
-        return Stream.of(settings.forSize() ? "for-size" : "", settings.afterSeek() ? "after-seek" : "", "open-acks")
+        return Stream.of(
+                        settings.forSize() ? "for-size" : "",
+                        settings.afterSeek() ? "after-seek" : "",
+                        settings.openAcks() ? "open-acks" : "")
                 .filter(kind -> settings.enabled() && !kind.isEmpty());
     }
 

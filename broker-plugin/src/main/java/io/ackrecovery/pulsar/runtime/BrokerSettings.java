@@ -62,8 +62,7 @@ public record BrokerSettings(
     static BrokerSettings read(Properties brokerConf, boolean batchReads, Consumer<String> warnings) {
         ClassLoader own = BrokerSettings.class.getClassLoader();
         Config defaults = ConfigFactory.defaultReferenceUnresolved(own);
-        Config config = new BrokerProperties(defaults, warnings)
-                .read(brokerConf)
+        Config config = CheckpointSettings.withImplied(new BrokerProperties(defaults, warnings).read(brokerConf))
                 .withFallback(
                         ConfigFactory.parseMap(batchReads ? Map.of() : Map.of("ack-recovery.log.batch-reads", false)))
                 .withFallback(ConfigFactory.parseResources(BrokerSettings.class, "embedded.conf"))

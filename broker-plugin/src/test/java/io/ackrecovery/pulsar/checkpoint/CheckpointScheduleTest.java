@@ -236,6 +236,7 @@ class CheckpointScheduleTest {
                 true,
                 forSize,
                 afterSeek,
+                true,
                 100,
                 1 << 20,
                 INTERVAL,

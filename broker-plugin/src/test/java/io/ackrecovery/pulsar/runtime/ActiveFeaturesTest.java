@@ -7,6 +7,8 @@ import io.ackrecovery.pulsar.compat.Provider;
 import org.apache.pulsar.broker.ServiceConfiguration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ActiveFeaturesTest {
 
@@ -23,7 +25,29 @@ class ActiveFeaturesTest {
                 .contains(
                         " recovers=subscriptions ",
                         " guards=abort-deadlock,repeated-end,logged-refusal,commit-behind-cursor ",
-                        " checkpoints=for-size,after-seek,open-acks ");
+                        " checkpoints=after-seek ");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            Interval=2s | after-seek
+            MinEntries= | after-seek
+            ForSize=true | for-size,after-seek
+            OpenAcks=true | after-seek,open-acks
+            MinEntries=500 | for-size,after-seek
+            MaxRate=500 | for-size,after-seek
+            MinEntries=500 ForSize=false | after-seek
+            Enabled=true | for-size,after-seek,open-acks
+            Enabled=true OpenAcks=false | for-size,after-seek
+            Enabled=false MinEntries=500 | none
+            """)
+    void optionalCheckpointsAreOnIfTheConfigurationAsksForThem(String settings, String kinds) {
+        String features = "";
+        for (String setting : settings.split(" ", -1)) {
+            String[] parts = setting.split("=", -1);
+            features = with("ackRecoveryCheckpoint" + parts[0], parts[1]);
+        }
+        assertThat(features).contains(" checkpoints=" + kinds + " ");
     }
 
     @Test

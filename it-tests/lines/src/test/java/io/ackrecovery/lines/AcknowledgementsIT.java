@@ -49,6 +49,7 @@ class AcknowledgementsIT {
             conf.setManagedLedgerMaxEntriesPerLedger(new ServiceConfiguration().getManagedLedgerMaxEntriesPerLedger());
             conf.setManagedLedgerCursorPositionFlushSeconds(1);
             conf.getProperties().setProperty("ackRecoveryCheckpointMinEntries", "" + 20 * MIN_IDLE_ENTRIES);
+            conf.getProperties().setProperty("ackRecoveryCheckpointOpenAcks", "true");
             conf.getProperties().setProperty("ackRecoveryCheckpointInterval", "200ms");
             conf.getProperties().setProperty("ackRecoveryCheckpointMaxHold", "1s");
             conf.getProperties().setProperty("ackRecoveryCheckpointMaxRate", "1000000");
