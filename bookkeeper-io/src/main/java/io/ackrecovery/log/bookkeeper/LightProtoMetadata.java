@@ -38,7 +38,8 @@ final class LightProtoMetadata implements ManagedLedgerMetadata {
                 info.getLedgerInfosList().stream()
                         .map(LightProtoMetadata::ledger)
                         .toList(),
-                info.getPropertiesList().stream().collect(Collectors.toMap(KeyValue::getKey, KeyValue::getValue))));
+                info.getPropertiesList().stream().collect(Collectors.toMap(KeyValue::getKey, KeyValue::getValue)),
+                info.hasTerminatedPosition()));
     }
 
     @Override

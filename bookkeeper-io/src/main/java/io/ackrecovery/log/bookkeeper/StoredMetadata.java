@@ -191,4 +191,9 @@ public record StoredMetadata(MetaStore metaStore, BookKeeper client, ManagedLedg
     public String toString() {
         return "StoredMetadata";
     }
+
+    /** Whether the managed ledger accepts no more entries. */
+    public static CompletableFuture<Boolean> isTerminated(MetaStore metaStore, String log) {
+        return listed(metaStore, log).thenApply(Listing::isTerminated);
+    }
 }

@@ -239,6 +239,11 @@ public final class ReadOnlyCluster implements AutoCloseable {
                 FailureContext.of(log, "read its earlier entries"));
     }
 
+    /** The reads that a broker also makes when it examines a transaction. */
+    public StoredLogs storedLogs() {
+        return new StoredLogs(store, stored, executor);
+    }
+
     /** Reads one entry of any ledger. */
     public CompletionStage<LogEntry> entry(LogPosition position) {
         LogGap entry = new LogGap(position, position.next(), 1);

@@ -19,7 +19,12 @@ import org.apache.bookkeeper.mledger.impl.MetaStore;
 public interface ManagedLedgerMetadata {
 
     /** The ledgers, in the order of the log, and the properties of a managed ledger. */
-    record Listing(List<Ledger> ledgers, Map<String, String> properties) {}
+    record Listing(List<Ledger> ledgers, Map<String, String> properties, boolean isTerminated) {
+
+        public Listing(List<Ledger> ledgers, Map<String, String> properties) {
+            this(ledgers, properties, false);
+        }
+    }
 
     /**
      * A ledger in the metadata of a managed ledger.

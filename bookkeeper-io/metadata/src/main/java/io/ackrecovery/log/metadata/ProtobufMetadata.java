@@ -33,7 +33,8 @@ public final class ProtobufMetadata implements ManagedLedgerMetadata {
         store.getManagedLedgerInfo(log, false, answer);
         return answer.thenApply(info -> new Listing(
                 info.getLedgerInfoList().stream().map(ProtobufMetadata::ledger).toList(),
-                info.getPropertiesList().stream().collect(Collectors.toMap(KeyValue::getKey, KeyValue::getValue))));
+                info.getPropertiesList().stream().collect(Collectors.toMap(KeyValue::getKey, KeyValue::getValue)),
+                info.hasTerminatedPosition()));
     }
 
     @Override

@@ -1,0 +1,111 @@
+package io.ackrecovery.log.survey;
+
+import io.ackrecovery.log.LogEntry;
+import io.ackrecovery.log.LogGap;
+import io.ackrecovery.log.LogKind;
+import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.PendingAckLog;
+import io.ackrecovery.log.bookkeeper.BatchReads;
+import io.ackrecovery.log.bookkeeper.BufferSnapshots;
+import io.ackrecovery.log.bookkeeper.ReadOnlyLogs;
+import io.ackrecovery.log.bookkeeper.ReadSettings;
+import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.log.bookkeeper.StoredMetadata;
+import java.nio.charset.StandardCharsets;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Predicate;
+import org.apache.pulsar.metadata.api.MetadataStore;
+
+/**
+ * Reads the logs of a Pulsar cluster whichever broker owns them, and loads, fences and writes nothing. Remembers the
+ * snapshots that it has read, so use one instance for one search. A stage may never complete. Thread-safe.
+ */
+public final class StoredLogs {
+
+    private final MetadataStore store;
+    private final StoredMetadata stored;
+    private final Executor executor;
+    private final BufferSnapshots snapshots;
+    private final ReadOnlyLogs logs;
+
+    /** @param executor receives the entries; must have one thread */
+    public StoredLogs(MetadataStore store, StoredMetadata stored, Executor executor) {
+        this.store = store;
+        this.stored = stored;
+        this.executor = executor;
+        snapshots = new BufferSnapshots(stored);
+        logs = new ReadOnlyLogs(
+                stored, new BatchReads(ReadSettings.DEFAULT.withoutBatches(), CompletableFuture::new), snapshots);
+    }
+
+    public StoredMetadata metadata() {
+        return stored;
+    }
+
+    /** The text under a key of the local metadata store. */
+    public CompletableFuture<Optional<String>> text(String path) {
+        return store.get(path)
+                .thenApply(found -> found.map(value -> new String(value.getValue(), StandardCharsets.UTF_8)));
+    }
+
+    /** All topics, and the pending-ack logs of all durable subscriptions. */
+    public CompletableFuture<List<FoundLog>> participants() {
+        return new LogDirectory(store, stored, LogFilter.ALL)
+                .find(EnumSet.of(LogKind.TRANSACTION_BUFFER, LogKind.PENDING_ACKS))
+                .thenApply(found -> found.stream().filter(FoundLog::isUsed).toList());
+    }
+
+    /** See {@link ReadOnlyCluster#participant}. */
+    public CompletableFuture<ParticipantLog> participant(String topic, Optional<String> subscription) {
+        return Stages.call(() -> new ParticipantLookup(store, snapshots).find(topic, subscription));
+    }
+
+    /** False only for a topic that has neither a snapshot nor the mark of the plug-in. */
+    public CompletableFuture<Boolean> mayHaveTransactions(FoundLog log) {
+        return log.kind() == LogKind.TRANSACTION_BUFFER
+                ? snapshots.checkForTransactions(LogKind.topicOf(log.name())).exceptionally(unknown -> true)
+                : CompletableFuture.completedFuture(true);
+    }
+
+    /**
+     * Reads the last entries in order, whatever the cursor or snapshot says. Omits those that are lost.
+     *
+     * @param entries returns whether to continue; must not block
+     */
+    public CompletableFuture<Void> readLast(String log, long count, Predicate<LogEntry> entries) {
+        return Stages.call(() -> logs.openWhole(log))
+                .thenCompose(
+                        whole -> new LogHistory(whole, executor, entries).readFrom(after(whole, whole.size() - count)));
+    }
+
+    private static LogPosition after(PendingAckLog log, long omitted) {
+        LogPosition from = log.first();
+        for (long left = omitted; left > 0; ) {
+            LogGap rest = log.restOfLedger(from);
+            if (rest == null || !rest.resumeAt().isAfter(from)) {
+                return from;
+            }
+            if (rest.entries() > left) {
+                return new LogPosition(from.ledgerId(), from.entryId() + left);
+            }
+            left -= rest.entries();
+            from = rest.resumeAt();
+        }
+        return from;
+    }
+
+    /** See {@link ReadOnlyLogs#open}. */
+    public CompletableFuture<PendingAckLog> open(String log, Set<Long> abandoned) {
+        return Stages.call(() -> logs.open(log, abandoned));
+    }
+
+    /** Reads what a replay would read, without what is lost, and closes the log. */
+    public CompletableFuture<Void> read(PendingAckLog log, Predicate<LogEntry> entries) {
+        return new LogHistory(log, executor, entries).readFrom(log.first());
+    }
+}
