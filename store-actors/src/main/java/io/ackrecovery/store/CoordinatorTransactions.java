@@ -70,6 +70,7 @@ public final class CoordinatorTransactions implements RecordHandler<List<Coordin
     private final List<LogGap> gaps = new ArrayList<>();
     private List<CoordinatorRecord> finished = new ArrayList<>();
     private long highestId = -1;
+    private long lastDropped = -1;
     private boolean gapsMayReturn;
 
     public CoordinatorTransactions(Owner owner) {
@@ -167,6 +168,14 @@ public final class CoordinatorTransactions implements RecordHandler<List<Coordin
     }
 
     /**
+     * An earlier replay has skipped this ledger, and the log no longer lists it. The transactions that were open before
+     * the ledger stay in doubt. Call this before {@link #finish}.
+     */
+    public void onDropped(long ledger) {
+        lastDropped = Math.max(lastDropped, ledger);
+    }
+
+    /**
      * Ends the replay: deletes the remaining records that are no longer needed, and returns the transactions that have not ended, ordered
      * by their number. Call this once.
      */
@@ -226,6 +235,7 @@ public final class CoordinatorTransactions implements RecordHandler<List<Coordin
     private boolean isInDoubt(Transaction transaction) {
         return transaction.status == Status.OPEN
                 && (!transaction.begun
+                        || transaction.first().ledgerId() < lastDropped
                         || gaps.stream().anyMatch(gap -> gap.first().isAfter(transaction.first())));
     }
 

@@ -1,6 +1,7 @@
 package io.ackrecovery.pulsar.coordinator;
 
 import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.bookkeeper.DroppedLedgers;
 import io.ackrecovery.log.bookkeeper.LogParts;
 import io.ackrecovery.log.bookkeeper.Positions;
 import io.ackrecovery.pulsar.compat.StockInternals;
@@ -210,6 +211,7 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
 
     /** Gives the replayed transactions to the store, which becomes ready. */
     CompletableFuture<Void> publish() {
+        DroppedLedgers.of(getManagedLedger()).forEach(transactions::onDropped);
         List<Unfinished> unfinished = transactions.finish();
         inDoubt = unfinished.stream()
                 .filter(Unfinished::inDoubt)
