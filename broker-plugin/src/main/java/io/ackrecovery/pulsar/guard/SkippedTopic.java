@@ -1,5 +1,7 @@
 package io.ackrecovery.pulsar.guard;
 
+import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.log.bookkeeper.StoredMetadata;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -9,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.bookkeeper.mledger.ManagedLedgerException;
+import org.apache.bookkeeper.mledger.impl.ManagedLedgerFactoryImpl;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.loadbalance.extensions.ExtensibleLoadManagerImpl;
 import org.apache.pulsar.broker.namespace.NamespaceEphemeralData;
@@ -91,6 +94,7 @@ public final class SkippedTopic {
         for (String topic : transaction.producedPartitions()) {
             requests.add(deliveredOrDeleted(
                     topic,
+                    true,
                     commit
                             ? client.commitTxnOnTopic(topic, most, least, lowWaterMark)
                             : client.abortTxnOnTopic(topic, most, least, lowWaterMark)));
@@ -100,6 +104,7 @@ public final class SkippedTopic {
             String name = acked.getSubscription();
             requests.add(deliveredOrDeleted(
                     topic,
+                    false,
                     commit
                             ? client.commitTxnOnSubscription(topic, name, most, least, lowWaterMark)
                             : client.abortTxnOnSubscription(topic, name, most, least, lowWaterMark)));
@@ -111,12 +116,25 @@ public final class SkippedTopic {
      * The result of a skipped request is null. An unload can take any time, so only the metadata store can show that
      * the topic was deleted.
      */
-    private CompletableFuture<Void> deliveredOrDeleted(String topic, CompletableFuture<TxnID> request) {
+    private CompletableFuture<Void> deliveredOrDeleted(
+            String topic, boolean needsMarker, CompletableFuture<TxnID> request) {
         CompletableFuture<Void> delivered = request.thenCompose(result -> result == null
                 ? CompletableFuture.failedFuture(new ManagedLedgerException("topic " + topic + " is being moved"))
                 : CompletableFuture.completedFuture(null));
-        return delivered.exceptionallyCompose(failure ->
-                mayExist(topic).thenCompose(exists -> exists ? delivered : CompletableFuture.completedFuture(null)));
+        return delivered.exceptionallyCompose(failure -> mayExist(topic)
+                .thenCombine(
+                        needsMarker ? isTerminated(topic) : CompletableFuture.completedFuture(false),
+                        (exists, terminated) -> exists && !terminated)
+                .thenCompose(canEnd -> canEnd ? delivered : CompletableFuture.completedFuture(null)));
+    }
+
+    /** No repetition can store a marker in such a topic. */
+    private CompletableFuture<Boolean> isTerminated(String topic) {
+        return Stages.call(() -> broker.getDefaultManagedLedgerFactory() instanceof ManagedLedgerFactoryImpl factory
+                        ? StoredMetadata.isTerminated(
+                                factory.getMetaStore(), TopicName.get(topic).getPersistenceNamingEncoding())
+                        : CompletableFuture.completedFuture(false))
+                .exceptionally(unknown -> false);
     }
 
     private CompletableFuture<Boolean> mayExist(String topic) {
