@@ -1,6 +1,7 @@
 package io.ackrecovery.store.hanging;
 
 import io.ackrecovery.store.record.CoordinatorRecord.Status;
+import io.ackrecovery.store.record.TxnId;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -9,6 +10,9 @@ public enum Decision {
     COMMIT,
     ABORT;
 
+    /** The parent of each {@link #pathOf}. */
+    public static final String ROOT = "/ack-recovery/decisions";
+
     /** What a coordinator has recorded with this status. */
     public static Optional<Decision> of(Status status) {
         return switch (status) {
@@ -16,6 +20,11 @@ public enum Decision {
             case COMMITTING, COMMITTED -> Optional.of(COMMIT);
             case ABORTING, ABORTED -> Optional.of(ABORT);
         };
+    }
+
+    /** The key in the local metadata store that has the {@link #name} of an operator's decision. */
+    public static String pathOf(TxnId transaction) {
+        return ROOT + "/" + transaction.mostBits() + "-" + transaction.leastBits();
     }
 
     /** The name in JSON and options. */

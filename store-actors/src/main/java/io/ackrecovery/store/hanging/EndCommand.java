@@ -20,6 +20,10 @@ public final class EndCommand {
      * @param giveUp whether the coordinator must end it without the topics that were deleted
      */
     public static String of(TxnId transaction, Decision decision, Collection<String> topics, boolean giveUp) {
+        return of(transaction, decision, topics, giveUp, false);
+    }
+
+    static String of(TxnId transaction, Decision decision, Collection<String> topics, boolean giveUp, boolean search) {
         String names =
                 topics.stream().distinct().sorted().map(EndCommand::encoded).collect(Collectors.joining(","));
         // Without --topics, --give-up and --yes, a transaction in doubt ends at once instead of being shown.
@@ -28,7 +32,7 @@ public final class EndCommand {
                 + (names.isEmpty() ? noTopics : " --topics " + names)
                 + " --" + decision
                 + (giveUp ? " --give-up" : "")
-                + " --yes";
+                + (search ? " --search" : "") + " --yes";
     }
 
     /** An option of a custom command cannot be repeated, and a name may contain a comma. */

@@ -1,0 +1,87 @@
+package io.ackrecovery.store.hanging;
+
+import io.ackrecovery.store.record.CoordinatorRecord.Status;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * One observation about a transaction, for {@link Ruling}. The facts of several logs, brokers or shards are combined by
+ * their union. A set without a fact about the coordinator means that the coordinator gave no answer.
+ */
+public enum Fact {
+    /** The coordinator has the transaction open, and its timeout has not passed. */
+    RUNNING,
+    COMMITTING,
+    ABORTING,
+    /** The transaction is open, but skipped records may have ended it or named more participants. */
+    IN_DOUBT,
+    TIMED_OUT,
+    /** The coordinator does not have the transaction, and has skipped records since it assigned the id. */
+    ERASED,
+    /** The coordinator does not have the transaction. */
+    FORGOTTEN,
+    /** No coordinator of this Pulsar cluster has assigned the id. */
+    NEVER_ASSIGNED,
+
+    OPERATOR_COMMIT,
+    OPERATOR_ABORT,
+
+    /** A topic or subscription has recorded the commit. */
+    COMMIT_MARKER,
+    /** A topic has recorded the abort, and hides the messages. */
+    MESSAGES_ABORTED,
+    /** A subscription has recorded the abort. */
+    ACKS_ABORTED,
+    /** A topic holds messages, and no marker was found in that topic. */
+    MESSAGES_OPEN,
+    /** A topic holds messages that lie after its marker. */
+    MESSAGES_LATE,
+    /** A subscription holds acknowledgements, and no marker was found in its log. */
+    ACKS_OPEN,
+    /** A subscription holds acknowledgements that lie after its marker. */
+    ACKS_LATE,
+    /** A topic that needs a marker is terminated, and cannot store one. */
+    TERMINATED,
+
+    /** A topic or subscription was not examined, because it is not recovered. */
+    NOT_RECOVERED,
+    /** All that remains of the logs of all topics and subscriptions was read. */
+    SEARCHED_ALL,
+    /** The operator accepts that messages can be lost. */
+    LOSS_ACCEPTED;
+
+    /** What a coordinator that has the transaction says. */
+    public static Fact ofCoordinator(Status status, boolean inDoubt, boolean hasTimedOut) {
+        return Decision.of(status)
+                .map(decision -> decision == Decision.COMMIT ? COMMITTING : ABORTING)
+                .orElse(inDoubt ? IN_DOUBT : hasTimedOut ? TIMED_OUT : RUNNING);
+    }
+
+    public static Fact ofOperator(Decision stored) {
+        return stored == Decision.COMMIT ? OPERATOR_COMMIT : OPERATOR_ABORT;
+    }
+
+    /** The inverse of {@link #toString}. */
+    public static Optional<Fact> named(String name) {
+        return Stream.of(values()).filter(fact -> fact.toString().equals(name)).findFirst();
+    }
+
+    public static List<String> names(Set<Fact> facts) {
+        return facts.stream().sorted().map(Fact::toString).toList();
+    }
+
+    public static Set<Fact> union(Collection<Fact> some, Collection<Fact> others) {
+        return Stream.concat(some.stream(), others.stream()).collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** The name in JSON. */
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}

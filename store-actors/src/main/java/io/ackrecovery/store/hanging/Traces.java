@@ -1,0 +1,73 @@
+package io.ackrecovery.store.hanging;
+
+import io.ackrecovery.log.LogEntry;
+import io.ackrecovery.log.LogKind;
+import io.ackrecovery.store.record.MalformedRecord;
+import io.ackrecovery.store.record.MessageRecord;
+import io.ackrecovery.store.record.MessageRecordReader;
+import io.ackrecovery.store.record.PendingAckRecord;
+import io.ackrecovery.store.record.PendingAckRecordFormat;
+import io.ackrecovery.store.record.TxnId;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Follows some transactions through the entries of one topic or pending-ack log. Not thread-safe. */
+public final class Traces {
+
+    private final LogKind kind;
+    private final Set<TxnId> wanted;
+    private final MessageRecordReader messages = new MessageRecordReader();
+    private final Map<TxnId, Trace> found = new HashMap<>();
+
+    public Traces(LogKind kind, Set<TxnId> wanted) {
+        this.kind = kind;
+        this.wanted = wanted;
+    }
+
+    /** Entries must arrive in log order. */
+    public void add(LogEntry entry) {
+        if (kind == LogKind.TRANSACTION_BUFFER) {
+            add(messages.read(entry));
+            return;
+        }
+        try {
+            PendingAckRecordFormat.decode(entry.payload()).forEach(this::add);
+        } catch (MalformedRecord unreadable) {
+            // Like a lost entry, this one can never show a decision.
+        }
+    }
+
+    public void add(MessageRecord record) {
+        if (record.txnId() != null) {
+            add(record.txnId(), record.kind() == MessageRecord.Kind.COMMIT, record.kind() == MessageRecord.Kind.ABORT);
+        }
+    }
+
+    public void add(PendingAckRecord record) {
+        add(record.txnId(), record instanceof PendingAckRecord.Commit, record instanceof PendingAckRecord.Abort);
+    }
+
+    private void add(TxnId transaction, boolean isCommit, boolean isAbort) {
+        if (wanted.contains(transaction)) {
+            Trace before = of(transaction);
+            found.put(
+                    transaction,
+                    isCommit || isAbort
+                            ? before.withMarker(isCommit ? Decision.COMMIT : Decision.ABORT)
+                            : before.withRecord());
+        }
+    }
+
+    public Trace of(TxnId transaction) {
+        return found.getOrDefault(transaction, Trace.NONE);
+    }
+
+    /** The markers do not depend on the order of the entries, or on repetitions. */
+    public Map<TxnId, Set<Decision>> markers() {
+        return found.entrySet().stream()
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, each -> each.getValue().markers()));
+    }
+}

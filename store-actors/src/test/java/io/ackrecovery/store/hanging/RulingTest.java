@@ -1,0 +1,205 @@
+package io.ackrecovery.store.hanging;
+
+import static io.ackrecovery.store.hanging.Decision.ABORT;
+import static io.ackrecovery.store.hanging.Decision.COMMIT;
+import static io.ackrecovery.store.hanging.Fact.ABORTING;
+import static io.ackrecovery.store.hanging.Fact.ACKS_LATE;
+import static io.ackrecovery.store.hanging.Fact.ACKS_OPEN;
+import static io.ackrecovery.store.hanging.Fact.COMMITTING;
+import static io.ackrecovery.store.hanging.Fact.COMMIT_MARKER;
+import static io.ackrecovery.store.hanging.Fact.ERASED;
+import static io.ackrecovery.store.hanging.Fact.FORGOTTEN;
+import static io.ackrecovery.store.hanging.Fact.LOSS_ACCEPTED;
+import static io.ackrecovery.store.hanging.Fact.MESSAGES_ABORTED;
+import static io.ackrecovery.store.hanging.Fact.MESSAGES_LATE;
+import static io.ackrecovery.store.hanging.Fact.MESSAGES_OPEN;
+import static io.ackrecovery.store.hanging.Fact.NEVER_ASSIGNED;
+import static io.ackrecovery.store.hanging.Fact.OPERATOR_ABORT;
+import static io.ackrecovery.store.hanging.Fact.RUNNING;
+import static io.ackrecovery.store.hanging.Fact.SEARCHED_ALL;
+import static io.ackrecovery.store.hanging.Fact.TERMINATED;
+import static io.ackrecovery.store.hanging.Fact.TIMED_OUT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ackrecovery.store.record.TxnId;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+class RulingTest {
+
+    private static final TxnId ID = new TxnId(0, 7);
+
+    /** The first row whose facts are all present gives the outcome, and the only decision that is allowed. */
+    private static final List<List<String>> TABLE = """
+            running                          | undecided | none
+            committing messages_aborted      | conflict  | commit
+            committing                       | commit    | commit
+            aborting commit_marker           | conflict  | abort
+            aborting                         | abort     | abort
+            commit_marker messages_aborted   | conflict  | commit
+            commit_marker operator_abort     | conflict  | commit
+            commit_marker                    | commit    | commit
+            operator_commit messages_aborted | conflict  | commit
+            operator_commit                  | commit    | commit
+            operator_abort                   | abort     | abort
+            timed_out                        | abort     | abort
+            messages_aborted                 | abort     | abort
+            acks_aborted                     | abort     | abort
+                                             | undecided | none
+            """.lines()
+            .map(row -> Stream.of(row.split("\\|")).map(String::strip).toList())
+            .toList();
+
+    static Set<Fact> coordinators() {
+        return EnumSet.range(RUNNING, NEVER_ASSIGNED);
+    }
+
+    @ParameterizedTest
+    @MethodSource("coordinators")
+    void everyCombinationHasTheOutcomeOfTheTable(Fact coordinator) {
+        Map<Set<Fact>, String> rows = new LinkedHashMap<>();
+        TABLE.forEach(row -> rows.put(parse(row.get(0)), row.get(1) + " " + row.get(2)));
+
+        assertAlways(
+                Set.of(coordinator),
+                (facts, ruling) -> rows.get(rows.keySet().stream()
+                                .filter(facts::containsAll)
+                                .findFirst()
+                                .orElseThrow())
+                        .equals(ruling.outcome() + " "
+                                + ruling.decision().map(Decision::toString).orElse("none")));
+    }
+
+    @Test
+    void nothingEndsWhileTheCoordinatorMayBeRunningIt() {
+        for (Set<Fact> coordinator : List.of(Set.of(RUNNING), Set.of(RUNNING, FORGOTTEN), Set.<Fact>of())) {
+            assertAlways(coordinator, (facts, ruling) -> !allows(ruling, COMMIT) && !allows(ruling, ABORT));
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("coordinators")
+    void noCombinationRisksAMessageWithoutTheFlag(Fact coordinator) {
+        boolean knowsParticipants = Set.of(COMMITTING, ABORTING, TIMED_OUT).contains(coordinator);
+        assertAlways(Set.of(coordinator), (facts, ruling) -> {
+            boolean isComplete = knowsParticipants || facts.contains(SEARCHED_ALL);
+            boolean acknowledges = allows(ruling, COMMIT) && ruling.end(COMMIT).acknowledgements() == COMMIT;
+            boolean losesInput =
+                    acknowledges && !Collections.disjoint(facts, Set.of(ACKS_LATE, MESSAGES_ABORTED, TERMINATED));
+            boolean risksInput = acknowledges && facts.contains(ACKS_OPEN) && !isComplete;
+            boolean risksResult = allows(ruling, ABORT)
+                    && (facts.contains(COMMIT_MARKER)
+                            || (facts.contains(MESSAGES_OPEN) && !isComplete && !facts.contains(OPERATOR_ABORT)));
+            return !losesInput && (facts.contains(LOSS_ACCEPTED) || !(risksInput || risksResult));
+        });
+    }
+
+    @ParameterizedTest
+    @MethodSource("coordinators")
+    void afterASearchExactlyThePrintedCommandsAreAllowed(Fact coordinator) {
+        assertAlways(Set.of(coordinator, SEARCHED_ALL), (facts, ruling) -> {
+            String printed = commands(facts).toString();
+            boolean hasNoSafeEnd = coordinator == RUNNING || (coordinator == ABORTING && facts.contains(COMMIT_MARKER));
+            return !printed.contains("--accept-loss")
+                    && (hasNoSafeEnd
+                            || Stream.of(Decision.values())
+                                    .allMatch(end -> allows(ruling, end) == printed.contains("--" + end)));
+        });
+    }
+
+    /** Only a running coordinator shows these differences, so an audit takes each for forgotten. */
+    @Test
+    void anAuditPrintsTheCommandsOfABroker() {
+        assertAlways(
+                Set.of(),
+                (facts, ruling) -> Stream.of(FORGOTTEN, ERASED, NEVER_ASSIGNED)
+                                .map(each -> commands(Fact.union(facts, Set.of(each))))
+                                .distinct()
+                                .count()
+                        == 1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "committing acks_open, COMMIT",
+        "in_doubt acks_open searched_all, COMMIT",
+        "erased acks_open messages_open searched_all, COMMIT",
+        "erased acks_open searched_all, ABORT",
+        "erased acks_open searched_all loss_accepted, COMMIT",
+        "forgotten acks_open commit_marker searched_all, ABORT",
+        "forgotten acks_open commit_marker loss_accepted, COMMIT",
+        "forgotten acks_late commit_marker loss_accepted, ABORT"
+    })
+    void aCommitAppliesOnlyAcknowledgementsThatHaveTheirResults(String facts, Decision acknowledgements) {
+        Ruling.End commit = Ruling.of(parse(facts)).end(COMMIT);
+
+        assertThat(commit.refusal()).isEmpty();
+        assertThat(commit.acknowledgements()).isEqualTo(acknowledgements);
+    }
+
+    @Test
+    void anAbortWithoutASearchBindsNoOtherParticipant() {
+        assertThat(Ruling.of(parse("forgotten acks_open")).end(ABORT).isBinding())
+                .isFalse();
+        assertThat(Ruling.of(parse("forgotten acks_open searched_all"))
+                        .end(ABORT)
+                        .isBinding())
+                .isTrue();
+    }
+
+    @Test
+    void theOrderOfRecordsAndMarkersShowsWhatIsLate() {
+        Trace open = Trace.NONE.withRecord();
+
+        assertThat(open.inSubscription()).containsOnly(ACKS_OPEN);
+        assertThat(open.withMarker(COMMIT).inSubscription()).containsOnly(COMMIT_MARKER);
+        assertThat(open.withMarker(COMMIT).withRecord().inSubscription()).containsOnly(COMMIT_MARKER, ACKS_LATE);
+        assertThat(open.withMarker(COMMIT).withRecord().inTopic(false)).containsOnly(COMMIT_MARKER, MESSAGES_LATE);
+        assertThat(open.withMarker(ABORT).withRecord().inTopic(false)).containsOnly(MESSAGES_ABORTED);
+    }
+
+    /** With each subset of the facts that are not about the coordinator. */
+    private static void assertAlways(Set<Fact> given, BiPredicate<Set<Fact>, Ruling> holds) {
+        List<Fact> others = Stream.of(Fact.values())
+                .filter(fact -> !coordinators().contains(fact) && !given.contains(fact))
+                .toList();
+        assertThat(IntStream.range(0, 1 << others.size())
+                        .mapToObj(subset -> Fact.union(
+                                given,
+                                BitSet.valueOf(new long[] {subset}).stream()
+                                        .mapToObj(others::get)
+                                        .toList()))
+                        .filter(facts -> !holds.test(facts, Ruling.of(facts)))
+                        .findFirst())
+                .as("counterexample")
+                .isEmpty();
+    }
+
+    private static boolean allows(Ruling ruling, Decision decision) {
+        return ruling.end(decision).refusal().isEmpty();
+    }
+
+    private static List<String> commands(Set<Fact> facts) {
+        return Ruling.of(facts).commands(ID, List.of(), false);
+    }
+
+    private static Set<Fact> parse(String names) {
+        return Stream.of(names.split(" "))
+                .filter(name -> !name.isEmpty())
+                .map(name -> Fact.named(name).orElseThrow())
+                .collect(Collectors.toSet());
+    }
+}
