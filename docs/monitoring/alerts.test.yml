@@ -202,3 +202,17 @@ tests:
               summary: "2 transactions hang on b; consumers may get nothing"
               runbook: docs/operations.md#ackrecoveryhangingtransactions
       - {alertname: AckRecoveryHangingTransactions, eval_time: 12m, exp_alerts: []}
+  - name: a coordinator that gives no answer for a quarter of an hour
+    interval: 1m
+    input_series:
+      - series: 'ack_recovery_hanging_not_known{instance="b"}'
+        values: '0 3x14 0x5'
+    alert_rule_test:
+      - {alertname: AckRecoveryHangingNotKnown, eval_time: 10m, exp_alerts: []}
+      - alertname: AckRecoveryHangingNotKnown
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: {instance: b, severity: warning}
+            exp_annotations:
+              summary: "No coordinator answers about 3 old transactions on b"
+              runbook: docs/operations.md#ackrecoveryhangingnotknown

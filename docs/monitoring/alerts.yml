@@ -98,3 +98,12 @@ groups:
         annotations:
           summary: "{{ $value }} transactions hang on {{ $labels.instance }}; consumers may get nothing"
           runbook: docs/operations.md#ackrecoveryhangingtransactions
+
+      - alert: AckRecoveryHangingNotKnown
+        expr: max by (instance) (ack_recovery_hanging_not_known) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "No coordinator answers about {{ $value }} old transactions on {{ $labels.instance }}"
+          runbook: docs/operations.md#ackrecoveryhangingnotknown

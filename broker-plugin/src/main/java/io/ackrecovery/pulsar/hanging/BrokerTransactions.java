@@ -5,11 +5,16 @@ import io.ackrecovery.admin.hanging.HangingMetrics;
 import io.ackrecovery.admin.hanging.HangingReport;
 import io.ackrecovery.admin.hanging.HangingTransactions;
 import io.ackrecovery.admin.hanging.Participant;
+import io.ackrecovery.admin.hanging.RulingView;
+import io.ackrecovery.admin.hanging.SearchProgress;
+import io.ackrecovery.admin.hanging.TransactionRequest;
 import io.ackrecovery.admin.recoveries.Caller;
 import io.ackrecovery.admin.recoveries.Refusal;
-import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.compat.StockInternals;
 import io.ackrecovery.store.hanging.Decision;
+import io.ackrecovery.store.hanging.Fact;
+import io.ackrecovery.store.hanging.Ruling;
+import io.ackrecovery.store.preview.LossBook;
 import io.ackrecovery.supervisor.policy.Causes;
 import io.ackrecovery.supervisor.status.LossPreviews;
 import io.opentelemetry.api.metrics.Meter;
@@ -17,19 +22,18 @@ import io.opentelemetry.api.metrics.ObservableDoubleGauge;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.function.Supplier;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.client.api.transaction.TxnID;
-import org.apache.pulsar.common.naming.TopicName;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,9 +41,9 @@ import org.slf4j.LoggerFactory;
 public final class BrokerTransactions implements HangingTransactions, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(BrokerTransactions.class);
-    private static final Pattern ID = Pattern.compile("\\((\\d{1,9}),(\\d{1,18})\\)");
+
     private static final String UNSUPPORTED = "this version of Pulsar does not show its open transactions";
-    private static final int MAX_DECISIONS = 10_000;
+    private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(2);
 
     /** A command waits for the coordinator, the topics, their logs and the participants in turn. */
     private static final int WAITS_OF_A_COMMAND = 5;
@@ -53,9 +57,17 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
             new ScheduledThreadPoolExecutor(1, BrokerTransactions::newThread, new ThreadPoolExecutor.DiscardPolicy());
     private final Coordinators coordinators;
     private final EvidenceSearch search;
+    private final FullSearches searches;
+    private final HangingCheck check;
     private final BrokerDirectory directory;
     private final List<ObservableDoubleGauge> gauges = new CopyOnWriteArrayList<>();
     private volatile HangingReport report = HangingReport.EMPTY;
+
+    /** The last check or look that was queued. Used on {@link #thread}, like {@link #queuedLook}. */
+    private CompletableFuture<?> checking = CompletableFuture.completedFuture(null);
+
+    /** A look that has not begun. Requests share it, so that at most one waits. */
+    private @Nullable CompletableFuture<HangingReport> queuedLook;
 
     /**
      * Starts nothing.
@@ -76,13 +88,17 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
         this.apiBase = apiBase;
         this.usesTls = usesTls;
         Calls calls = new Calls(thread, settings.timeout());
-        coordinators = new Coordinators(broker, calls, new CoordinatorLoader(broker, calls));
+        UnloadedLogs unloaded = new UnloadedLogs(broker, calls);
+        coordinators = new Coordinators(broker, calls, new CoordinatorLoader(broker, calls, unloaded));
         search = new EvidenceSearch(
                 calls,
-                new Participants(broker, calls),
-                new StoredDecisions(broker.getLocalMetadataStore(), MAX_DECISIONS),
+                new Participants(broker, calls, unloaded),
+                StoredDecisions.of(broker),
                 doubts,
                 settings.maxSearchEntries());
+        searches = new FullSearches(unloaded, clock);
+        check = new HangingCheck(
+                settings, clock, coordinators, search, new LongTransactions(broker.getLocalMetadataStore(), calls));
         directory = new BrokerDirectory(broker.getLocalMetadataStore());
     }
 
@@ -94,6 +110,11 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
         return thread;
     }
 
+    /** The previews of the constructor, whose commands follow the same rule as those of this class. */
+    public LossPreviews ruledDoubts(LossBook losses, Duration answerTimeout) {
+        return new RuledDoubts(search, coordinators, searches, clock, losses, answerTimeout.dividedBy(2));
+    }
+
     /** Starts the periodic check and its metrics, unless it is off. */
     public void start(boolean replayOnly, List<Meter> meters) {
         if (replayOnly || !settings.enabled()) {
@@ -103,25 +124,32 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
             report = HangingReport.withoutCheck(UNSUPPORTED);
         } else {
             meters.forEach(meter -> gauges.addAll(HangingMetrics.register(meter, this::report)));
-            schedule(new HangingCheck(settings, clock, coordinators, search));
+            schedule();
         }
     }
 
-    private void schedule(HangingCheck check) {
+    private void schedule() {
         thread.schedule(
-                () -> Stages.call(() -> run(check)).whenComplete((found, failure) -> {
+                () -> enqueue(this::run).whenComplete((found, failure) -> {
                     if (failure == null) {
                         report = found;
                     } else {
                         LOG.warn("Cannot check for hanging transactions: {}", Causes.text(failure));
                     }
-                    schedule(check);
+                    schedule();
                 }),
                 settings.interval().toMillis(),
                 TimeUnit.MILLISECONDS);
     }
 
-    private CompletableFuture<HangingReport> run(HangingCheck check) {
+    private CompletableFuture<HangingReport> enqueue(Supplier<CompletableFuture<HangingReport>> next) {
+        CompletableFuture<HangingReport> found =
+                checking.handle((any, failure) -> next).thenComposeAsync(Supplier::get, thread);
+        checking = found;
+        return found;
+    }
+
+    private CompletableFuture<HangingReport> run() {
         return broker.getState() == PulsarService.State.Started
                 ? check.run(Holder.byTransaction(broker))
                 : CompletableFuture.completedFuture(report);
@@ -148,59 +176,103 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
     }
 
     @Override
+    public CompletionStage<HangingReport> look() {
+        return command(() -> {
+            if (queuedLook == null) {
+                queuedLook = enqueue(() -> {
+                    queuedLook = null;
+                    return new Look(check, coordinators, search, clock).run(report.off());
+                });
+            }
+            return queuedLook;
+        });
+    }
+
+    @Override
+    public RulingView rule(List<String> facts) {
+        Ruling ruling = Ruling.of(Requests.facts(facts));
+        return new RulingView(
+                ruling.outcome().toString(),
+                ruling.decision().map(Decision::toString).orElse(null),
+                ruling.reason(),
+                ruling.unexamined().orElse(null),
+                ruling.needsSearch(),
+                view(ruling.end(Decision.COMMIT)),
+                view(ruling.end(Decision.ABORT)));
+    }
+
+    private static RulingView.End view(Ruling.End end) {
+        return new RulingView.End(
+                end.refusal().orElse(null), end.acknowledgements().toString(), end.effect());
+    }
+
+    @Override
+    public CompletionStage<SearchProgress> search(String transaction) {
+        TxnID id = Requests.transaction(transaction);
+        return command(() -> searches.progress(id, PROGRESS_INTERVAL));
+    }
+
+    @Override
+    public CompletionStage<Void> loadCoordinator(String transaction) {
+        TxnID id = Requests.transaction(transaction);
+        return command(() -> coordinators.requireLoaded(id.getMostSigBits()));
+    }
+
+    @Override
     public CompletionStage<EndPreview> preview(String transaction, List<String> topics) {
-        return examine(transaction, topics, found -> CompletableFuture.completedFuture(found.preview(broker())));
+        TxnID id = Requests.transaction(transaction);
+        List<String> names = Requests.topics(topics);
+        return command(() -> examine(id, names).thenApply(this::describe));
     }
 
     @Override
     public CompletionStage<EndPreview> end(
             String transaction, List<String> topics, List<Participant> unlisted, boolean commit, boolean giveUp) {
-        Decision decision = commit ? Decision.COMMIT : Decision.ABORT;
-        List<Participant> others = unlisted.stream()
-                .map(each -> new Participant(fullName(each.topic()), each.subscription(), each.state(), false))
-                .toList();
-        return examine(transaction, topics, found -> {
-            EndPreview before = found.preview(broker());
-            return new Ending(found, others, decision, giveUp, search.participants(), search.decisions())
-                    .run()
-                    .thenApply(ended -> before);
+        return end(transaction, new TransactionRequest(topics, unlisted, giveUp, List.of(), false), commit);
+    }
+
+    @Override
+    public CompletionStage<EndPreview> end(String transaction, TransactionRequest received, boolean commit) {
+        TxnID id = Requests.transaction(transaction);
+        TransactionRequest request = Requests.withFullNames(received);
+        Set<Fact> given = Requests.facts(request.facts());
+        return command(() -> coordinators
+                .requireLoaded(id.getMostSigBits())
+                .thenCompose(loaded -> examine(id, request.topics()))
+                .thenCompose(found -> end(found.and(given), request, commit ? Decision.COMMIT : Decision.ABORT)));
+    }
+
+    private CompletableFuture<EndPreview> end(Examination found, TransactionRequest request, Decision decision) {
+        EndPreview before = describe(found);
+        return new Ending(found, request, decision, coordinators, search.participants(), search.decisions())
+                .run()
+                .whenCompleteAsync((ended, failure) -> check.onEnded(found.transaction()), thread)
+                .thenApply(ended -> before);
+    }
+
+    private CompletableFuture<Examination> examine(TxnID id, List<String> topics) {
+        return Examination.of(id, topics, coordinators, search, clock.millis()).thenApply(found -> {
+            if (found.evidence().facts().contains(Fact.RUNNING)) {
+                throw new Refusal(
+                        409,
+                        "transaction " + id + ": " + found.evidence().ruling().reason());
+            }
+            return found;
         });
     }
 
-    private CompletionStage<EndPreview> examine(
-            String transaction, List<String> topics, Function<Examination, CompletionStage<EndPreview>> then) {
+    private EndPreview describe(Examination found) {
+        return found.preview(
+                broker(), coordinators.local().containsKey(found.transaction().getMostSigBits()));
+    }
+
+    private <T> CompletionStage<T> command(Supplier<CompletableFuture<T>> steps) {
         if (!StockInternals.showsOpenTransactions()) {
             throw new Refusal(409, UNSUPPORTED);
         }
-        TxnID id = parse(transaction);
-        List<String> names =
-                topics.stream().map(BrokerTransactions::fullName).distinct().toList();
-        return CompletableFuture.completedFuture(id)
-                .thenComposeAsync(
-                        same -> Examination.of(id, names, coordinators, search, clock.millis())
-                                .thenCompose(then),
-                        thread)
-                .exceptionally(failure -> {
-                    throw Causes.unwrap(failure) instanceof Refusal refusal
-                            ? refusal
-                            : new Refusal(503, "the command has failed and may be repeated: " + Causes.text(failure));
-                });
-    }
-
-    private static TxnID parse(String transaction) {
-        Matcher id = ID.matcher(transaction);
-        if (!id.matches()) {
-            throw new Refusal(400, "a transaction id has the form (0,12)");
-        }
-        return new TxnID(Long.parseLong(id.group(1)), Long.parseLong(id.group(2)));
-    }
-
-    private static String fullName(String topic) {
-        try {
-            return TopicName.get(topic).toString();
-        } catch (RuntimeException invalid) {
-            throw new Refusal(400, "invalid topic name: " + topic);
-        }
+        return CompletableFuture.completedFuture(steps)
+                .thenComposeAsync(Supplier::get, thread)
+                .exceptionally(Requests::refuse);
     }
 
     @Override

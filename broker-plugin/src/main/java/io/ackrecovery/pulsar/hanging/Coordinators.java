@@ -1,7 +1,9 @@
 package io.ackrecovery.pulsar.hanging;
 
-import io.ackrecovery.pulsar.compat.Provider;
+import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.pulsar.guard.CoordinatorQueries;
+import io.ackrecovery.store.hanging.Fact;
+import io.ackrecovery.store.record.CoordinatorRecord.Status;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.util.HashMap;
 import java.util.Map;
@@ -19,6 +21,9 @@ import org.apache.pulsar.transaction.coordinator.impl.MLTransactionMetadataStore
 record Coordinators(PulsarService broker, Calls calls, CoordinatorLoader loader) {
 
     private static final String READY = "Ready";
+
+    /** A coordinator that skips records leaves out twice as many numbers. */
+    private static final long NUMBERS_OF_A_SKIP = 1L << 31;
 
     /** The transactions of a coordinator in this broker at one moment. */
     record Local(Map<TxnID, TxnMeta> unfinished, TransactionCoordinatorStats stats) {
@@ -46,14 +51,14 @@ record Coordinators(PulsarService broker, Calls calls, CoordinatorLoader loader)
         return ready;
     }
 
-    /** A coordinator that another broker has taken over lacks the newer transactions. */
     private static Presence absent(TxnID transaction, TransactionCoordinatorStats stats) {
         if (!READY.equals(stats.state)) {
             return new Presence.NotKnown("the coordinator is not ready");
         }
-        return transaction.getLeastSigBits() <= stats.leastSigBits
-                ? new Presence.Forgotten()
-                : new Presence.NotKnown("the coordinator has not assigned this transaction number");
+        long assignedSince = stats.leastSigBits - transaction.getLeastSigBits();
+        return assignedSince < 0
+                ? Presence.Forgotten.NEVER_ASSIGNED
+                : new Presence.Forgotten(assignedSince < NUMBERS_OF_A_SKIP ? Fact.FORGOTTEN : Fact.ERASED);
     }
 
     /** Clients can send any id, and a broker would create a log for a coordinator that does not exist. */
@@ -81,7 +86,8 @@ record Coordinators(PulsarService broker, Calls calls, CoordinatorLoader loader)
         return calls.make(() -> broker.getAdminClient().transactions().getTransactionMetadataAsync(transaction))
                 .<Presence>thenApply(found -> new Presence.Elsewhere(
                         found.openTimestamp + found.timeoutAt,
-                        found.producedPartitions.size() + found.ackedPartitions.size()))
+                        found.producedPartitions.size() + found.ackedPartitions.size(),
+                        Status.valueOf(found.status)))
                 .exceptionallyCompose(failure -> CoordinatorQueries.isNotFound(transaction, failure)
                         ? stats(transaction.getMostSigBits())
                                 .thenApply(stats -> stats.map(loaded -> absent(transaction, loaded))
@@ -94,21 +100,39 @@ record Coordinators(PulsarService broker, Calls calls, CoordinatorLoader loader)
         return new Presence.NotKnown("the coordinator is not loaded");
     }
 
-    /** Like {@link #ask}, for a coordinator that may be in this broker. */
+    /** Like {@link #ask}, for a coordinator that may be in this broker, not loaded, or not exist. Loads nothing. */
     CompletableFuture<Presence> find(TxnID transaction) {
-        Local coordinator = local().get(transaction.getMostSigBits());
-        return coordinator == null
-                ? ask(transaction)
-                : CompletableFuture.completedFuture(coordinator.find(transaction));
+        long id = transaction.getMostSigBits();
+        Local coordinator = local().get(id);
+        if (coordinator != null) {
+            return CompletableFuture.completedFuture(coordinator.find(transaction));
+        }
+        return exists(id)
+                .thenCompose(exists -> exists
+                        ? stats(id)
+                                .thenCompose(stats -> stats.isPresent()
+                                        ? ask(transaction)
+                                        : CompletableFuture.completedFuture(notLoaded()))
+                        : CompletableFuture.<Presence>completedFuture(Presence.Forgotten.NEVER_ASSIGNED))
+                .exceptionally(failure -> new Presence.NotKnown(Causes.text(failure)));
     }
 
-    /** Pulsar's own replay of a damaged log never ends, so only a supervised one may start without a client. */
-    boolean mayLoad() {
-        return Provider.COORDINATORS.isActive(broker.getConfiguration());
-    }
-
-    /** It must exist. */
+    /** For the periodic check. The coordinator must exist. */
     CompletableFuture<Void> load(long id) {
-        return loader.load(id);
+        return loader.loadUnlessInDoubt(id);
+    }
+
+    /** For an operator's command. Fails with a {@link Refusal}. */
+    CompletableFuture<Void> requireLoaded(long id) {
+        return exists(id)
+                .thenCompose(exists ->
+                        exists ? stats(id).thenApply(Optional::isEmpty) : CompletableFuture.completedFuture(false))
+                .thenCompose(isNeeded -> isNeeded ? loader.load(id) : CompletableFuture.completedFuture(null))
+                .exceptionally(failure -> {
+                    throw new Refusal(
+                            503,
+                            "transaction coordinator " + id + " does not load; check its recovery: "
+                                    + Causes.text(failure));
+                });
     }
 }

@@ -1,12 +1,16 @@
 package io.ackrecovery.pulsar.hanging;
 
 import io.ackrecovery.admin.hanging.Participant;
+import io.ackrecovery.admin.hanging.TransactionRequest;
 import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.store.hanging.Decision;
+import io.ackrecovery.store.hanging.Fact;
+import io.ackrecovery.store.hanging.Ruling;
 import io.ackrecovery.store.record.CoordinatorRecord.Status;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.pulsar.client.api.transaction.TxnID;
@@ -16,36 +20,83 @@ import org.apache.pulsar.transaction.coordinator.proto.TxnStatus;
 /**
  * Carries out an operator's decision on this broker. Each step is durable and may be repeated.
  *
- * @param others where other brokers have it open, in case its coordinator has lost their records
- * @param giveUp whether the coordinator may end the transaction without the participants that were deleted
+ * @param request names where other brokers have it open, in case its coordinator has lost their records
  */
 record Ending(
         Examination found,
-        List<Participant> others,
+        TransactionRequest request,
         Decision decision,
-        boolean giveUp,
+        Coordinators coordinators,
         Participants participants,
         StoredDecisions decisions) {
 
     /** Throws or fails with a {@link Refusal}. */
     CompletableFuture<?> run() {
         refuseIfUnsafe();
-        if (found.holders().isEmpty()
-                && found.evidence().decision().isEmpty()
-                && found.presence() instanceof Presence.Forgotten) {
+        if (found.presence() instanceof Presence.Forgotten
+                && !ruling().isOpen()
+                && found.holders().isEmpty()
+                && ruling().decision().isEmpty()) {
             // Perhaps a mistyped id, which must not get a decision.
+            return found.presence().equals(Presence.Forgotten.NEVER_ASSIGNED)
+                    ? refuseUnassigned()
+                    : CompletableFuture.completedFuture(null);
+        }
+        return retireId()
+                .thenCompose(isRetired -> isRetired ? store() : CompletableFuture.completedFuture(null))
+                .thenCompose(stored -> found.presence() instanceof Presence.Here here
+                        ? endInCoordinator(here)
+                        : CompletableFuture.completedFuture(null))
+                .thenCompose(ended -> endInHolders(TopicHolder.class, decision))
+                .thenCompose(ended -> request.messagesOnly()
+                        ? CompletableFuture.completedFuture(null)
+                        : endInHolders(SubscriptionHolder.class, plan().acknowledgements()));
+    }
+
+    private CompletableFuture<Void> refuseUnassigned() {
+        long coordinator = id().getMostSigBits();
+        return coordinators.exists(coordinator).thenAccept(exists -> {
+            throw contradiction((exists
+                            ? "the coordinator has not assigned this number"
+                            : "there is no transaction coordinator " + coordinator)
+                    + ", and no examined topic has it open");
+        });
+    }
+
+    /** Returns whether no future transaction can get this id. */
+    private CompletableFuture<Boolean> retireId() {
+        if (!found.presence().equals(Presence.Forgotten.NEVER_ASSIGNED)) {
+            return CompletableFuture.completedFuture(true);
+        }
+        return coordinators
+                .exists(id().getMostSigBits())
+                .thenCompose(exists -> exists
+                        ? new UnassignedId(participants.broker(), calls(), id())
+                                .retire()
+                                .thenApply(retired -> true)
+                        : CompletableFuture.completedFuture(false));
+    }
+
+    /** Another command may have stored its decision since the examination. */
+    CompletableFuture<Void> store() {
+        if (!plan().isBinding()) {
             return CompletableFuture.completedFuture(null);
         }
-        return calls().make(() -> decisions.putIfAbsent(id(), decision))
-                .thenCompose(first -> {
-                    if (first != decision && !found.evidence().isFinal()) {
-                        throw contradiction("an operator has decided to " + first + " it");
-                    }
-                    return found.presence() instanceof Presence.Here here
-                            ? endInCoordinator(here)
-                            : CompletableFuture.completedFuture(null);
-                })
-                .thenCompose(ended -> Stages.forEach(found.holders(), Calls.AT_ONCE, this::endIn));
+        return calls().make(() -> decisions.putIfAbsent(id(), decision)).thenCompose(first -> {
+            if (first == decision) {
+                return CompletableFuture.completedFuture(null);
+            }
+            if (!found.evidence().facts().contains(Fact.ofOperator(first))) {
+                throw contradiction("an operator has decided to " + first + " it");
+            }
+            return calls().make(() -> decisions.replace(id(), decision));
+        });
+    }
+
+    void refuseIfRuledOut() {
+        plan().refusal().ifPresent(reason -> {
+            throw contradiction(reason);
+        });
     }
 
     private void refuseIfUnsafe() {
@@ -55,15 +106,14 @@ record Ending(
         if (found.presence() instanceof Presence.Elsewhere) {
             throw new Refusal(409, "a coordinator on another broker has the transaction; end it there first");
         }
-        if (found.evidence().decision().filter(recorded -> recorded != decision).isPresent()) {
-            throw contradiction(found.evidence().basis());
-        }
+        refuseIfRuledOut();
         found.obstacles().findFirst().ifPresent(obstacle -> {
             throw contradiction(obstacle);
         });
-        for (Participant participant : found.evidence().listed()) {
-            if (participant.deleted() && !giveUp) {
-                throw contradiction(participant.topic() + " was deleted; use --give-up to end it without this topic");
+        for (Participant participant : found.evidence().participants(id(), found.holders())) {
+            if (participant.cannotEnd() && !request.giveUp()) {
+                throw contradiction(participant.topic() + " " + participant.state()
+                        + "; use --give-up to end it without this topic");
             }
         }
     }
@@ -77,23 +127,30 @@ record Ending(
         TxnStatus ending = decision == Decision.COMMIT ? TxnStatus.COMMITTING : TxnStatus.ABORTING;
         TxnStatus ended = decision == Decision.COMMIT ? TxnStatus.COMMITTED : TxnStatus.ABORTED;
         List<Participant> unlisted = unlisted();
+        List<Participant> known = Stream.concat(found.evidence().listed().stream(), unlisted.stream())
+                .toList();
+        // Pulsar finishes an interrupted commit in every participant, so what must be released goes first.
+        CompletableFuture<?> released = plan().acknowledgements() == decision
+                ? CompletableFuture.completedFuture(null)
+                : sendToSubscriptions(known);
         // Participants can join for as long as it is open.
-        CompletableFuture<List<Participant>> all = here.status() == Status.OPEN
+        CompletableFuture<List<Participant>> all = released.thenCompose(first -> here.status() == Status.OPEN
                 ? Stages.forEach(unlisted, 1, each -> participants.register(id(), each))
                         .thenCompose(registered -> update(TxnStatus.OPEN, ending))
                         .thenCompose(decided -> participants.of(here.transaction()))
-                : CompletableFuture.completedFuture(Stream.concat(found.evidence().listed().stream(), unlisted.stream())
-                        .toList());
-        return all.thenCompose(listed -> Stages.forEach(listed, Calls.AT_ONCE, this::send))
+                : CompletableFuture.completedFuture(known));
+        return all.thenCompose(listed -> sendToTopics(listed).thenCompose(sent -> sendToSubscriptions(listed)))
                 .thenCompose(sent -> update(ending, ended))
                 .exceptionallyCompose(failure -> here.transaction().status() == ended
                         ? CompletableFuture.completedFuture(null)
                         : CompletableFuture.failedFuture(failure));
     }
 
-    /** These must end it before the coordinator does. Afterwards, the next low-water mark would abort it there. */
+    /** The participants must end the transaction before the coordinator forgets it, or a low-water mark aborts it. */
     private List<Participant> unlisted() {
-        return Stream.concat(found.holders().stream().map(holder -> holder.describe("holds it")), others.stream())
+        return Stream.concat(
+                        found.holders().stream().map(holder -> holder.describe("holds it")),
+                        request.unlisted().stream())
                 .filter(open -> found.evidence().listed().stream().noneMatch(open::hasNameOf))
                 .toList();
     }
@@ -103,20 +160,46 @@ record Ending(
                 participants.broker().getTransactionMetadataStoreService().updateTxnStatus(id(), to, from, false));
     }
 
-    private CompletableFuture<Void> send(Participant participant) {
-        return participants.end(id(), participant, decision).exceptionally(failure -> {
-            if (participant.deleted() && giveUp) {
+    private CompletableFuture<List<Void>> sendToTopics(List<Participant> all) {
+        return Stages.forEach(
+                all.stream().filter(each -> each.subscription() == null).toList(),
+                Calls.AT_ONCE,
+                topic -> send(topic, decision));
+    }
+
+    private CompletableFuture<List<Void>> sendToSubscriptions(List<Participant> all) {
+        return Stages.forEach(
+                all.stream().filter(each -> each.subscription() != null).toList(),
+                Calls.AT_ONCE,
+                subscription -> send(subscription, plan().acknowledgements()));
+    }
+
+    private CompletableFuture<Void> send(Participant participant, Decision end) {
+        return participants.end(id(), participant, end).exceptionally(failure -> {
+            if (participant.cannotEnd() && request.giveUp()) {
                 return null;
             }
             throw notEnded(participant.topic(), Causes.text(failure));
         });
     }
 
+    private CompletableFuture<List<Void>> endInHolders(Class<? extends Holder> kind, Decision end) {
+        List<Holder> holders = found.holders().stream()
+                .filter(holder ->
+                        kind.isInstance(holder) && !holder.describe("holds it").cannotEnd())
+                .toList();
+        return Stages.forEach(holders, Calls.AT_ONCE, holder -> endIn(holder, end));
+    }
+
     /** Pulsar reports success for some ends that it has ignored. */
-    private CompletableFuture<Void> endIn(Holder holder) {
-        TxnAction action = decision == Decision.COMMIT ? TxnAction.COMMIT : TxnAction.ABORT;
+    private CompletableFuture<Void> endIn(Holder holder, Decision end) {
+        TxnAction action = end == Decision.COMMIT ? TxnAction.COMMIT : TxnAction.ABORT;
         return calls().make(() -> holder.open().contains(id()) ? holder.end(id(), action) : alreadyEnded())
                 .handle((none, failure) -> {
+                    if (end == Decision.COMMIT
+                            && holder.trace(id(), Set.of()).markers().contains(Decision.ABORT)) {
+                        throw notEnded(holder.topic().getName(), "a low-water mark has aborted it meanwhile");
+                    }
                     if (failure != null || holder.open().contains(id())) {
                         throw notEnded(
                                 holder.topic().getName(), failure == null ? "it is still open" : Causes.text(failure));
@@ -134,6 +217,14 @@ record Ending(
 
     private static Refusal notEnded(String topic, String reason) {
         return new Refusal(503, "the transaction has not ended in " + topic + "; repeat the command: " + reason);
+    }
+
+    private Ruling ruling() {
+        return found.evidence().ruling();
+    }
+
+    private Ruling.End plan() {
+        return ruling().end(decision);
     }
 
     private TxnID id() {

@@ -1,11 +1,14 @@
 package io.ackrecovery.pulsar.hanging;
 
 import io.ackrecovery.admin.hanging.Participant;
-import io.ackrecovery.store.hanging.Decision;
+import io.ackrecovery.store.hanging.Fact;
+import io.ackrecovery.store.hanging.Ruling;
+import io.ackrecovery.store.hanging.Trace;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.commons.lang3.tuple.Pair;
@@ -14,65 +17,35 @@ import org.apache.pulsar.client.api.transaction.TxnID;
 /**
  * What is recorded about a transaction that does not end.
  *
- * @param decision the only end that is allowed; empty if an operator must decide
- * @param basis why, as a clause
- * @param isFinal whether the decision stands even against the earlier one of an operator
+ * @param facts of the coordinator, the stored decision and the logs
  * @param listed the participants that its coordinator has, if that is in this broker
  * @param searches one for each log that was to be searched
  */
-record Evidence(
-        Optional<Decision> decision,
-        String basis,
-        boolean isFinal,
-        List<Participant> listed,
-        List<MarkerSearch.Result> searches) {
+record Evidence(Set<Fact> facts, List<Participant> listed, List<MarkerSearch.Result> searches) {
 
-    static final Evidence NONE =
-            new Evidence(Optional.empty(), "no recorded decision was found", false, List.of(), List.of());
-
-    static Evidence certain(Decision decision, String basis) {
-        return new Evidence(Optional.of(decision), basis, true, List.of(), List.of());
+    static Evidence of(Set<Fact> facts) {
+        return new Evidence(facts, List.of(), List.of());
     }
 
-    static Optional<Evidence> recordedBy(Presence.Here coordinator) {
-        return Decision.of(coordinator.status())
-                .map(decision -> certain(decision, "its coordinator has recorded its " + decision));
+    Ruling ruling() {
+        return Ruling.of(facts);
     }
 
-    /** An abort marker counts least: Pulsar also writes one for what arrives after a commit. */
-    static Evidence weigh(List<MarkerSearch.Result> searches, Optional<Decision> ofOperator) {
-        if (searches.stream().anyMatch(search -> search.markers().contains(Decision.COMMIT))) {
-            return new Evidence(
-                    Optional.of(Decision.COMMIT),
-                    "a topic or subscription has recorded its commit",
-                    true,
-                    List.of(),
-                    searches);
-        }
-        if (ofOperator.isPresent()) {
-            return new Evidence(
-                    ofOperator, "an operator has decided to " + ofOperator.get() + " it", false, List.of(), searches);
-        }
-        if (searches.stream().anyMatch(search -> search.markers().contains(Decision.ABORT))) {
-            return new Evidence(
-                    Optional.of(Decision.ABORT),
-                    "a topic or subscription has recorded its abort",
-                    false,
-                    List.of(),
-                    searches);
-        }
-        return searches.stream().anyMatch(MarkerSearch.Result::isPartial)
-                ? new Evidence(
-                        Optional.empty(),
-                        NONE.basis + ", but only part of the logs was searched",
-                        false,
-                        List.of(),
-                        searches)
-                : NONE;
+    Evidence and(Collection<Fact> more) {
+        return new Evidence(Fact.union(facts, more), listed, searches);
     }
 
     Evidence with(List<Participant> participants) {
-        return new Evidence(decision, basis, isFinal, participants, searches);
+        return new Evidence(facts, participants, searches)
+                .and(participants.stream().anyMatch(Participant::terminated) ? Set.of(Fact.TERMINATED) : Set.of());
+    }
+
+    /** Adds the holders whose logs were not searched. */
+    Evidence andOpenIn(List<Holder> holders) {
+        return and(holders.stream()
+                .filter(holder -> logs(search -> true).noneMatch(holder.describe("holds it")::hasNameOf))
+                .flatMap(holder -> holder.facts(new Trace(true, Set.of())).stream())
+                .toList());
     }
 
     Stream<Participant> logs(Predicate<MarkerSearch.Result> condition) {

@@ -1,18 +1,28 @@
 package io.ackrecovery.pulsar.hanging;
 
+import io.ackrecovery.admin.hanging.Participant;
+import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.bookkeeper.Stages;
-import io.ackrecovery.store.hanging.Decision;
+import io.ackrecovery.log.survey.ParticipantLog;
+import io.ackrecovery.log.survey.StoredLogs;
+import io.ackrecovery.pulsar.logs.TxnIds;
+import io.ackrecovery.store.hanging.Fact;
+import io.ackrecovery.store.record.CoordinatorRecord.Status;
 import io.ackrecovery.supervisor.status.LossPreviews;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import org.apache.pulsar.client.api.transaction.TxnID;
-import org.apache.pulsar.transaction.coordinator.TransactionCoordinatorID;
-import org.apache.pulsar.transaction.coordinator.impl.MLTransactionLogImpl;
 
 /**
- * Collects the {@link Evidence} of a transaction from what this broker has loaded.
+ * Collects the {@link Evidence} of a transaction from what this broker has loaded, and from the last entries of
+ * the other participants that its coordinator lists.
  *
  * @param doubts knows the transactions of a coordinator that a skip has left in doubt
  */
@@ -23,10 +33,16 @@ record EvidenceSearch(
     private static final int LOGS_AT_ONCE = 4;
 
     /** Searches the logs in the given order. They must be ready. */
-    CompletableFuture<Evidence> run(TxnID transaction, Presence presence, List<Holder> logs) {
-        return presence instanceof Presence.Here here
-                ? inCoordinator(transaction, here, logs).thenCompose(found -> withParticipants(found, here))
-                : inLogs(transaction, logs);
+    CompletableFuture<Evidence> run(TxnID transaction, Presence presence, List<Holder> logs, long now) {
+        return inLogs(transaction, logs)
+                .thenCombine(
+                        isInDoubt(transaction, presence), (found, inDoubt) -> found.and(presence.facts(inDoubt, now)))
+                .thenCombine(
+                        calls.make(() -> decisions.get(transaction)),
+                        (found, stored) ->
+                                found.and(stored.map(Fact::ofOperator).stream().toList()))
+                .thenCompose(found -> withParticipants(found, presence))
+                .thenCompose(found -> inListed(transaction, found).thenApply(found::and));
     }
 
     /** Asks the participants for their current state. Reads no log. */
@@ -36,34 +52,81 @@ record EvidenceSearch(
                 : CompletableFuture.completedFuture(found);
     }
 
-    private CompletableFuture<Evidence> inCoordinator(TxnID transaction, Presence.Here here, List<Holder> logs) {
-        Optional<Evidence> recorded = Evidence.recordedBy(here);
-        if (recorded.isPresent()) {
-            return CompletableFuture.completedFuture(recorded.get());
-        }
-        return isInDoubt(transaction)
-                .thenCompose(inDoubt -> inDoubt
-                        ? inLogs(transaction, logs)
-                        : CompletableFuture.completedFuture(
-                                Evidence.certain(Decision.ABORT, "it has timed out in its coordinator")));
+    private CompletableFuture<Boolean> isInDoubt(TxnID transaction, Presence presence) {
+        return presence instanceof Presence.Here here && here.status() == Status.OPEN
+                ? inDoubt(transaction.getMostSigBits()).thenApply(all -> all.contains(transaction.toString()))
+                : CompletableFuture.completedFuture(false);
     }
 
-    private CompletableFuture<Boolean> isInDoubt(TxnID transaction) {
-        String log = MLTransactionLogImpl.getMLTransactionLogName(
-                        TransactionCoordinatorID.get(transaction.getMostSigBits()))
-                .getPersistenceNamingEncoding();
-        return calls.make(() -> doubts.inDoubt(log)).thenApply(all -> all.contains(transaction.toString()));
+    /** The coordinator must be in this broker. */
+    CompletableFuture<List<String>> inDoubt(long coordinator) {
+        return calls.make(() -> doubts.inDoubt(LogKind.logOfCoordinator(coordinator)));
     }
 
+    /** After a failure, omits the remaining logs, each of which could take a timeout. */
     private CompletableFuture<Evidence> inLogs(TxnID transaction, List<Holder> logs) {
-        Stream<MarkerSearch.Result> omitted = logs.stream().skip(MAX_LOGS).map(MarkerSearch.Result::omitted);
+        AtomicInteger left = new AtomicInteger(MAX_LOGS);
         return Stages.forEach(
-                        logs.stream().limit(MAX_LOGS).toList(),
+                        logs,
                         LOGS_AT_ONCE,
-                        log -> MarkerSearch.run(calls, log, transaction, maxEntries))
-                .thenCombine(
-                        calls.make(() -> decisions.get(transaction)),
-                        (searches, stored) -> Evidence.weigh(
-                                Stream.concat(searches.stream(), omitted).toList(), stored));
+                        log -> left.getAndDecrement() <= 0
+                                ? CompletableFuture.completedFuture(MarkerSearch.Result.omitted(log, transaction))
+                                : MarkerSearch.run(calls, log, transaction, maxEntries)
+                                        .exceptionally(failure -> {
+                                            left.set(0);
+                                            return MarkerSearch.Result.omitted(log, transaction);
+                                        }))
+                .thenApply(searches -> new Evidence(
+                        searches.stream()
+                                .flatMap(search -> search.facts().stream())
+                                .collect(Collectors.toSet()),
+                        List.of(),
+                        searches));
+    }
+
+    /** Returns what it has found within one timeout. */
+    private CompletableFuture<Set<Fact>> inListed(TxnID transaction, Evidence found) {
+        List<Participant> others = found.listed().stream()
+                .filter(each -> !each.deleted() && found.logs(search -> true).noneMatch(each::hasNameOf))
+                .toList();
+        if (others.isEmpty()) {
+            return CompletableFuture.completedFuture(Set.of());
+        }
+        UnloadedLogs unloaded = participants.unloaded();
+        Map<Participant, Set<Fact>> read = new ConcurrentHashMap<>();
+        AtomicBoolean answered = new AtomicBoolean();
+        return calls.make(() -> unloaded.open()
+                        .thenCompose(logs -> Stages.forEach(
+                                others.stream().limit(MAX_LOGS).toList(),
+                                LOGS_AT_ONCE,
+                                each -> inListed(transaction, logs, each, answered)
+                                        .thenAccept(facts -> read.put(each, facts)))))
+                .handle((all, failure) -> {
+                    answered.set(true);
+                    return others.stream()
+                            .flatMap(each -> orAssumed(each, read.getOrDefault(each, Set.of())).stream())
+                            .collect(Collectors.toSet());
+                });
+    }
+
+    private CompletableFuture<Set<Fact>> inListed(
+            TxnID transaction, StoredLogs logs, Participant listed, AtomicBoolean answered) {
+        return logs.participant(listed.topic(), Optional.ofNullable(listed.subscription()))
+                .thenCompose(log -> log instanceof ParticipantLog.Present present
+                        ? participants
+                                .unloaded()
+                                .facts(
+                                        logs,
+                                        present.log(),
+                                        TxnIds.fromPulsar(transaction),
+                                        maxEntries,
+                                        () -> !answered.get())
+                        : CompletableFuture.completedFuture(Set.<Fact>of()))
+                .exceptionally(unreadable -> Set.of());
+    }
+
+    /** A subscription whose last entries show nothing can have earlier acknowledgements, which a commit would apply. */
+    private static Set<Fact> orAssumed(Participant listed, Set<Fact> found) {
+        return found.isEmpty() && listed.subscription() != null ? Set.of(Fact.ACKS_OPEN) : found;
     }
 }

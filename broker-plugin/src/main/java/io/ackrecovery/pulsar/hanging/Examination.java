@@ -4,10 +4,13 @@ import io.ackrecovery.admin.hanging.EndPreview;
 import io.ackrecovery.admin.hanging.Participant;
 import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.store.hanging.Decision;
-import io.ackrecovery.supervisor.policy.Causes;
+import io.ackrecovery.store.hanging.Fact;
+import io.ackrecovery.store.hanging.Ruling;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.pulsar.client.api.transaction.TxnID;
@@ -22,11 +25,10 @@ record Examination(TxnID transaction, Presence presence, NamedTopics topics, Lis
     /** The search is limited, and most subscriptions of a topic have no part in the transaction. */
     private static final Comparator<Holder> TOPICS_FIRST = Comparator.comparing(SubscriptionHolder.class::isInstance);
 
-    /** Fails with a {@link Refusal} if a coordinator of this broker is still running the transaction. */
+    /** Loads the named topics, but no coordinator. */
     static CompletableFuture<Examination> of(
             TxnID transaction, List<String> names, Coordinators coordinators, EvidenceSearch search, long now) {
-        return loadCoordinator(transaction.getMostSigBits(), coordinators)
-                .thenCompose(loaded -> NamedTopics.load(search.participants(), names))
+        return NamedTopics.load(search.participants(), names)
                 .thenCompose(topics -> coordinators.find(transaction).thenCompose(presence -> {
                     // After the answer: a coordinator forgets a healthy transaction only when these have ended it.
                     List<Holder> holders =
@@ -38,45 +40,16 @@ record Examination(TxnID transaction, Presence presence, NamedTopics topics, Lis
                                     holders.stream(), topics.ready().stream().sorted(TOPICS_FIRST))
                             .distinct()
                             .toList();
-                    refuseIfRunning(transaction, presence, now);
-                    return search.run(transaction, presence, logs)
+                    return search.run(transaction, presence, logs, now)
+                            .thenApply(evidence -> evidence.and(
+                                    topics.notRecovered().isEmpty() ? Set.of() : Set.of(Fact.NOT_RECOVERED)))
                             .thenApply(evidence -> new Examination(transaction, presence, topics, holders, evidence));
                 }));
     }
 
-    private static CompletableFuture<Void> loadCoordinator(long id, Coordinators coordinators) {
-        return coordinators.exists(id).thenCompose(exists -> {
-            if (!exists) {
-                throw new Refusal(409, "there is no transaction coordinator " + id);
-            }
-            return coordinators
-                    .stats(id)
-                    .thenCompose(stats -> stats.isPresent()
-                            ? CompletableFuture.<Void>completedFuture(null)
-                            : loadIfAllowed(id, coordinators))
-                    .exceptionally(failure -> {
-                        throw new Refusal(
-                                503,
-                                "transaction coordinator " + id + " does not load; check its recovery: "
-                                        + Causes.text(failure));
-                    });
-        });
-    }
-
-    private static CompletableFuture<Void> loadIfAllowed(long id, Coordinators coordinators) {
-        return coordinators.mayLoad()
-                ? coordinators.load(id)
-                : CompletableFuture.failedFuture(new IllegalStateException(
-                        "with Pulsar's own provider, a client with transactions must connect first"));
-    }
-
-    private static void refuseIfRunning(TxnID transaction, Presence presence, long now) {
-        if (presence instanceof Presence.Here here && here.isRunning(now)) {
-            throw new Refusal(
-                    409,
-                    "the coordinator is still running transaction " + transaction
-                            + "; wait for its timeout, or use pulsar-admin transactions abort-transaction");
-        }
+    /** Adds what other brokers or a search have found. */
+    Examination and(Set<Fact> facts) {
+        return new Examination(transaction, presence, topics, holders, evidence.and(facts));
     }
 
     /** Why no end is possible now. */
@@ -89,12 +62,15 @@ record Examination(TxnID transaction, Presence presence, NamedTopics topics, Lis
                                 .stream());
     }
 
-    EndPreview preview(String broker) {
+    EndPreview preview(String broker, boolean ownsCoordinator) {
+        Ruling ruling = evidence.ruling();
         List<Participant> participants = evidence.participants(transaction, holders);
         List<String> notes = new ArrayList<>();
-        if (!participants.isEmpty() || evidence.decision().isPresent()) {
-            notes.add(evidence.basis());
+        if (!(presence instanceof Presence.Elsewhere)
+                && (!participants.isEmpty() || ruling.decision().isPresent())) {
+            notes.add(ruling.reason());
         }
+        ruling.unexamined().ifPresent(notes::add);
         if (presence instanceof Presence.NotKnown answer) {
             notes.add("no answer from its coordinator: " + answer.reason());
         }
@@ -103,16 +79,25 @@ record Examination(TxnID transaction, Presence presence, NamedTopics topics, Lis
                 broker,
                 transaction.toString(),
                 coordinator(),
-                evidence.decision().map(Decision::toString).orElse(null),
+                decision().map(Decision::toString).orElse(null),
                 participants,
                 topics.examined().stream().sorted().toList(),
                 topics.missing(),
                 topics.notRecovered(),
                 mayHaveCommitted(),
-                evidence.logs(search -> search.markers().contains(Decision.ABORT))
+                evidence.logs(search -> search.facts().contains(Fact.MESSAGES_ABORTED)
+                                || search.facts().contains(Fact.ACKS_ABORTED))
                         .toList(),
                 obstacles().toList(),
-                notes);
+                notes,
+                Fact.names(evidence.facts()),
+                ownsCoordinator,
+                presence.equals(Coordinators.notLoaded()));
+    }
+
+    /** Without the coordinator, what the logs say: earlier versions of pulsar-admin compare this field between brokers. */
+    private Optional<Decision> decision() {
+        return evidence.and(Set.of(Fact.FORGOTTEN)).ruling().decision();
     }
 
     private List<String> mayHaveCommitted() {

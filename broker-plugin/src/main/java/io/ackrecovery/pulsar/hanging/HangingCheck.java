@@ -16,13 +16,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Compares the open transactions of this broker's topics and subscriptions with their coordinators, and examines the
- * coordinators of this broker. Loads no topic, opens no log and ends nothing. Runs on the thread of {@link Calls}.
+ * coordinators of this broker. Loads no topic, and ends nothing. Runs on the thread of {@link Calls}.
  */
 final class HangingCheck {
 
@@ -32,53 +34,123 @@ final class HangingCheck {
     private final HangingSettings settings;
     private final InstantSource clock;
     private final Coordinators coordinators;
+    private final LongTransactions lists;
     private final RemoteQueries remote;
     private final EvidenceSearch evidence;
     private final Map<TxnID, Suspect> suspects = new HashMap<>();
     private Set<Suspect> logged = Set.of();
     private boolean hadLongUnknown;
+    private boolean incomplete;
 
-    HangingCheck(HangingSettings settings, InstantSource clock, Coordinators coordinators, EvidenceSearch evidence) {
+    HangingCheck(
+            HangingSettings settings,
+            InstantSource clock,
+            Coordinators coordinators,
+            EvidenceSearch evidence,
+            LongTransactions lists) {
+        this.lists = lists;
         this.settings = settings;
         this.clock = clock;
         this.coordinators = coordinators;
         this.evidence = evidence;
-        remote = new RemoteQueries(coordinators, settings.maxQueries());
+        remote = new RemoteQueries(coordinators, lists, settings.maxQueries());
     }
 
     /** The previous check must have completed. Keeps no topic afterwards. */
     CompletableFuture<HangingReport> run(Map<TxnID, List<Holder>> open) {
         long now = clock.millis();
         Map<Long, Coordinators.Local> local = coordinators.local();
+        follow(open, local, now);
+        List<Suspect> others = answerLocally(local, now, suspect -> suspect.isOld(now));
+        // Half the age, so that a transaction is listed before another broker would ask about it.
+        return lists.publish(local, now - settings.minAge().toMillis() / 2)
+                .thenCompose(published -> remote.ask(others, now, true))
+                .thenCompose(asked -> searchEvidence(open, now))
+                .thenApply(searched -> report(open, now, 0));
+    }
+
+    /** Begins an operator's look at all transactions that are open now. Asks nothing yet, because most end soon. */
+    long beginLook(Map<TxnID, List<Holder>> open) {
+        long now = clock.millis();
+        follow(open, coordinators.local(), now);
+        suspects.values().forEach(Suspect::searchAgain);
+        return now;
+    }
+
+    /** One pass of that look. Like {@link #run}, but loads no coordinator and writes nothing. */
+    CompletableFuture<HangingReport> look(Map<TxnID, List<Holder>> open, long begun) {
+        long now = clock.millis();
+        Map<Long, Coordinators.Local> local = coordinators.local();
+        follow(open, local, now);
+        return remote.ask(
+                        answerLocally(
+                                local, now, suspect -> suspect.wasSeenBy(begun) && suspect.needsAnswerSince(begun)),
+                        now,
+                        false)
+                .thenCompose(asked -> searchEvidence(open, now))
+                .thenApply(searched -> report(open, now, (int) seenBy(begun)
+                        .filter(suspect -> suspect.isSlow() || isUnanswered(suspect, begun))
+                        .count()));
+    }
+
+    boolean hasSuspects() {
+        return !suspects.isEmpty();
+    }
+
+    /** Whether another pass of the look would find out more. */
+    boolean hasMoreToLookAt(long begun) {
+        return seenBy(begun)
+                .anyMatch(suspect -> isUnanswered(suspect, begun) || (suspect.isHanging() && suspect.searchAt() == 0));
+    }
+
+    private static boolean isUnanswered(Suspect suspect, long begun) {
+        return suspect.needsAnswerSince(begun) && (!suspect.isListed() || suspect.is(Presence.Forgotten.class));
+    }
+
+    private Stream<Suspect> seenBy(long time) {
+        return suspects.values().stream().filter(suspect -> suspect.wasSeenBy(time));
+    }
+
+    /** After a command, which has changed the markers and the stored decision. */
+    void onEnded(TxnID transaction) {
+        Optional.ofNullable(suspects.get(transaction)).ifPresent(Suspect::searchAgain);
+    }
+
+    private void follow(Map<TxnID, List<Holder>> open, Map<Long, Coordinators.Local> local, long now) {
         Set<TxnID> seen = new HashSet<>(open.keySet());
         local.values().stream()
                 .flatMap(coordinator -> coordinator.unfinished().values().stream())
                 .filter(transaction -> !Presence.Here.of(transaction).isRunning(now))
                 .forEach(transaction -> seen.add(transaction.id()));
+        // Healthy transactions must not use up the limit.
+        seen.removeIf(id -> isRunningHere(id, local, now));
         suspects.keySet().retainAll(seen);
         for (TxnID id : seen) {
             if (suspects.size() < settings.maxTransactions()) {
                 suspects.computeIfAbsent(id, first -> new Suspect(id, settings, now));
             }
         }
-        return remote.ask(answerLocally(local, now), now)
-                .thenCompose(asked -> searchEvidence(open, now))
-                .thenApply(searched -> report(open, now, seen.size() > suspects.size()));
+        incomplete = seen.size() > suspects.size();
+    }
+
+    private static boolean isRunningHere(TxnID id, Map<Long, Coordinators.Local> local, long now) {
+        Coordinators.Local coordinator = local.get(id.getMostSigBits());
+        return coordinator != null && coordinator.find(id) instanceof Presence.Here here && here.isRunning(now);
     }
 
     /** Returns the suspects about which another broker must be asked. */
-    private List<Suspect> answerLocally(Map<Long, Coordinators.Local> local, long now) {
+    private List<Suspect> answerLocally(Map<Long, Coordinators.Local> local, long now, Predicate<Suspect> isDue) {
         List<Suspect> others = new ArrayList<>();
         for (Suspect suspect : suspects.values()) {
             Coordinators.Local coordinator = local.get(suspect.id.getMostSigBits());
             if (coordinator != null) {
                 Presence answer = coordinator.find(suspect.id);
-                if (answer instanceof Presence.Here || suspect.isOld(now)) {
+                if (answer instanceof Presence.Here || isDue.test(suspect)) {
                     suspect.onAnswer(answer, now);
                 }
             } else if (suspect.is(Presence.Here.class)) {
                 suspect.onAnswer(new Presence.NotKnown("the coordinator has left this broker"), now);
-            } else if (suspect.isOld(now) && !suspect.isHanging()) {
+            } else if (isDue.test(suspect) && !suspect.isSettled()) {
                 others.add(suspect);
             }
         }
@@ -106,7 +178,7 @@ final class HangingCheck {
         Presence presence = suspect.presence().orElseThrow();
         return suspect.searched()
                 .map(earlier -> evidence.withParticipants(earlier, presence))
-                .orElseGet(() -> evidence.run(suspect.id, presence, open.getOrDefault(suspect.id, List.of())))
+                .orElseGet(() -> evidence.run(suspect.id, presence, open.getOrDefault(suspect.id, List.of()), now))
                 .thenCompose(found -> {
                     suspect.onEvidence(found, now);
                     return search(
@@ -119,9 +191,9 @@ final class HangingCheck {
                 });
     }
 
-    private HangingReport report(Map<TxnID, List<Holder>> open, long now, boolean incomplete) {
+    private HangingReport report(Map<TxnID, List<Holder>> open, long now, int pending) {
         List<Suspect> hanging = suspects.values().stream()
-                .filter(Suspect::isHanging)
+                .filter(suspect -> suspect.isHanging() && !suspect.isGivenUp(open.getOrDefault(suspect.id, List.of())))
                 .sorted(Comparator.comparingLong((Suspect suspect) -> -suspect.age(now))
                         .thenComparing(suspect -> TxnIds.fromPulsar(suspect.id)))
                 .toList();
@@ -144,10 +216,11 @@ final class HangingCheck {
                         .map(suspect -> suspect.describe(open.getOrDefault(suspect.id, List.of()), now))
                         .toList(),
                 notKnown(),
-                incomplete);
+                incomplete,
+                pending,
+                List.of());
     }
 
-    /** No metric counts these, although they can hold back consumers too. */
     private void warnIfLongUnknown(long now) {
         Optional<Suspect> unknown = suspects.values().stream()
                 .filter(suspect -> suspect.isLongUnknown(now))
@@ -163,7 +236,7 @@ final class HangingCheck {
     private List<HangingReport.NotKnown> notKnown() {
         Map<Long, HangingReport.NotKnown> byCoordinator = new TreeMap<>();
         for (Suspect suspect : suspects.values()) {
-            if (suspect.presence().orElse(null) instanceof Presence.NotKnown answer) {
+            if (suspect.isNotKnown() && suspect.presence().orElse(null) instanceof Presence.NotKnown answer) {
                 long id = suspect.id.getMostSigBits();
                 byCoordinator.merge(
                         id,

@@ -2,11 +2,14 @@ package io.ackrecovery.pulsar.hanging;
 
 import io.ackrecovery.admin.hanging.Participant;
 import io.ackrecovery.store.hanging.Decision;
+import io.ackrecovery.store.hanging.Fact;
+import io.ackrecovery.store.hanging.Trace;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.bookkeeper.mledger.Entry;
 import org.apache.bookkeeper.mledger.ManagedLedger;
@@ -57,6 +60,20 @@ sealed interface Holder permits TopicHolder, SubscriptionHolder {
         return open;
     }
 
+    /** The loaded topics and subscriptions that cannot show their transactions yet. */
+    static List<Participant> notRecovered(PulsarService broker) {
+        List<Participant> found = new ArrayList<>();
+        broker.getBrokerService().forEachTopic(topic -> {
+            for (Holder holder : of(topic)) {
+                CompletableFuture<?> recovered = holder.recovered();
+                if (!recovered.isDone() || recovered.isCompletedExceptionally()) {
+                    found.add(holder.describe("is not recovered"));
+                }
+            }
+        });
+        return found;
+    }
+
     PersistentTopic topic();
 
     Participant describe(String state);
@@ -69,6 +86,13 @@ sealed interface Holder permits TopicHolder, SubscriptionHolder {
 
     /** In the order in which Pulsar compares them with the low-water marks. */
     List<TxnID> open();
+
+    /** Call this after the search, so that the records of an open transaction lie after these markers. */
+    default Trace trace(TxnID transaction, Set<Decision> markers) {
+        return new Trace(open().contains(transaction), markers);
+    }
+
+    Set<Fact> facts(Trace trace);
 
     /** What the transaction holds back here, for people. */
     String heldBack(TxnID transaction);

@@ -3,6 +3,7 @@ package io.ackrecovery.pulsar.hanging;
 import io.ackrecovery.admin.hanging.Participant;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.store.hanging.Decision;
+import io.ackrecovery.store.hanging.Fact;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -30,10 +31,11 @@ final class MarkerSearch {
      *
      * @param isPartial whether entries were left out, because of a limit or a loss
      */
-    record Result(Participant log, Set<Decision> markers, boolean isPartial) {
+    record Result(Participant log, Set<Fact> facts, boolean isPartial) {
 
-        static Result omitted(Holder holder) {
-            return new Result(holder.describe("was not searched"), Set.of(), true);
+        static Result omitted(Holder holder, TxnID transaction) {
+            return new Result(
+                    holder.describe("was not searched"), holder.facts(holder.trace(transaction, Set.of())), true);
         }
     }
 
@@ -77,7 +79,7 @@ final class MarkerSearch {
                 || result.isDone()) {
             result.complete(new Result(
                     holder.describe("was searched"),
-                    Set.copyOf(markers),
+                    holder.facts(holder.trace(transaction, markers)),
                     hasLoss || !positions.isEmpty() || exists(position)));
             return;
         }

@@ -20,6 +20,8 @@ import org.apache.pulsar.common.naming.TopicName;
  */
 record NamedTopics(List<String> examined, List<String> missing, List<Holder> ready, List<Participant> notRecovered) {
 
+    static final NamedTopics NONE = new NamedTopics(List.of(), List.of(), List.of(), List.of());
+
     /** Creates no topic. */
     static CompletableFuture<NamedTopics> load(Participants participants, List<String> names) {
         NamedTopics topics =

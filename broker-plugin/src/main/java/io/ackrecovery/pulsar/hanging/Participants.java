@@ -21,7 +21,9 @@ import org.apache.pulsar.transaction.coordinator.TxnMeta;
 import org.jspecify.annotations.Nullable;
 
 /** The topics and subscriptions that a coordinator lists for a transaction, on whichever broker they are. */
-record Participants(PulsarService broker, Calls calls) {
+record Participants(PulsarService broker, Calls calls, UnloadedLogs unloaded) {
+
+    static final String TERMINATED = "is terminated, so it cannot end the transaction or deliver its messages";
 
     /** For one transaction. Each takes up to two requests to the admin API. */
     static final int MAX_ASKED = 64;
@@ -33,10 +35,11 @@ record Participants(PulsarService broker, Calls calls) {
     CompletableFuture<List<Participant>> of(TxnMeta transaction) {
         List<Participant> all = Stream.concat(
                         transaction.producedPartitions().stream()
-                                .map(topic -> new Participant(topic, null, NOT_ASKED, false)),
+                                .map(topic -> new Participant(fullName(topic), null, NOT_ASKED, false)),
                         transaction.ackedPartitions().stream()
-                                .map(acked ->
-                                        new Participant(acked.getTopic(), acked.getSubscription(), NOT_ASKED, false)))
+                                .map(acked -> new Participant(
+                                        fullName(acked.getTopic()), acked.getSubscription(), NOT_ASKED, false)))
+                .distinct()
                 .toList();
         return Stages.forEach(
                 IntStream.range(0, all.size()).boxed().toList(),
@@ -44,8 +47,16 @@ record Participants(PulsarService broker, Calls calls) {
                 index -> describe(transaction.id(), all.get(index), index < MAX_ASKED));
     }
 
+    /** A coordinator keeps the spelling of the client, and accepts any text. */
+    private static String fullName(String topic) {
+        return TopicName.isValid(topic) ? TopicName.get(topic).toString() : topic;
+    }
+
     /** Asks every storage class, because the policies that chose one may be deleted too. */
     CompletableFuture<Boolean> exists(String topic) {
+        if (!TopicName.isValid(topic)) {
+            return CompletableFuture.completedFuture(false);
+        }
         return calls.make(() -> Stages.forEach(
                         List.copyOf(broker.getManagedLedgerStorage().getStorageClasses()),
                         1,
@@ -73,16 +84,27 @@ record Participants(PulsarService broker, Calls calls) {
         String topic = listed.topic();
         String subscription = listed.subscription();
         return exists(topic).thenCompose(exists -> {
-            if (!exists || !ask) {
-                return CompletableFuture.completedFuture(
-                        exists ? listed : new Participant(topic, subscription, "was deleted", true));
+            if (!exists) {
+                return CompletableFuture.completedFuture(new Participant(
+                        topic,
+                        subscription,
+                        topic.startsWith("persistent://") ? "was deleted" : "is not persistent",
+                        true));
             }
-            return calls.make(() -> state(transaction, topic, subscription))
-                    .exceptionally(failure -> Causes.unwrap(failure) instanceof NotFoundException
-                            ? "is not loaded"
-                            : "does not answer: " + Causes.text(failure))
-                    .thenApply(state -> new Participant(topic, subscription, state, false));
+            return (subscription == null ? unloaded.isTerminated(topic) : CompletableFuture.completedFuture(false))
+                    .thenCompose(isTerminated -> isTerminated || !ask
+                            ? CompletableFuture.completedFuture(
+                                    isTerminated ? new Participant(topic, null, TERMINATED, false, true) : listed)
+                            : ask(transaction, topic, subscription));
         });
+    }
+
+    private CompletableFuture<Participant> ask(TxnID transaction, String topic, @Nullable String subscription) {
+        return calls.make(() -> state(transaction, topic, subscription))
+                .exceptionally(failure -> Causes.unwrap(failure) instanceof NotFoundException
+                        ? "is not loaded"
+                        : "does not answer: " + Causes.text(failure))
+                .thenApply(state -> new Participant(topic, subscription, state, false));
     }
 
     private CompletableFuture<String> state(TxnID transaction, String topic, @Nullable String subscription)

@@ -8,10 +8,13 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.policies.data.TransactionCoordinatorStats;
@@ -30,64 +33,103 @@ final class RemoteQueries {
     private static final int CHEAP_PER_QUERY = 20;
 
     private final Coordinators coordinators;
+    private final LongTransactions lists;
     private final int maxQueries;
 
     /** By coordinator: the successive checks that found it not loaded. */
     private final Map<Long, Integer> notLoaded = new HashMap<>();
 
-    RemoteQueries(Coordinators coordinators, int maxQueries) {
+    /** By coordinator: why the last attempt has not loaded it. */
+    private final Map<Long, String> loadFailures = new ConcurrentHashMap<>();
+
+    RemoteQueries(Coordinators coordinators, LongTransactions lists, int maxQueries) {
+        this.lists = lists;
         this.coordinators = coordinators;
         this.maxQueries = maxQueries;
     }
 
-    /** Gives the suspects their answers. */
-    CompletableFuture<?> ask(List<Suspect> old, long now) {
+    /**
+     * Gives the suspects their answers.
+     *
+     * @param isPeriodic false for an operator's look, which asks without pauses and loads nothing
+     */
+    CompletableFuture<?> ask(List<Suspect> old, long now, boolean isPeriodic) {
         Map<Long, List<Suspect>> byCoordinator =
                 old.stream().collect(Collectors.groupingBy(suspect -> suspect.id.getMostSigBits()));
-        notLoaded.keySet().retainAll(byCoordinator.keySet());
+        if (isPeriodic) {
+            notLoaded.keySet().retainAll(byCoordinator.keySet());
+            loadFailures.keySet().retainAll(notLoaded.keySet());
+        }
         List<Suspect> likelyForgotten = new ArrayList<>();
         List<Suspect> due = new ArrayList<>();
+        BiConsumer<Suspect, Boolean> enqueue = (suspect, isLikely) -> {
+            if (isLikely || suspect.is(Presence.Forgotten.class) || (!isPeriodic && !suspect.isListed())) {
+                likelyForgotten.add(suspect);
+            } else if (!isPeriodic || suspect.askAt() <= now) {
+                due.add(suspect);
+            }
+        };
         return Stages.forEach(
                         List.copyOf(byCoordinator.entrySet()),
                         Calls.AT_ONCE,
-                        each -> stats(each.getKey(), each.getValue(), now)
-                                .thenAccept(loaded -> loaded.ifPresent(stats -> each.getValue()
-                                        .forEach(suspect -> {
-                                            if (suspect.is(Presence.Forgotten.class) || hasPassed(stats, suspect.id)) {
-                                                likelyForgotten.add(suspect);
-                                            } else if (suspect.askAt() <= now) {
-                                                due.add(suspect);
-                                            }
-                                        }))))
+                        each -> stats(each.getKey(), each.getValue(), now, isPeriodic)
+                                .thenCompose(loaded -> loaded.isPresent()
+                                        ? sort(each.getKey(), loaded.get(), each.getValue(), enqueue)
+                                        : CompletableFuture.<Void>completedFuture(null)))
                 .thenCompose(sorted -> askFirst(likelyForgotten, maxQueries * CHEAP_PER_QUERY, now))
                 .thenCompose(asked -> askFirst(due, maxQueries, now));
     }
 
+    /** Passes on each suspect, and whether its coordinator has probably forgotten it. */
+    private CompletableFuture<Void> sort(
+            long id, TransactionCoordinatorStats stats, List<Suspect> suspects, BiConsumer<Suspect, Boolean> enqueue) {
+        return lists.of(id, stats)
+                .thenAccept(list -> suspects.forEach(suspect -> {
+                    boolean isOutside = isOutside(stats, suspect.id);
+                    suspect.onList(!isOutside && list.isPresent() && list.get().contains(suspect.id.getLeastSigBits()));
+                    enqueue.accept(suspect, isOutside || (list.isPresent() && !suspect.isListed()));
+                }));
+    }
+
     /** A coordinator without transactions has the low-water mark 0. */
-    private static boolean hasPassed(TransactionCoordinatorStats stats, TxnID transaction) {
-        return stats.ongoingTxnSize == 0 || transaction.getLeastSigBits() <= stats.lowWaterMark;
+    private static boolean isOutside(TransactionCoordinatorStats stats, TxnID transaction) {
+        long number = transaction.getLeastSigBits();
+        return stats.ongoingTxnSize == 0 || number <= stats.lowWaterMark || number > stats.leastSigBits;
     }
 
     /** Empty if the coordinator cannot be asked, which is then the answer for all its suspects. */
-    private CompletableFuture<Optional<TransactionCoordinatorStats>> stats(long id, List<Suspect> suspects, long now) {
+    private CompletableFuture<Optional<TransactionCoordinatorStats>> stats(
+            long id, List<Suspect> suspects, long now, boolean mayLoad) {
         return coordinators
                 .exists(id)
                 .thenCompose(exists -> exists
-                        ? coordinators.stats(id)
-                        : CompletableFuture.failedFuture(new IllegalArgumentException("there is no such coordinator")))
-                .handle((stats, failure) -> {
-                    if (failure == null && stats.isPresent()) {
-                        notLoaded.remove(id);
-                        return stats;
-                    }
-                    Presence answer =
-                            failure == null ? Coordinators.notLoaded() : new Presence.NotKnown(Causes.text(failure));
-                    suspects.forEach(suspect -> suspect.onAnswer(answer, now));
-                    if (failure == null && coordinators.mayLoad()) {
-                        load(id, suspects.get(0).id);
-                    }
-                    return Optional.empty();
-                });
+                        ? coordinators.stats(id).thenApply(stats -> {
+                            if (stats.isPresent()) {
+                                notLoaded.remove(id);
+                                return stats;
+                            }
+                            if (mayLoad) {
+                                load(id, suspects.get(0).id);
+                            }
+                            return answer(suspects, whyNotLoaded(id), now);
+                        })
+                        : CompletableFuture.completedFuture(answer(suspects, Presence.Forgotten.NEVER_ASSIGNED, now)))
+                .exceptionally(failure -> answer(suspects, new Presence.NotKnown(Causes.text(failure)), now));
+    }
+
+    private static Optional<TransactionCoordinatorStats> answer(List<Suspect> suspects, Presence answer, long now) {
+        for (Suspect suspect : suspects) {
+            suspect.onList(false);
+            suspect.onAnswer(answer, now);
+        }
+        return Optional.empty();
+    }
+
+    private Presence whyNotLoaded(long id) {
+        String failure = loadFailures.get(id);
+        return failure == null
+                ? Coordinators.notLoaded()
+                : new Presence.NotKnown("the coordinator is not loaded: " + failure);
     }
 
     /** At the 1st, 2nd, 4th, ... check, because the coordinator's recovery may have stopped. */
@@ -96,7 +138,8 @@ final class RemoteQueries {
         if (Integer.bitCount(checks) == 1 || checks % Suspect.MAX_INTERVALS == 0) {
             LOG.info("Loading the coordinator of an old open transaction: coordinator={} transaction={}", id, open);
             coordinators.load(id).exceptionally(failure -> {
-                LOG.debug("Coordinator {} is still not loaded: {}", id, Causes.text(failure));
+                loadFailures.put(
+                        id, Objects.requireNonNullElse(Causes.unwrap(failure).getMessage(), Causes.text(failure)));
                 return null;
             });
         }

@@ -4,6 +4,8 @@ import io.ackrecovery.admin.hanging.Participant;
 import io.ackrecovery.pulsar.compat.StockInternals;
 import io.ackrecovery.pulsar.logs.TxnIds;
 import io.ackrecovery.store.hanging.Decision;
+import io.ackrecovery.store.hanging.Fact;
+import io.ackrecovery.store.hanging.Trace;
 import io.ackrecovery.store.record.MalformedRecord;
 import io.ackrecovery.store.record.PendingAckRecord;
 import io.ackrecovery.store.record.PendingAckRecordFormat;
@@ -11,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.bookkeeper.mledger.Entry;
 import org.apache.bookkeeper.mledger.ManagedLedger;
@@ -55,6 +58,11 @@ record SubscriptionHolder(PersistentTopic topic, PersistentSubscription subscrip
 
     private Optional<Pair<TxnID, Position>> cumulative() {
         return Optional.ofNullable(StockInternals.cumulativeAck(handle));
+    }
+
+    @Override
+    public Set<Fact> facts(Trace trace) {
+        return trace.inSubscription();
     }
 
     @Override

@@ -4,13 +4,16 @@ import io.ackrecovery.admin.hanging.HangingReport;
 import io.ackrecovery.admin.hanging.Participant;
 import io.ackrecovery.pulsar.logs.TxnIds;
 import io.ackrecovery.store.hanging.Decision;
-import io.ackrecovery.store.hanging.EndCommand;
+import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.hanging.HangingKind;
+import io.ackrecovery.store.hanging.Ruling;
+import io.ackrecovery.store.record.CoordinatorRecord.Status;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.Set;
 import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.common.naming.TopicName;
 
 /** What successive checks have seen of one transaction. Times are milliseconds since 1970. Not thread-safe. */
 final class Suspect {
@@ -27,7 +30,10 @@ final class Suspect {
     private Optional<HangingKind> kind = Optional.empty();
     private long kindSince;
     private boolean isHanging;
-    private Evidence evidence = Evidence.NONE;
+    private boolean isSecondLook;
+    private boolean isListed;
+    private long answeredAt = Long.MIN_VALUE;
+    private Evidence evidence = Evidence.of(Set.of());
     private boolean isSearched;
     private long searchAt;
     private long knownAt;
@@ -49,12 +55,12 @@ final class Suspect {
     /** Call this at most once per check, with an answer that is newer than the look at topics and subscriptions. */
     void onAnswer(Presence answer, long now) {
         Optional<HangingKind> seen = classify(answer, now);
-        boolean isSecondLook = seen.isPresent() && seen.equals(kind);
+        answeredAt = now;
+        isSecondLook = seen.isPresent() && seen.equals(kind);
         if (!isSecondLook) {
             kindSince = now;
-            evidence = answer instanceof Presence.Here here
-                    ? Evidence.recordedBy(here).orElse(Evidence.NONE)
-                    : Evidence.NONE;
+            // Until the search, nothing shows that it is not in doubt.
+            evidence = Evidence.of(answer.facts(true, now));
             isSearched = false;
             searchAt = 0;
         }
@@ -63,6 +69,9 @@ final class Suspect {
         }
         isHanging = isSecondLook
                 && (answer instanceof Presence.Forgotten
+                        || (answer instanceof Presence.Here here
+                                && here.status() == Status.OPEN
+                                && !here.isRunning(now - settings.minAge().toMillis()))
                         || now - kindSince >= settings.minAge().toMillis());
         kind = seen;
         presence = Optional.of(answer);
@@ -86,6 +95,41 @@ final class Suspect {
         }
     }
 
+    /** Whether its coordinator has it among the {@link LongTransactions}. */
+    void onList(boolean listed) {
+        isListed = listed;
+    }
+
+    boolean isListed() {
+        return isListed;
+    }
+
+    /** Pulsar gives no answer about a healthy transaction either, while one of its topics is not loaded. */
+    boolean isNotKnown() {
+        return is(Presence.NotKnown.class) && !isListed;
+    }
+
+    boolean wasSeenBy(long time) {
+        return firstSeen <= time;
+    }
+
+    /** Whether a look that began at this time lacks an answer, or the confirmation of one. */
+    boolean needsAnswerSince(long time) {
+        return !isSettled() && (answeredAt < time || (is(Presence.Forgotten.class) && !isHanging));
+    }
+
+    /** A coordinator never gets back a transaction that it has forgotten, but can assign an id later. */
+    boolean isSettled() {
+        return isHanging
+                && is(Presence.Forgotten.class)
+                && !presence.equals(Optional.of(Presence.Forgotten.NEVER_ASSIGNED));
+    }
+
+    /** Whether it has been ending at two checks, but not for long enough to hang. */
+    boolean isSlow() {
+        return isSecondLook && !isHanging;
+    }
+
     long askAt() {
         return askAt;
     }
@@ -107,15 +151,27 @@ final class Suspect {
         return searchAt;
     }
 
-    /** Empty until its logs were searched. Markers do not change, but the state of participants does. */
+    /** Empty until its logs were searched. The state of the participants changes more often than the markers. */
     Optional<Evidence> searched() {
-        return isSearched ? Optional.of(evidence) : Optional.empty();
+        return isSearched && !is(Presence.Forgotten.class) ? Optional.of(evidence) : Optional.empty();
     }
 
     void onEvidence(Evidence found, long now) {
         evidence = found;
         isSearched = true;
-        searchAt = is(Presence.Forgotten.class) ? Long.MAX_VALUE : now + Math.min(now - kindSince, longestPause());
+        searchAt = is(Presence.Forgotten.class) && !found.facts().contains(Fact.TERMINATED)
+                ? Long.MAX_VALUE
+                : now + Math.min(now - kindSince, longestPause());
+    }
+
+    void searchAgain() {
+        isSearched = false;
+        searchAt = 0;
+    }
+
+    boolean isGivenUp(List<Holder> holders) {
+        return evidence.facts().contains(Fact.TERMINATED)
+                && evidence.andOpenIn(holders).ruling().isGivenUp();
     }
 
     void onSearchFailed(long now) {
@@ -123,7 +179,7 @@ final class Suspect {
     }
 
     boolean isLongUnknown(long now) {
-        return is(Presence.NotKnown.class) && now - knownAt >= longestPause();
+        return isNotKnown() && now - knownAt >= longestPause();
     }
 
     private long longestPause() {
@@ -144,22 +200,24 @@ final class Suspect {
 
     HangingReport.Hanging describe(List<Holder> holders, long now) {
         List<Participant> participants = evidence.participants(id, holders).stream()
-                .sorted(Comparator.comparing(participant -> !participant.deleted()))
+                .sorted(Comparator.comparing(participant -> !participant.cannotEnd()))
                 .limit(MAX_LISTED)
                 .toList();
-        List<String> topics = participants.stream().map(Participant::topic).toList();
-        boolean giveUp = participants.stream().anyMatch(Participant::deleted);
-        List<String> commands = evidence.decision()
-                .map(Stream::of)
-                .orElseGet(() -> Stream.of(Decision.values()))
-                .map(decision -> EndCommand.of(TxnIds.fromPulsar(id), decision, topics, giveUp))
+        List<String> topics = participants.stream()
+                .map(Participant::topic)
+                .filter(TopicName::isValid)
                 .toList();
+        boolean giveUp = participants.stream().anyMatch(Participant::deleted);
+        Evidence all = evidence.andOpenIn(holders);
+        Ruling ruling = all.ruling();
         return new HangingReport.Hanging(
                 id.toString(),
                 kind().toString(),
                 age(now),
-                evidence.decision().map(Decision::toString).orElse(null),
+                ruling.decision().map(Decision::toString).orElse(null),
                 participants,
-                commands);
+                ruling.commands(TxnIds.fromPulsar(id), topics, giveUp),
+                Fact.names(all.facts()),
+                ruling.reason());
     }
 }

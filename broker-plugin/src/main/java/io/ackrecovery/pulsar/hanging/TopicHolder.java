@@ -3,8 +3,12 @@ package io.ackrecovery.pulsar.hanging;
 import io.ackrecovery.admin.hanging.Participant;
 import io.ackrecovery.pulsar.compat.StockInternals;
 import io.ackrecovery.store.hanging.Decision;
+import io.ackrecovery.store.hanging.Fact;
+import io.ackrecovery.store.hanging.Trace;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.bookkeeper.mledger.Entry;
 import org.apache.bookkeeper.mledger.ManagedLedger;
@@ -23,7 +27,16 @@ record TopicHolder(PersistentTopic topic, TopicTransactionBuffer buffer) impleme
 
     @Override
     public Participant describe(String state) {
-        return new Participant(topic.getName(), null, state, false);
+        return new Participant(
+                topic.getName(),
+                null,
+                isTerminated() ? state + "; " + Participants.TERMINATED : state,
+                false,
+                isTerminated());
+    }
+
+    private boolean isTerminated() {
+        return topic.getManagedLedger().isTerminated();
     }
 
     @Override
@@ -51,6 +64,21 @@ record TopicHolder(PersistentTopic topic, TopicTransactionBuffer buffer) impleme
             return Optional.ofNullable(
                     StockInternals.ongoingTransactions(buffer).get(transaction));
         }
+    }
+
+    /** The buffer knows an abort however far back its marker lies. */
+    @Override
+    public Trace trace(TxnID transaction, Set<Decision> markers) {
+        Set<Decision> all = new HashSet<>(markers);
+        if (buffer.isTxnAborted(transaction, null)) {
+            all.add(Decision.ABORT);
+        }
+        return new Trace(firstMessage(transaction).isPresent(), all);
+    }
+
+    @Override
+    public Set<Fact> facts(Trace trace) {
+        return trace.inTopic(isTerminated());
     }
 
     @Override

@@ -62,15 +62,17 @@ public record TransactionDoubts(LossPreviews pendingAcks, ActorRef<BrokerLogs.Co
         if (kind == LogKind.PENDING_ACKS || gap.isEmpty()) {
             return pendingAcks.of(id);
         }
-        return doubtful(id).thenApply(transactions -> {
-            List<Affected> affected = transactions.stream()
-                    .limit(LossPreview.MOST_TRANSACTIONS)
-                    .map(transaction -> new Affected(transaction.toString(), Effect.IN_DOUBT, List.of(), 0))
-                    .toList();
-            List<String> notes =
-                    List.of(KEPT, LossPreview.UNKNOWN_TRANSACTIONS, kind == LogKind.COORDINATOR ? COORDINATOR : BUFFER);
-            return Optional.of(new LossPreview(gap.get(), affected, transactions.size(), notes));
-        });
+        List<String> notes =
+                List.of(KEPT, LossPreview.UNKNOWN_TRANSACTIONS, kind == LogKind.COORDINATOR ? COORDINATOR : BUFFER);
+        return doubtful(id).thenApply(transactions -> Optional.of(preview(gap.get(), transactions, notes)));
+    }
+
+    public static LossPreview preview(Gap gap, List<TxnId> inDoubt, List<String> notes) {
+        List<Affected> affected = inDoubt.stream()
+                .limit(LossPreview.MOST_TRANSACTIONS)
+                .map(transaction -> new Affected(transaction.toString(), Effect.IN_DOUBT, List.of(), 0))
+                .toList();
+        return new LossPreview(gap, affected, inDoubt.size(), notes);
     }
 
     @Override

@@ -57,12 +57,10 @@ record BrokerAdmin(RecoveryFeed feed, RecoveryHistory history, LossBook losses) 
             List<Meter> meters) {
         Duration answerTimeout = settings.admin().answerTimeout();
         Recoveries supervised = Recoveries.of(system, system.scheduler(), answerTimeout);
-        AdminContext operations = new AdminContext(
-                broker.getBrokerId(),
-                new ReloadingRecoveries(supervised, logs, answerTimeout),
-                feed,
-                history,
-                log -> LogOwners.name(broker.getBrokerService(), claims, log),
+        BrokerTransactions hanging = new BrokerTransactions(
+                broker,
+                settings.hanging(),
+                clock,
                 new TransactionDoubts(
                         new GapPreviews(
                                 losses,
@@ -72,15 +70,17 @@ record BrokerAdmin(RecoveryFeed feed, RecoveryHistory history, LossBook losses) 
                                 system.executionContext()),
                         logs,
                         answerTimeout),
-                Optional.empty(),
-                peers.map(ClusterPeers.class::cast));
-        BrokerTransactions hanging = new BrokerTransactions(
-                broker,
-                settings.hanging(),
-                clock,
-                operations.previews(),
                 API_BASE,
                 caller -> ((BrokerCaller) caller).usesTls());
+        AdminContext operations = new AdminContext(
+                broker.getBrokerId(),
+                new ReloadingRecoveries(supervised, logs, answerTimeout),
+                feed,
+                history,
+                log -> LogOwners.name(broker.getBrokerService(), claims, log),
+                hanging.ruledDoubts(losses, answerTimeout),
+                Optional.empty(),
+                peers.map(ClusterPeers.class::cast));
         hanging.start(settings.replayOnly(), meters);
         system.getWhenTerminated().thenRun(hanging::close);
         return new AdminServlet(

@@ -11,19 +11,27 @@ import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
 import io.ackrecovery.admin.hanging.HangingReport;
+import io.ackrecovery.store.hanging.Fact;
+import io.ackrecovery.store.record.CoordinatorRecord.Status;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.LongStream;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.policies.data.TransactionCoordinatorStats;
+import org.apache.pulsar.metadata.api.MetadataStore;
+import org.apache.pulsar.metadata.api.MetadataStoreConfig;
+import org.apache.pulsar.metadata.api.MetadataStoreException;
+import org.apache.pulsar.metadata.api.MetadataStoreFactory;
 import org.apache.pulsar.transaction.coordinator.TxnMeta;
 import org.apache.pulsar.transaction.coordinator.proto.TxnStatus;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -33,26 +41,38 @@ class HangingCheckTest {
     private static final HangingSettings SETTINGS =
             new HangingSettings(true, INTERVAL, Duration.ofSeconds(30), 50, 2, 100, Duration.ofSeconds(10));
     private static final TxnID ID = new TxnID(0, 5);
+    private static final Presence FORGOTTEN = new Presence.Forgotten(Fact.FORGOTTEN);
+    private static final Evidence UNDECIDED = Evidence.of(Set.of(Fact.FORGOTTEN));
 
     private final Coordinators coordinators = mock(Coordinators.class);
     private final EvidenceSearch evidence = mock(EvidenceSearch.class);
     private final TransactionCoordinatorStats stats = new TransactionCoordinatorStats();
     private final Map<TxnID, List<Holder>> open = new HashMap<>(Map.of(ID, List.of()));
     private Instant now = Instant.parse("2026-01-01T00:00:00Z");
-    private final HangingCheck check = new HangingCheck(SETTINGS, () -> now, coordinators, evidence);
+    private final MetadataStore store = MetadataStoreFactory.create(
+            "memory:local", MetadataStoreConfig.builder().build());
+    private final LongTransactions lists = new LongTransactions(store, new Calls(Runnable::run, Duration.ofMinutes(1)));
+    private final HangingCheck check = new HangingCheck(SETTINGS, () -> now, coordinators, evidence, lists);
+
+    HangingCheckTest() throws MetadataStoreException {}
+
+    @AfterEach
+    void closeStore() throws Exception {
+        store.close();
+    }
 
     @BeforeEach
     void coordinatorIsOnAnotherBroker() {
         stats.state = "Ready";
         stats.leastSigBits = 1000;
         stats.ongoingTxnSize = 1;
-        when(coordinators.mayLoad()).thenReturn(true);
-        when(evidence.withParticipants(any(), any())).thenReturn(completedFuture(Evidence.NONE));
+
+        when(evidence.withParticipants(any(), any())).thenReturn(completedFuture(UNDECIDED));
         when(coordinators.exists(0)).thenReturn(completedFuture(true));
         when(coordinators.stats(0)).thenReturn(completedFuture(Optional.of(stats)));
         when(coordinators.load(0)).thenReturn(CompletableFuture.failedFuture(new TimeoutException()));
-        when(evidence.run(any(), any(), any())).thenReturn(completedFuture(Evidence.NONE));
-        answers(new Presence.Forgotten());
+        when(evidence.run(any(), any(), any(), anyLong())).thenReturn(completedFuture(UNDECIDED));
+        answers(FORGOTTEN);
     }
 
     @Test
@@ -67,7 +87,7 @@ class HangingCheckTest {
 
         assertThat(checks(100).count()).isOne();
         verify(coordinators, times(2)).ask(ID);
-        verify(evidence).run(any(), any(), any());
+        verify(evidence).run(any(), any(), any(), anyLong());
         open.clear();
         assertThat(checks(1).count()).isZero();
     }
@@ -86,18 +106,18 @@ class HangingCheckTest {
 
     @Test
     void asksAgainAboutARunningTransactionWhenTheLowWaterMarkHasPassedIt() {
-        answers(new Presence.Elsewhere(Long.MAX_VALUE, 1));
+        answers(new Presence.Elsewhere(Long.MAX_VALUE, 1, Status.OPEN));
         assertThat(checks(20).count()).isZero();
         verify(coordinators).ask(ID);
 
         stats.lowWaterMark = ID.getLeastSigBits();
-        answers(new Presence.Forgotten());
+        answers(FORGOTTEN);
         assertThat(checks(2).count()).isOne();
     }
 
     @Test
     void limitsQueriesAndFollowedTransactions() {
-        answers(new Presence.Elsewhere(Long.MAX_VALUE, 1));
+        answers(new Presence.Elsewhere(Long.MAX_VALUE, 1, Status.OPEN));
         LongStream.range(10, 100).forEach(number -> open.put(new TxnID(0, number), List.of()));
 
         assertThat(checks(3).incomplete()).isTrue();
@@ -108,7 +128,7 @@ class HangingCheckTest {
 
     @Test
     void countsTheParticipantsThatAQueryInvolves() {
-        answers(new Presence.Elsewhere(Long.MAX_VALUE, 500));
+        answers(new Presence.Elsewhere(Long.MAX_VALUE, 500, Status.OPEN));
         open.put(new TxnID(0, 6), List.of());
 
         checks(3);
@@ -118,12 +138,12 @@ class HangingCheckTest {
 
     @Test
     void newTransactionsDoNotKeepAnOlderOneFromBeingAskedAgain() {
-        answers(new Presence.Elsewhere(0, 1));
+        answers(new Presence.Elsewhere(0, 1, Status.OPEN));
         checks(2);
         when(coordinators.ask(ID))
                 .thenReturn(completedFuture(
-                        new Presence.Elsewhere(now.plusSeconds(90).toEpochMilli(), 1)))
-                .thenReturn(completedFuture(new Presence.Forgotten()));
+                        new Presence.Elsewhere(now.plusSeconds(90).toEpochMilli(), 1, Status.OPEN)))
+                .thenReturn(completedFuture(FORGOTTEN));
 
         for (long number = 10; number < 50; number += 2) {
             open.put(new TxnID(0, number), List.of());
@@ -144,13 +164,11 @@ class HangingCheckTest {
     }
 
     @Test
-    void loadsNoCoordinatorThatIsUnsupervisedOrDoesNotExist() {
+    void countsATransactionWhoseCoordinatorDoesNotExist() {
         when(coordinators.stats(0)).thenReturn(completedFuture(Optional.empty()));
         when(coordinators.exists(0)).thenReturn(completedFuture(false));
-        checks(5);
-        when(coordinators.exists(0)).thenReturn(completedFuture(true));
-        when(coordinators.mayLoad()).thenReturn(false);
-        checks(5);
+
+        assertThat(checks(5).count()).isOne();
 
         verify(coordinators, never()).load(anyLong());
     }
@@ -167,15 +185,55 @@ class HangingCheckTest {
         assertThat(checks(12).count()).isZero();
         assertThat(checks(1).transactions().get(0).kind()).isEqualTo("overdue");
         checks(100);
-        verify(evidence).run(any(), any(), any());
+        verify(evidence).run(any(), any(), any(), anyLong());
         verify(evidence, times(6)).withParticipants(any(), any());
 
         when(transaction.status()).thenReturn(TxnStatus.COMMITTING);
-        when(evidence.run(any(), any(), any())).thenReturn(CompletableFuture.failedFuture(new TimeoutException()));
+        when(evidence.run(any(), any(), any(), anyLong()))
+                .thenReturn(CompletableFuture.failedFuture(new TimeoutException()));
         assertThat(checks(2).count()).isZero();
         HangingReport.Hanging stuck = checks(1).transactions().get(0);
         assertThat(stuck.kind()).isEqualTo("stuck_committing");
         assertThat(stuck.commands()).singleElement().asString().contains("--commit");
+    }
+
+    @Test
+    void longTransactionsThatTheirCoordinatorListsDoNotDelayAFinding() {
+        Map<TxnID, TxnMeta> running = new HashMap<>();
+        for (long number = 1; number < 49; number++) {
+            TxnID id = new TxnID(0, number);
+            TxnMeta transaction = mock(TxnMeta.class);
+            when(transaction.id()).thenReturn(id);
+            running.put(id, transaction);
+            open.put(id, List.of());
+        }
+        lists.publish(Map.of(0L, new Coordinators.Local(running, stats)), 0).join();
+        answers(new Presence.NotKnown("a participant is not loaded"));
+        TxnID hanging = new TxnID(0, 49);
+        open.put(hanging, List.of());
+        when(coordinators.ask(hanging)).thenReturn(completedFuture(FORGOTTEN));
+
+        HangingReport report = checks(4);
+
+        assertThat(report.count()).isOne();
+        assertThat(report.notKnown()).isEmpty();
+    }
+
+    @Test
+    void aLookDoesNotWaitForTheAgeAndCountsWhatIsUnconfirmed() {
+        long begun = check.beginLook(open);
+
+        assertThat(check.look(open, begun).join().pending()).isOne();
+        assertThat(check.look(open, begun).join().count()).isOne();
+        assertThat(check.hasMoreToLookAt(begun)).isFalse();
+    }
+
+    @Test
+    void aLookLoadsNoCoordinator() {
+        when(coordinators.stats(0)).thenReturn(completedFuture(Optional.empty()));
+
+        assertThat(check.look(open, check.beginLook(open)).join().notKnown()).hasSize(1);
+        verify(coordinators, never()).load(anyLong());
     }
 
     private void answers(Presence presence) {

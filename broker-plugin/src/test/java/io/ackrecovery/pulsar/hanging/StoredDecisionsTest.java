@@ -3,10 +3,13 @@ package io.ackrecovery.pulsar.hanging;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ackrecovery.store.hanging.Decision;
+import java.util.List;
+import java.util.stream.Stream;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.metadata.api.MetadataStore;
 import org.apache.pulsar.metadata.api.MetadataStoreConfig;
 import org.apache.pulsar.metadata.api.MetadataStoreFactory;
+import org.apache.pulsar.metadata.api.Stat;
 import org.junit.jupiter.api.Test;
 
 @SuppressWarnings("try") // MetadataStore.close() declares Exception.
@@ -29,5 +32,14 @@ class StoredDecisionsTest {
             assertThat(decisions.get(first).join()).isEmpty();
             assertThat(decisions.get(new TxnID(0, 9)).join()).contains(Decision.ABORT);
         }
+    }
+
+    @Test
+    void withoutTimestampsTheLowerNumbersOfEachCoordinatorAreOlder() {
+        List<Stat> all = Stream.of("0-10", "0-9", "1-5000", "1-600")
+                .map(name -> new Stat(name, 0, 0, 0, false, false))
+                .toList();
+
+        assertThat(StoredDecisions.olderHalf(all)).extracting(Stat::getPath).containsExactlyInAnyOrder("0-9", "1-600");
     }
 }

@@ -103,7 +103,7 @@ class MonitoringTest {
                 .map(found -> found.group(1).replaceFirst("_(bucket|sum|count)$", ""))
                 .collect(Collectors.toCollection(TreeSet::new));
         assertThat(families)
-                .hasSize(14)
+                .hasSize(15)
                 .allSatisfy(family -> assertThat(dashboard).contains(family));
     }
 

@@ -109,7 +109,9 @@ class HangingIT {
                 .isOne();
         assertThat(delivered(NEAR + "erased-commit")).containsExactly(1);
 
-        assertThat(nearApi.send(aborted.getTxnID(), "abort")).startsWith("200");
+        assertThat(nearApi.send(aborted.getTxnID(), "abort")).startsWith("409").contains("--search");
+        assertThat(nearApi.send(aborted.getTxnID(), "abort", Map.of("facts", List.of("loss_accepted"))))
+                .startsWith("200");
         assertThat(farApi.send(aborted.getTxnID(), "commit"))
                 .startsWith("409")
                 .contains("an operator has decided to abort");
@@ -159,7 +161,7 @@ class HangingIT {
 
         assertThat(shell.pasteRefused(end + " --abort")).contains("the recorded decision is commit");
         near.client().produce(topic, 1, SEARCHED);
-        assertThat(shell.pasteRefused(end + " --abort")).contains("may have been committed in " + topic);
+        assertThat(shell.pasteRefused(end + " --abort")).contains("may have been committed in", "--search");
         shell.paste(end + " --commit");
 
         assertThat(delivered(topic)).hasSize(1 + SEARCHED);
@@ -194,12 +196,12 @@ class HangingIT {
         near.tap().gate(ledger -> answered, ledger -> ledgers.contains(ledger) ? slow : answered);
         coordinators.unload(0);
 
-        String preview = farApi.send(transaction.getTxnID(), "preview");
+        String load = farApi.send(transaction.getTxnID(), "load-coordinator");
         slow.complete(null);
         coordinators.loadEventually(0);
         TransactionClient.commit(transaction);
 
-        assertThat(preview).startsWith("503").contains("does not load");
+        assertThat(load).startsWith("503").contains("does not load");
         assertThat(delivered(FAR + "slow")).containsExactly(0, 1);
         assertThat(shared.ctx().channel().isActive()).isTrue();
     }
@@ -284,7 +286,7 @@ class HangingIT {
         assertThat(nearApi.send("(0,1)", "abort", "a/b")).startsWith("400");
         assertThat(nearApi.send("(0,1)", "abort?broker=none")).startsWith("404");
         assertThat(nearApi.send("(7,1)", "abort")).startsWith("409").contains("no transaction coordinator 7");
-        assertThat(farApi.send("(0,999999999999)", "abort")).startsWith("503").contains("has not assigned");
+        assertThat(farApi.send("(0,999999999999)", "abort")).startsWith("409").contains("has not assigned");
         assertThat(nearApi.send("(0,1)", "preview", "typo")).contains("\"missingTopics\":[\"" + NEAR + "typo\"]");
 
         assertThat(Coordinators.of(near.broker()).managedLedger(7)).isNull();

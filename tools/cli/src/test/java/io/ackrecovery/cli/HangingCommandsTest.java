@@ -174,6 +174,15 @@ class HangingCommandsTest {
     }
 
     @Test
+    void aDocumentWithoutFactsKeepsItsDecisions() throws Exception {
+        JsonNode earlier = JSON.readTree(whole.out());
+        earlier.findParents("facts").forEach(transaction -> ((ObjectNode) transaction).remove("facts"));
+
+        assertThat(hanging(merge(List.of(earlier.toString()), "--output=json")).findValues("decision"))
+                .isEqualTo(hanging(whole).findValues("decision"));
+    }
+
+    @Test
     void aDocumentOfAnEarlierVersionGivesNoAllClear() throws Exception {
         ObjectNode earlier = ((ObjectNode) JSON.readTree(whole.out())).put("logCount", 0);
         earlier.putArray("logs");

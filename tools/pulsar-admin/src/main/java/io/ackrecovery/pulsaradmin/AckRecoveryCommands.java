@@ -33,6 +33,8 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
     private static final String ABORT = "--abort";
     private static final String TOPICS = "--topics";
     private static final String GIVE_UP = "--give-up";
+    private static final String SEARCH = "--search";
+    private static final String ACCEPT_LOSS = "--accept-loss";
     private static final String KIND = "--kind";
     private static final List<String> KINDS = List.of("subscription", "transaction_buffer", "transaction_coordinator");
     private static final String NO_MATCH = "No recovery matches; a broker only has those of loaded topics";
@@ -122,8 +124,15 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
                                 flag("Commit it", COMMIT),
                                 flag("Abort it", ABORT),
                                 option("Load these topics first, separated by commas", TOPICS),
-                                flag("End it without the topics that were deleted", GIVE_UP),
-                                flag("End a hanging transaction; otherwise only show what it holds", YES)),
+                                flag("End it without the topics that were deleted or terminated", GIVE_UP),
+                                flag(
+                                        "First read all logs of the Pulsar cluster for its participants and markers",
+                                        SEARCH),
+                                flag("End it although messages can be lost", ACCEPT_LOSS),
+                                flag(
+                                        "End it; otherwise only show what it holds. A transaction in doubt ends AT ONCE, without"
+                                                + " --yes, unless --topics, --search, --give-up or --accept-loss is given",
+                                        YES)),
                         out,
                         AckRecoveryCommands::endTransaction));
     }
@@ -226,8 +235,9 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
         if (transaction == null || commit == abort && (commit || isSet(options, YES))) {
             throw refusal("Specify --transaction, and either --commit or --abort");
         }
-        boolean mayBeInDoubt =
-                commit != abort && options.get(TOPICS) == null && !isSet(options, YES) && !isSet(options, GIVE_UP);
+        boolean mayBeInDoubt = commit != abort
+                && options.get(TOPICS) == null
+                && Stream.of(YES, GIVE_UP, SEARCH, ACCEPT_LOSS).noneMatch(flag -> isSet(options, flag));
         if (mayBeInDoubt && endInDoubt(transaction, options, recoveries, out)) {
             return;
         }
@@ -239,7 +249,14 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
                             + "A hanging transaction ends everywhere: use --topics, not --topic, --subscription or --namespace");
         }
         List<String> topics = options.get(TOPICS) instanceof String list ? EndHanging.parseTopics(list) : List.of();
-        new EndHanging(recoveries.api(), out, transaction, topics, isSet(options, GIVE_UP))
+        new EndHanging(
+                        recoveries,
+                        out,
+                        transaction,
+                        topics,
+                        isSet(options, GIVE_UP),
+                        isSet(options, SEARCH),
+                        isSet(options, ACCEPT_LOSS))
                 .run(
                         commit == abort ? Optional.empty() : Optional.of(commit ? EndHanging.COMMIT : EndHanging.ABORT),
                         isSet(options, YES));

@@ -7,8 +7,10 @@ import java.lang.reflect.Field;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.apache.pulsar.client.admin.PulsarAdmin;
@@ -52,6 +54,11 @@ final class BrokerApi {
             throw AckRecoveryCommands.refusal("No broker is registered in the metadata store; try again later");
         }
         return ids;
+    }
+
+    /** What follows from the facts of all brokers. This tool has no rule of its own. */
+    JsonNode ruling(Collection<String> facts) throws Exception {
+        return get("ruling?facts=" + Recoveries.encode(String.join(",", new TreeSet<>(facts))));
     }
 
     JsonNode get(String path) throws Exception {

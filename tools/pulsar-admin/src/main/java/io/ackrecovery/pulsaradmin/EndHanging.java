@@ -2,6 +2,7 @@ package io.ackrecovery.pulsaradmin;
 
 import static io.ackrecovery.pulsaradmin.AckRecoveryCommands.refusal;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ackrecovery.pulsaradmin.EndPreviews.Name;
 import io.ackrecovery.pulsaradmin.EndPreviews.Preview;
@@ -19,12 +20,19 @@ import org.apache.pulsar.client.admin.PulsarAdminException;
 import org.apache.pulsar.common.naming.TopicName;
 
 /**
- * The command {@code end-transaction} for a hanging transaction. It compares the previews of all brokers before it ends
+ * The command {@code end-transaction} for a hanging transaction. It collects the facts of all brokers before it ends
  * the transaction on any.
  *
  * @param topics full names of topics to load
  */
-record EndHanging(BrokerApi api, Output out, String transaction, List<String> topics, boolean giveUp) {
+record EndHanging(
+        Recoveries recoveries,
+        Output out,
+        String transaction,
+        List<String> topics,
+        boolean giveUp,
+        boolean search,
+        boolean acceptLoss) {
 
     static final String COMMIT = "commit";
     static final String ABORT = "abort";
@@ -48,52 +56,102 @@ record EndHanging(BrokerApi api, Output out, String transaction, List<String> to
     }
 
     void run(Optional<String> decision, boolean confirmed) throws Exception {
-        EndPreviews previews = previewsOfAllParticipants();
+        Set<String> names = new TreeSet<>(topics);
+        Set<String> facts = new TreeSet<>(acceptLoss ? Set.of("loss_accepted") : Set.of());
+        EndPreviews previews = previewsOfAllParticipants(names);
+        if (search) {
+            JsonNode searched = new LogSearch(api(), out, transaction).run();
+            searched.path("facts").forEach(fact -> facts.add(fact.asText()));
+            searched.path("found").forEach(each -> names.add(Name.of(each).topic()));
+            previews = previewsOfAllParticipants(names);
+        }
+        if (confirmed && previews.isCoordinatorUnloaded()) {
+            send(api().brokers().get(0), "load-coordinator", List.of(), Map.of());
+            previews = previewsOfAllParticipants(names);
+        }
+        facts.addAll(previews.texts("facts"));
         print(previews);
-        if (!previews.hasAnswerOfCoordinator()) {
+        if (!confirmed && previews.isCoordinatorUnloaded()) {
+            out.note(
+                    "Nothing was ended. Its coordinator is not loaded, so its decision is not known. With --yes, the command"
+                            + " loads the coordinator, and Pulsar then aborts all its transactions that have timed out.");
+        } else {
+            decide(previews, facts, decision, confirmed);
+        }
+    }
+
+    private void decide(EndPreviews previews, Set<String> facts, Optional<String> decision, boolean confirmed)
+            throws Exception {
+        JsonNode ruling = api().ruling(facts);
+        out.ruling(ruling);
+        if (previews.all().stream().noneMatch(each -> each.hasCoordinator() || each.says("coordinator", "forgotten"))) {
             throw refusal("It is not known whether the coordinator is still running transaction " + transaction);
         }
-        Optional<String> recorded = previews.decision();
-        if (decision.isPresent() && recorded.isPresent() && !decision.equals(recorded)) {
-            throw refusal("Cannot " + decision.get() + " transaction " + transaction + ": the recorded decision is "
-                    + recorded.get());
+        Optional<String> recorded = Optional.ofNullable(ruling.path("decision").textValue());
+        if (decision.isPresent() && (confirmed || (recorded.isPresent() && !recorded.equals(decision)))) {
+            requireAllowed(ruling, decision.get());
         }
         if (previews.all().stream().noneMatch(Preview::hasWork)) {
-            requireRecovered(previews);
+            requireRecovered(previews.names("notRecovered"));
             if (recorded.isEmpty() && previews.values("examinedTopics").isEmpty()) {
                 throw refusal("Transaction " + transaction
                         + " is not in doubt, and not open in a loaded topic; name its topics with --topics");
             }
             out.note("Transaction " + transaction + " is no longer open in a loaded topic or in its coordinator.");
         } else if (confirmed) {
-            refuseIfUnsafe(previews, decision.orElseThrow());
-            end(previews, decision.orElseThrow());
+            refuseIfObstructed(previews);
+            end(previews, facts, decision.orElseThrow());
         } else {
-            out.note(
-                    "A commit delivers all messages that it has sent, also late ones, and applies its acknowledgements.");
-            out.note(
-                    "An abort hides all messages that it has sent to these topics, and releases those it has acknowledged.");
-            out.note("Nothing was ended. Repeat the command with --"
-                    + decision.or(() -> recorded).orElse("commit or --abort") + " and --yes.");
+            List<String> ends = decision.or(() -> recorded).map(List::of).orElse(List.of(COMMIT, ABORT));
+            ends.forEach(end -> printEffect(ruling.path(end), end));
+            out.note("Nothing was ended. Repeat the command with --" + String.join(" or --", ends) + " and --yes.");
         }
     }
 
-    /** A participant in which the transaction is no longer open may have the only record of its commit. */
-    private EndPreviews previewsOfAllParticipants() throws Exception {
-        Set<String> names = new TreeSet<>(topics);
+    private void requireAllowed(JsonNode ruling, String decision) throws PulsarAdminException {
+        JsonNode reason = ruling.path(decision).path("refusal");
+        if (reason.isTextual()) {
+            throw refusal("Cannot " + decision + " transaction " + transaction + ": " + reason.asText());
+        }
+    }
+
+    private void printEffect(JsonNode end, String decision) {
+        out.note(end.path("effect").asText());
+        if (end.hasNonNull("refusal")) {
+            out.note("The " + decision + " would be refused: "
+                    + end.get("refusal").asText() + ".");
+        }
+    }
+
+    /**
+     * A participant in which the transaction is no longer open may have the only record of its commit.
+     *
+     * @param names receives the topics of the participants, and partitions in place of their topic
+     */
+    private EndPreviews previewsOfAllParticipants(Set<String> names) throws Exception {
         EndPreviews first = previews(names);
-        return names.addAll(
-                        first.names("participants").stream().map(Name::topic).toList())
-                ? previews(names)
-                : first;
+        boolean hasChanged = names.addAll(first.topics());
+        for (String missing : first.texts("missingTopics")) {
+            List<String> partitions = recoveries.partitions(missing);
+            if (!partitions.isEmpty() && !partitions.contains(missing)) {
+                names.remove(missing);
+                names.addAll(partitions);
+                hasChanged = true;
+            }
+        }
+        return hasChanged ? previews(names) : first;
     }
 
     private EndPreviews previews(Set<String> names) throws Exception {
         List<Preview> answers = new ArrayList<>();
-        for (String broker : api.brokers()) {
+        for (String broker : api().brokers()) {
             try {
                 for (List<String> some : perRequest(names)) {
-                    answers.add(send(broker, "preview", some, List.of()));
+                    Preview preview = send(broker, "preview", some, Map.of());
+                    if (!preview.answer().has("facts")) {
+                        throw refusal("it runs an earlier version of the plug-in; upgrade it first");
+                    }
+                    answers.add(preview);
                 }
             } catch (PulsarAdminException failed) {
                 throw refusal("Nothing was ended. Broker " + broker + ": " + failed.getMessage());
@@ -133,71 +191,100 @@ record EndHanging(BrokerApi api, Output out, String transaction, List<String> to
         previews.values("participants").forEach(out::participant);
         previews.values("notRecovered").forEach(out::participant);
         previews.names("abortedIn").forEach(name -> out.note("  It was aborted in " + name));
-        previews.texts("missingTopics").forEach(topic -> out.note("  There is no topic or single partition " + topic));
+        previews.texts("missingTopics").forEach(topic -> out.note("  There is no topic " + topic));
         previews.texts("obstacles").forEach(obstacle -> out.note("  It cannot end now: " + obstacle));
         for (Preview preview : previews.all()) {
-            preview.answer()
-                    .path("notes")
-                    .forEach(note -> out.note("  Broker " + preview.broker() + ": " + note.asText()));
+            if (preview.says("coordinator", "not_known")) {
+                preview.answer()
+                        .path("notes")
+                        .forEach(note -> out.note("  Broker " + preview.broker() + ": " + note.asText()));
+            }
         }
     }
 
-    private void refuseIfUnsafe(EndPreviews previews, String decision) throws PulsarAdminException {
+    private void refuseIfObstructed(EndPreviews previews) throws PulsarAdminException {
         List<String> obstacles = previews.texts("obstacles");
         if (!obstacles.isEmpty()) {
             throw refusal("Nothing was ended: " + obstacles.get(0));
         }
-        if (previews.decision().isPresent()) {
-            return;
-        }
-
-        if (!previews.values("notRecovered").isEmpty()) {
-            throw refusal("Nothing was ended: what is not recovered may have the decision; repair it first");
-        }
-        if (decision.equals(ABORT) && !previews.mayHaveCommitted().isEmpty()) {
-            throw refusal(
-                    "Nothing was ended: it may have been committed in "
-                            + String.join(", ", previews.mayHaveCommitted()),
-                    "If the application shows that it was not, end all older hanging transactions, then use"
-                            + " pulsar-admin transactions abort-transaction");
+        for (JsonNode participant : previews.values("participants")) {
+            if (participant.path("terminated").asBoolean() && !giveUp) {
+                throw refusal("Nothing was ended: " + Name.of(participant)
+                        + " is terminated; use --give-up to end it without this topic");
+            }
         }
     }
 
-    private void end(EndPreviews previews, String decision) throws Exception {
-        List<Preview> answers = new ArrayList<>(previews.all());
-        for (Preview preview : previews.inOrderOfEnd(decision)) {
+    /** An interrupted commit must not leave an input acknowledged without its result, so all messages go first. */
+    private void end(EndPreviews previews, Set<String> facts, String decision) throws Exception {
+        List<Name> notRecovered = previews.names("notRecovered");
+        if (decision.equals(COMMIT)) {
+            endOnEachBroker(previews, facts, decision, true);
+            requireRecovered(notRecovered.stream()
+                    .filter(name -> name.subscription() == null)
+                    .toList());
+        }
+        EndPreviews answers = endOnEachBroker(previews, facts, decision, false);
+        requireRecovered(notRecovered);
+        JsonNode ruling = api().ruling(facts);
+        out.note(ruling.path(decision).path("effect").asText());
+        if (ruling.path("outcome").asText().equals("conflict")) {
+            List<Name> aborted = Stream.of(previews, answers)
+                    .flatMap(each -> each.names("abortedIn").stream())
+                    .distinct()
+                    .toList();
+            throw refusal("Transaction " + transaction + " has ended, and is committed only in part: "
+                    + ruling.path("reason").asText() + (aborted.isEmpty() ? "" : ". It was aborted in " + aborted));
+        }
+        out.note("Transaction " + transaction + (decision.equals(COMMIT) ? " is committed" : " is aborted")
+                + (ruling.hasNonNull("unexamined")
+                        ? " where it was found. " + ruling.get("unexamined").asText()
+                        : "."));
+    }
+
+    /** Each broker examines the transaction again, and adds to the facts for the next one. */
+    private EndPreviews endOnEachBroker(EndPreviews previews, Set<String> facts, String decision, boolean messagesOnly)
+            throws Exception {
+        List<Preview> answers = new ArrayList<>();
+        for (Preview preview : previews.inOrderOfEnd()) {
             List<Name> unlisted = preview.hasCoordinator() ? previews.unlisted() : List.of();
-            Preview ended = send(preview.broker(), decision, preview.topics(), unlisted);
+            Preview ended = send(
+                    preview.broker(),
+                    decision,
+                    preview.topics(),
+                    Map.of("unlisted", unlisted, "giveUp", giveUp, "facts", facts, "messagesOnly", messagesOnly));
             if (ended.hasSeenLessThan(preview)) {
                 throw refusal("Topics were unloaded meanwhile; repeat the command");
             }
+            ended.answer().path("facts").forEach(fact -> facts.add(fact.asText()));
             answers.add(ended);
         }
-
-        requireRecovered(previews);
-        List<Name> aborted = new EndPreviews(answers).names("abortedIn");
-        if (decision.equals(COMMIT) && !aborted.isEmpty()) {
-            throw refusal(
-                    "Transaction " + transaction + " is committed only in part: Pulsar had aborted it in " + aborted);
-        }
-        out.note("Transaction " + transaction + (decision.equals(COMMIT) ? " is committed." : " is aborted."));
+        return new EndPreviews(answers);
     }
 
-    private void requireRecovered(EndPreviews previews) throws PulsarAdminException {
-        if (!previews.values("notRecovered").isEmpty()) {
+    private void requireRecovered(List<Name> notRecovered) throws PulsarAdminException {
+        if (!notRecovered.isEmpty()) {
             throw refusal("Transaction " + transaction
                     + " may still be open in what is not recovered; repeat the command after the recovery");
         }
     }
 
-    private Preview send(String broker, String command, List<String> some, List<Name> unlisted) throws Exception {
-        String path = "transactions/" + Recoveries.encode(transaction) + "/" + command + "?broker="
+    private BrokerApi api() {
+        return recoveries.api();
+    }
+
+    static String path(String transaction, String command, String broker) {
+        return "transactions/" + Recoveries.encode(transaction) + "/" + command + "?broker="
                 + Recoveries.encode(broker);
-        String body = Output.ascii(new ObjectMapper()
-                .writeValueAsString(new TreeMap<>(Map.of("topics", some, "unlisted", unlisted, "giveUp", giveUp))));
+    }
+
+    private Preview send(String broker, String command, List<String> some, Map<String, Object> more) throws Exception {
+        Map<String, Object> fields = new TreeMap<>(more);
+        fields.put("topics", some);
+        String body = Output.ascii(new ObjectMapper().writeValueAsString(fields));
         for (int attempt = 1; ; attempt++) {
             try {
-                return new Preview(broker, some, api.post(path, body));
+                return new Preview(broker, some, api().post(path(transaction, command, broker), body));
             } catch (PulsarAdminException failed) {
                 if (failed.getStatusCode() != 503 || attempt == ATTEMPTS) {
                     throw failed;

@@ -3,9 +3,7 @@ package io.ackrecovery.pulsaradmin;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +19,10 @@ record EndPreviews(List<Preview> all) {
 
         boolean hasCoordinator() {
             return says("coordinator", "here");
+        }
+
+        boolean ownsCoordinator() {
+            return says("ownsCoordinator", "true");
         }
 
         boolean hasSeenLessThan(Preview earlier) {
@@ -65,15 +67,16 @@ record EndPreviews(List<Preview> all) {
         return values(field).stream().map(Name::of).distinct().toList();
     }
 
-    boolean hasAnswerOfCoordinator() {
-        return all.stream().anyMatch(each -> each.hasCoordinator() || each.says("coordinator", "forgotten"));
+    boolean isCoordinatorUnloaded() {
+        return all.stream().anyMatch(each -> each.says("coordinatorUnloaded", "true"));
     }
 
-    /** A commit counts first: Pulsar aborts what arrives after a commit. */
-    Optional<String> decision() {
-        return Stream.of(EndHanging.COMMIT, EndHanging.ABORT)
-                .filter(end -> all.stream().anyMatch(each -> each.says("decision", end)))
-                .findFirst();
+    /** The topics that exist, or whose subscriptions take part. */
+    List<String> topics() {
+        return values("participants").stream()
+                .filter(each -> !each.path("deleted").asBoolean())
+                .map(each -> Name.of(each).topic())
+                .toList();
     }
 
     /** The participants about which the broker of the coordinator knows nothing. */
@@ -84,25 +87,16 @@ record EndPreviews(List<Preview> all) {
                 .toList();
     }
 
-    /** The topics to which the coordinator would send an abort, although they may have delivered the messages. */
-    List<String> mayHaveCommitted() {
-        Set<Name> listed = listed();
-        return texts("mayHaveCommitted").stream()
-                .filter(topic -> listed.contains(new Name(topic, null)))
-                .toList();
-    }
-
     private Set<Name> listed() {
         return Set.copyOf(
                 new EndPreviews(all.stream().filter(Preview::hasCoordinator).toList()).names("participants"));
     }
 
-    /** First the coordinator, for which the others wait, then the brokers that store the decision that they found. */
-    List<Preview> inOrderOfEnd(String decision) {
+    /** First the broker of the coordinator, for which the others wait. */
+    List<Preview> inOrderOfEnd() {
         return all.stream()
-                .filter(each -> each.hasWork() || each.says("decision", decision))
-                .sorted(Comparator.comparing((Preview each) -> !each.hasCoordinator())
-                        .thenComparing(each -> !each.says("decision", decision)))
+                .filter(each -> each.hasWork() || each.ownsCoordinator())
+                .sorted(Comparator.comparing((Preview each) -> !each.ownsCoordinator()))
                 .toList();
     }
 }

@@ -1,13 +1,20 @@
 package io.ackrecovery.pulsaradmin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.pulsar.client.admin.PulsarAdminException;
 
-/** The command {@code find-hanging}: what the last check of each broker has found. */
+/** The command {@code find-hanging}: lets each broker look, and combines their facts. */
 record FindHanging(BrokerApi api, Output out) {
 
     /** Fails after its output if a broker has no result, because an empty list is then no all-clear. */
@@ -16,7 +23,7 @@ record FindHanging(BrokerApi api, Output out) {
         List<String> missing = new ArrayList<>();
         for (String broker : api.brokers()) {
             try {
-                JsonNode report = api.get("hanging?broker=" + Recoveries.encode(broker));
+                JsonNode report = look(broker);
                 reports.put(broker, report);
                 if (!report.hasNonNull("checkedAt")) {
                     missing.add("Broker " + broker + " has not checked: "
@@ -26,22 +33,89 @@ record FindHanging(BrokerApi api, Output out) {
                 missing.add("Broker " + broker + " did not answer: " + failed.getMessage());
             }
         }
+        try {
+            combine(reports.values());
+        } catch (PulsarAdminException failed) {
+            missing.add("The findings of the brokers were not combined: " + failed.getMessage());
+        }
         out.document(reports);
         reports.forEach(this::print);
         if (reports.values().stream().anyMatch(report -> report.path("count").asInt() > 0)) {
-            out.note("Without --yes, end-transaction only shows what it would do.");
+            out.note("Without --yes, these commands only show what they would do.");
         } else if (reports.values().stream().anyMatch(FindHanging::isInconclusive)) {
             missing.add("For some transactions, it is not known whether they hang");
         } else if (missing.isEmpty()) {
             out.note("No hanging transaction was found in the loaded topics and coordinators.");
         }
+        out.note("Topics and coordinators that are not loaded were not examined; bin/ack-recovery audit reads them.");
         if (!missing.isEmpty()) {
             throw AckRecoveryCommands.refusal(missing.toArray(String[]::new));
         }
     }
 
+    /** A broker with an earlier version has only the result of its last check. */
+    private JsonNode look(String broker) throws Exception {
+        try {
+            return api.get("hanging/now?broker=" + Recoveries.encode(broker));
+        } catch (PulsarAdminException failed) {
+            if (failed.getStatusCode() != 404) {
+                throw failed;
+            }
+            JsonNode last = api.get("hanging?broker=" + Recoveries.encode(broker));
+            System.err.println(
+                    Output.escaped("Broker " + broker + " runs an earlier version, and shows only its last check"));
+            return last;
+        }
+    }
+
+    /** One broker may have the marker of a transaction that another holds. */
+    private void combine(Collection<JsonNode> reports) throws Exception {
+        Map<String, List<ObjectNode>> byTransaction = new HashMap<>();
+        for (JsonNode report : reports) {
+            for (JsonNode hanging : report.path("transactions")) {
+                if (hanging.has("facts") && hanging instanceof ObjectNode finding) {
+                    byTransaction
+                            .computeIfAbsent(finding.path("transaction").asText(), first -> new ArrayList<>())
+                            .add(finding);
+                }
+            }
+        }
+        Map<Set<String>, JsonNode> rulings = new HashMap<>();
+        for (List<ObjectNode> findings : byTransaction.values()) {
+            Set<String> facts = new HashSet<>();
+            findings.forEach(finding -> finding.path("facts").forEach(fact -> facts.add(fact.asText())));
+            JsonNode ruling = rulings.get(facts);
+            if (ruling == null) {
+                ruling = api.ruling(facts);
+                rulings.put(facts, ruling);
+            }
+            boolean giveUp = findings.stream()
+                    .anyMatch(finding -> finding.at("/commands/0").asText().contains(" --give-up "));
+            for (ObjectNode finding : findings) {
+                apply(ruling, giveUp, finding);
+            }
+        }
+    }
+
+    private static void apply(JsonNode ruling, boolean giveUp, ObjectNode finding) {
+        // The names in a command are encoded, so they contain no option.
+        String subject = finding.at("/commands/0").asText().replaceFirst(" --(commit|abort) .*", "");
+        String flags =
+                (giveUp ? " --give-up" : "") + (ruling.path("needsSearch").asBoolean() ? " --search" : "");
+        List<String> ends = ruling.hasNonNull("decision")
+                ? List.of(ruling.get("decision").asText())
+                : List.of(EndHanging.COMMIT, EndHanging.ABORT);
+        ArrayNode commands = finding.putArray("commands");
+        ends.forEach(end -> commands.add(subject + " --" + end + flags + " --yes"));
+        Stream.of("decision", "outcome", "reason", "unexamined")
+                .forEach(field -> finding.set(field, ruling.get(field)));
+    }
+
     private static boolean isInconclusive(JsonNode report) {
-        return !report.path("notKnown").isEmpty() || report.path("incomplete").asBoolean();
+        return report.path("pending").asInt() > 0
+                || !report.path("notExamined").isEmpty()
+                || !report.path("notKnown").isEmpty()
+                || report.path("incomplete").asBoolean();
     }
 
     private void print(String broker, JsonNode report) {
@@ -53,6 +127,9 @@ record FindHanging(BrokerApi api, Output out) {
                             hanging.path("kind").asText().replace('_', ' '),
                             hanging.path("ageInMillis").asLong() / 1000));
             hanging.path("participants").forEach(out::participant);
+            if (hanging.has("outcome")) {
+                out.ruling(hanging);
+            }
             out.note(
                     hanging.hasNonNull("decision")
                             ? "  To end it:"
@@ -64,13 +141,18 @@ record FindHanging(BrokerApi api, Output out) {
             out.note("Broker " + broker + " has " + omitted + " more.");
         }
         for (JsonNode each : report.path("notKnown")) {
-            out.note("Not known on broker %s: %s old transactions of coordinator %s: %s"
+            out.note("Not known on broker %s: %s open transactions of coordinator %s: %s"
                     .formatted(
                             broker,
                             each.path("transactions"),
                             each.path("coordinator"),
                             each.path("reason").asText()));
         }
+        if (report.path("pending").asInt() > 0) {
+            out.note("Not examined yet on broker " + broker + ": " + report.path("pending")
+                    + " transactions that are still ending or were not reached; repeat the command in a minute");
+        }
+        report.path("notExamined").forEach(what -> out.note("Not examined on broker " + broker + ": " + what.asText()));
         if (report.path("incomplete").asBoolean()) {
             out.note(
                     "Broker " + broker + " has not checked all transactions; raise ackRecoveryHangingMaxTransactions.");

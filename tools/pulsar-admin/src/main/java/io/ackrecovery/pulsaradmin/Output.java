@@ -146,6 +146,14 @@ record Output(PrintStream out, boolean json) {
                 + participant.path("state").asText());
     }
 
+    void ruling(JsonNode ruling) {
+        note("  Decision: " + ruling.path("outcome").asText() + ": "
+                + ruling.path("reason").asText());
+        if (ruling.hasNonNull("unexamined")) {
+            note("  " + ruling.get("unexamined").asText());
+        }
+    }
+
     /** The same JSON, whatever encoding its reader assumes. */
     static String ascii(String json) {
         return escaped(json, NOT_ASCII);

@@ -7,7 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.apache.pulsar.client.admin.PulsarAdmin;
+import org.apache.pulsar.client.admin.PulsarAdminException;
+import org.apache.pulsar.common.naming.TopicName;
 
 /** The recoveries of a broker and, if the brokers form a cluster, of all others. */
 final class Recoveries {
@@ -23,6 +26,20 @@ final class Recoveries {
 
     BrokerApi api() {
         return api;
+    }
+
+    /** Empty unless the topic is partitioned. */
+    List<String> partitions(String topic) throws PulsarAdminException {
+        try {
+            return IntStream.range(0, admin.topics().getPartitionedTopicMetadata(topic).partitions)
+                    .mapToObj(index -> TopicName.get(topic).getPartition(index).toString())
+                    .toList();
+        } catch (PulsarAdminException failed) {
+            if (failed.getStatusCode() / 100 != 4) {
+                throw failed;
+            }
+            return List.of();
+        }
     }
 
     /** @param phase null for any */

@@ -202,9 +202,29 @@ class AckRecoveryCommandsTest {
     }
 
     @Test
-    void aCommitOnOneBrokerForbidsTheAbortOnAllAndIsStoredFirst() throws Exception {
-        scriptHanging("a", "abort");
-        scriptHanging("b", "commit");
+    void findHangingCombinesTheFactsOfAllBrokersAndSaysWhatIsNotExamined() throws Exception {
+        String report = """
+                {"checkedAt": "now", "count": 1, "transactions": [
+                 {"transaction": "(0,1)", "facts": ["%s"], "commands": ["end --topics t --abort --yes"]}]}
+                """;
+        scriptHanging("a", "acks_open");
+        broker.on("GET hanging/now?broker=a", 200, report.replace("%s", "acks_open"))
+                .on("GET hanging/now?broker=b", 200, report.replace("%s", "commit_marker"));
+        assertThat(run("find-hanging", Map.of()))
+                .contains("end --topics t --commit --search --yes")
+                .doesNotContain("--abort");
+
+        broker.on("GET hanging/now?broker=a", 200, "{\"checkedAt\": \"now\"}");
+        for (String omitted : List.of("\"pending\": 1", "\"notExamined\": [\"t\"]")) {
+            broker.on("GET hanging/now?broker=b", 200, "{\"checkedAt\": \"now\", " + omitted + "}");
+            assertFails("not known whether they hang", "find-hanging", Map.of());
+        }
+    }
+
+    @Test
+    void aCommitOnOneBrokerForbidsTheAbortOnAllAndMessagesGoFirst() throws Exception {
+        scriptHanging("a", "acks_open");
+        scriptHanging("b", "commit_marker");
 
         assertFails(
                 "the recorded decision is commit",
@@ -215,17 +235,22 @@ class AckRecoveryCommandsTest {
         assertThat(ends()).isEmpty();
 
         run("end-transaction", Map.of("--transaction", "(0,1)", "--commit", true, "--yes", true));
-        assertThat(ends()).containsExactly("commit?broker=b", "commit?broker=a");
+        assertThat(ends()).containsExactly("commit?broker=a", "commit?broker=b", "commit?broker=a", "commit?broker=b");
+        assertThat(broker.commands())
+                .filteredOn(request -> request.contains("/commit?"))
+                .allMatch(request -> request.contains("[\"acks_open\",\"commit_marker\"]"))
+                .extracting(request -> request.contains("\"messagesOnly\":true"))
+                .containsExactly(true, true, false, false);
     }
 
     @Test
     void endsNothingUnlessEveryBrokerAndTopicWasExamined() {
-        scriptHanging("a", "commit");
+        scriptHanging("a", "commit_marker");
         Map<String, Object> options = new HashMap<>(Map.of("--transaction", "(0,1)", "--commit", true, "--yes", true));
 
         options.put("--topics", TOPIC);
         assertFails("Nothing was ended. Broker b", "end-transaction", options);
-        scriptHanging("b", "commit");
+        scriptHanging("b", "commit_marker");
         options.put("--topics", TOPIC + ",t/n/a%2Cb");
         assertFails("no broker has examined persistent://t/n/a,b", "end-transaction", options);
         options.put("--topics", "100%");
@@ -235,13 +260,18 @@ class AckRecoveryCommandsTest {
 
     @Test
     void endsNothingIfALaterBrokerObjects() {
-        scriptHanging("a", "none");
+        scriptHanging("a", "commit_marker");
         String preview = "POST transactions/%280%2C1%29/preview?broker=b";
         Map<String, Object> options = Map.of("--transaction", "(0,1)", "--commit", true, "--yes", true);
 
-        broker.on(preview, 200, "{\"obstacles\": [\"another must end first\"]}");
+        broker.on(preview, 200, "{\"facts\": [], \"obstacles\": [\"another must end first\"]}");
         assertFails("another must end first", "end-transaction", options);
-        broker.on(preview, 200, "{\"notRecovered\": [{}]}");
+        broker.on(preview, 200, "{}");
+        assertFails("earlier version", "end-transaction", options);
+        broker.on(preview, 200, "{\"facts\": [\"not_recovered\"]}")
+                .on(
+                        "GET ruling?facts=commit_marker%2Cnot_recovered",
+                        200, "{\"commit\": {\"refusal\": \"may have the decision\"}}");
         assertFails("may have the decision", "end-transaction", options);
 
         assertThat(ends()).isEmpty();
@@ -249,8 +279,8 @@ class AckRecoveryCommandsTest {
 
     @Test
     void withoutAConfirmationEndsOnlyATransactionInDoubt() throws Exception {
-        scriptHanging("a", "commit");
-        scriptHanging("b", "commit");
+        scriptHanging("a", "commit_marker");
+        scriptHanging("b", "commit_marker");
         broker.on(
                         "GET recoveries?scope=node&phase=recovered",
                         200,
@@ -266,11 +296,16 @@ class AckRecoveryCommandsTest {
         assertThat(ends()).containsExactly("commit");
     }
 
-    private void scriptHanging(String id, String decision) {
+    private void scriptHanging(String id, String fact) {
+        String ruling = """
+                {"decision": "commit", "needsSearch": true, "abort": {"refusal": "the recorded decision is commit"}}
+                """;
+        broker.on("GET ruling?facts=commit_marker", 200, ruling)
+                .on("GET ruling?facts=acks_open%2Ccommit_marker", 200, ruling);
         String preview = """
-                {"coordinator": "forgotten", "decision": "%s", "examinedTopics": ["%2$s"],
+                {"coordinator": "forgotten", "facts": ["%s"], "examinedTopics": ["%2$s"],
                  "participants": [{"topic": "%2$s", "state": "holds"}]}
-                """.formatted(decision, TOPIC);
+                """.formatted(fact, TOPIC);
         broker.on("GET brokers", 200, TWO_BROKERS)
                 .on("POST transactions/%280%2C1%29/preview?broker=" + id, 200, preview)
                 .on("POST transactions/%280%2C1%29/commit?broker=" + id, 200, preview);

@@ -13,6 +13,7 @@ import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.Message;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.client.impl.transaction.TransactionImpl;
 import org.apache.pulsar.common.naming.NamespaceBundle;
 import org.apache.pulsar.common.naming.TopicName;
 
@@ -80,6 +81,29 @@ public record HangingCases(RunningBroker broker) {
         broker.client().produce(topic, transaction, 2, 1);
         broker.client().produce(topic, 3, 1);
         return transaction.getTxnID();
+    }
+
+    /** A transaction acknowledges 0 before its commit and 1 after it. */
+    public TxnID acknowledgeAfterCommit(String topic) throws Exception {
+        Transaction transaction = broker.client().begin();
+        acknowledge(topic, transaction);
+        broker.client().end(transaction.getTxnID(), true);
+        try (Consumer<Integer> consumer = broker.client().subscribe(topic)) {
+            TransactionClient.ack(consumer, transaction, 1);
+        }
+        return transaction.getTxnID();
+    }
+
+    /**
+     * Aborts the transaction and gives its client another id. Like one that has failed over from another Pulsar cluster,
+     * the client does not register its topics again.
+     */
+    public TxnID failOver(Transaction transaction, long coordinator, long numbersAhead) throws Exception {
+        broker.client().end(transaction.getTxnID(), false);
+        TxnID foreign = new TxnID(coordinator, transaction.getTxnID().getLeastSigBits() + numbersAhead);
+        Interception.setField(TransactionImpl.class, "txnIdMostBits", transaction, foreign.getMostSigBits());
+        Interception.setField(TransactionImpl.class, "txnIdLeastBits", transaction, foreign.getLeastSigBits());
+        return foreign;
     }
 
     /** As {@link #send}, but the transaction has also sent to the topic {@code gone} of a namespace that is deleted. */

@@ -46,7 +46,15 @@ public record HangingResource(PulsarService broker, String role) {
     }
 
     public JsonNode report() throws Exception {
-        HttpResponse<String> response = HTTP.send(request("hanging").build(), BodyHandlers.ofString());
+        return get("hanging");
+    }
+
+    public JsonNode look() throws Exception {
+        return get("hanging/now");
+    }
+
+    private JsonNode get(String path) throws Exception {
+        HttpResponse<String> response = HTTP.send(request(path).build(), BodyHandlers.ofString());
         assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
         return JSON.readTree(response.body());
     }
@@ -75,9 +83,13 @@ public record HangingResource(PulsarService broker, String role) {
 
     /** Sends {@code preview}, {@code commit} or {@code abort}. Returns the status and the body. */
     public String send(Object transaction, String command, String... topics) throws Exception {
+        return send(transaction, command, Map.of("topics", topics));
+    }
+
+    public String send(Object transaction, String command, Map<String, ?> body) throws Exception {
         HttpResponse<String> response = HTTP.send(
                 request("transactions/" + transaction + "/" + command)
-                        .POST(BodyPublishers.ofString(JSON.writeValueAsString(Map.of("topics", topics))))
+                        .POST(BodyPublishers.ofString(JSON.writeValueAsString(body)))
                         .build(),
                 BodyHandlers.ofString());
         return response.statusCode() + " " + response.body();

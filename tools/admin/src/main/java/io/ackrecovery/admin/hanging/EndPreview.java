@@ -16,4 +16,40 @@ public record EndPreview(
         List<String> mayHaveCommitted,
         List<Participant> abortedIn,
         List<String> obstacles,
-        List<String> notes) {}
+        List<String> notes,
+        List<String> facts,
+        boolean ownsCoordinator,
+        boolean coordinatorUnloaded) {
+
+    /** Without facts. */
+    public EndPreview(
+            String broker,
+            String transaction,
+            String coordinator,
+            @Nullable String decision,
+            List<Participant> participants,
+            List<String> examinedTopics,
+            List<String> missingTopics,
+            List<Participant> notRecovered,
+            List<String> mayHaveCommitted,
+            List<Participant> abortedIn,
+            List<String> obstacles,
+            List<String> notes) {
+        this(
+                broker,
+                transaction,
+                coordinator,
+                decision,
+                participants,
+                examinedTopics,
+                missingTopics,
+                notRecovered,
+                mayHaveCommitted,
+                abortedIn,
+                obstacles,
+                notes,
+                List.of(),
+                false,
+                false);
+    }
+}

@@ -21,6 +21,11 @@ public final class HangingMetrics {
                         .setDescription(
                                 "Transactions that hang in a topic, subscription or coordinator of this broker.")
                         .buildWithCallback(gauge -> gauge.record(report.get().count())),
+                meter.gaugeBuilder("ack_recovery.hanging.not_known")
+                        .setDescription("Old open transactions of this broker about which no coordinator answers.")
+                        .buildWithCallback(gauge -> gauge.record(report.get().notKnown().stream()
+                                .mapToInt(HangingReport.NotKnown::transactions)
+                                .sum())),
                 meter.gaugeBuilder("ack_recovery.hanging.oldest")
                         .setDescription("The age of the oldest hanging transaction; 0 if there is none.")
                         .setUnit("s")

@@ -16,7 +16,20 @@ public record HangingReport(
         int count,
         List<Hanging> transactions,
         List<NotKnown> notKnown,
-        boolean incomplete) {
+        boolean incomplete,
+        int pending,
+        List<String> notExamined) {
+
+    /** Of a check that has left nothing for later. */
+    public HangingReport(
+            @Nullable String off,
+            @Nullable String checkedAt,
+            int count,
+            List<Hanging> transactions,
+            List<NotKnown> notKnown,
+            boolean incomplete) {
+        this(off, checkedAt, count, transactions, notKnown, incomplete, 0, List.of());
+    }
 
     /** Before the first check. */
     public static final HangingReport EMPTY = new HangingReport(null, null, 0, List.of(), List.of(), false);
@@ -28,7 +41,21 @@ public record HangingReport(
             long ageInMillis,
             @Nullable String decision,
             List<Participant> participants,
-            List<String> commands) {}
+            List<String> commands,
+            List<String> facts,
+            String reason) {
+
+        /** Without facts. */
+        public Hanging(
+                String transaction,
+                String kind,
+                long ageInMillis,
+                @Nullable String decision,
+                List<Participant> participants,
+                List<String> commands) {
+            this(transaction, kind, ageInMillis, decision, participants, commands, List.of(), "");
+        }
+    }
 
     /** Old transactions about which their coordinator gave no answer. */
     public record NotKnown(long coordinator, int transactions, String reason) {}

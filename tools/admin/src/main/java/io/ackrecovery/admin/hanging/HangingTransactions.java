@@ -1,8 +1,10 @@
 package io.ackrecovery.admin.hanging;
 
 import io.ackrecovery.admin.recoveries.Caller;
+import io.ackrecovery.admin.recoveries.Refusal;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -23,7 +25,7 @@ public interface HangingTransactions {
     /** Where this caller finds the API of another broker: the URL before {@code /api/v1}. */
     CompletionStage<String> locate(String broker, Caller caller);
 
-    /** Loads the transaction's coordinator, and those of the topics that this broker owns. Ends nothing. */
+    /** Loads those of the topics that this broker owns. Loads no coordinator, and ends nothing. */
     CompletionStage<EndPreview> preview(String transaction, List<String> topics);
 
     /**
@@ -36,6 +38,35 @@ public interface HangingTransactions {
      */
     CompletionStage<EndPreview> end(
             String transaction, List<String> topics, List<Participant> unlisted, boolean commit, boolean giveUp);
+
+    /** Like the other {@code end}, with the facts of other brokers. */
+    default CompletionStage<EndPreview> end(String transaction, TransactionRequest request, boolean commit) {
+        return end(transaction, request.topics(), request.unlisted(), commit, request.giveUp());
+    }
+
+    /** Checks now, also the transactions that are too young for the periodic check. Loads nothing. */
+    default CompletionStage<HangingReport> look() {
+        return CompletableFuture.completedStage(report());
+    }
+
+    /** Reads nothing but its argument. */
+    default RulingView rule(List<String> facts) {
+        throw unsupported();
+    }
+
+    /** Starts a search of all logs, or reports on the one that is running. Only one answer says that it is done. */
+    default CompletionStage<SearchProgress> search(String transaction) {
+        throw unsupported();
+    }
+
+    /** Pulsar then aborts all transactions of that coordinator that have timed out. */
+    default CompletionStage<Void> loadCoordinator(String transaction) {
+        throw unsupported();
+    }
+
+    private static Refusal unsupported() {
+        return new Refusal(404, "this broker does not serve this path");
+    }
 
     /** How long a preview or an end may take. */
     Duration timeout();

@@ -8,9 +8,20 @@ import org.jspecify.annotations.Nullable;
  *
  * @param subscription null for the messages that the transaction has sent to the topic
  * @param state for people: what it holds back, or why it does not end the transaction
- * @param deleted whether the topic no longer exists
+ * @param deleted whether the topic no longer exists, or is not persistent
+ * @param terminated whether the topic can store no marker
  */
-public record Participant(String topic, @Nullable String subscription, String state, boolean deleted) {
+public record Participant(
+        String topic, @Nullable String subscription, String state, boolean deleted, boolean terminated) {
+
+    public Participant(String topic, @Nullable String subscription, String state, boolean deleted) {
+        this(topic, subscription, state, deleted, false);
+    }
+
+    /** Whether the transaction can end only without this participant. */
+    public boolean cannotEnd() {
+        return deleted || terminated;
+    }
 
     public boolean hasNameOf(Participant other) {
         return topic.equals(other.topic) && Objects.equals(subscription, other.subscription);

@@ -38,7 +38,7 @@ final class Api {
 
     /** A command for a transaction loads topics and reads logs, which takes longer than an answer of the supervisor. */
     Duration timeout(Request request) {
-        return String.join("/", request.path()).startsWith(Routes.TRANSACTIONS) ? transactionTimeout : answerTimeout;
+        return Routes.examinesTransactions(String.join("/", request.path())) ? transactionTimeout : answerTimeout;
     }
 
     /** Never throws; the stage never fails. */

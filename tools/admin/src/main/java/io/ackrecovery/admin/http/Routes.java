@@ -21,7 +21,8 @@ import java.util.concurrent.CompletionStage;
 
 /** All routes of the server; openapi.json describes them. */
 final class Routes {
-    static final String TRANSACTIONS = "api/v1/transactions/";
+    private static final String TRANSACTIONS = "api/v1/transactions/";
+    private static final String LOOK = "api/v1/hanging/now";
 
     private static final Answer NO_METRICS =
             Answer.error(404, "this node does not serve metrics; use the metrics exporter of the broker");
@@ -70,11 +71,22 @@ final class Routes {
         routes.add(command("api/v1/recoveries/{id}/abort", about("transaction", recoveries, Type.abort)));
         routes.add(command("api/v1/recoveries/{id}/close", only(recoveries, Type.close)));
         routes.add(read("api/v1/hanging", (request, none) -> hanging.list(request)));
+        routes.add(read(LOOK, (request, none) -> hanging.look(request)));
+        routes.add(read("api/v1/ruling", (request, none) -> hanging.rule(request)));
         routes.add(read("api/v1/brokers", (request, none) -> hanging.brokers(request)));
         routes.add(command(TRANSACTIONS + "{id}/preview", hanging::preview));
+        routes.add(command(TRANSACTIONS + "{id}/search", hanging::search));
+        routes.add(command(TRANSACTIONS + "{id}/load-coordinator", hanging::loadCoordinator));
         routes.add(command(TRANSACTIONS + "{id}/commit", (request, id) -> hanging.end(request, id, true)));
         routes.add(command(TRANSACTIONS + "{id}/abort", (request, id) -> hanging.end(request, id, false)));
         return List.copyOf(routes);
+    }
+
+    static boolean examinesTransactions(String path) {
+        return path.startsWith(TRANSACTIONS)
+                || path.equals(LOOK)
+                || path.endsWith("/commit")
+                || path.endsWith("/abort");
     }
 
     private static Route file(String path, String type, String resource) {

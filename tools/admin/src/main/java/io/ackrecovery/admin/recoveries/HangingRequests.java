@@ -5,6 +5,7 @@ import io.ackrecovery.admin.hanging.EndPreview;
 import io.ackrecovery.admin.hanging.HangingReport;
 import io.ackrecovery.admin.hanging.HangingTransactions;
 import io.ackrecovery.admin.hanging.Participant;
+import io.ackrecovery.admin.hanging.TransactionRequest;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -15,6 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 
 /**
  * Endpoints for hanging transactions. As in Pulsar's own admin API, a request for another broker is redirected, so that
@@ -28,8 +31,8 @@ public record HangingRequests(Optional<HangingTransactions> transactions) {
     private static final String TOPICS = "topics";
     private static final String UNLISTED = "unlisted";
     private static final String GIVE_UP = "giveUp";
-
-    private record Body(List<String> topics, List<Participant> unlisted, boolean giveUp) {}
+    private static final String FACTS = "facts";
+    private static final String MESSAGES_ONLY = "messagesOnly";
 
     public CompletionStage<Answer> list(Request request) {
         if (transactions.isEmpty() && request.parameters().isEmpty()) {
@@ -38,23 +41,45 @@ public record HangingRequests(Optional<HangingTransactions> transactions) {
         return onBroker(request, here -> CompletableFuture.completedStage(Answer.ok(here.report())));
     }
 
+    public CompletionStage<Answer> look(Request request) {
+        return onBroker(request, here -> here.look().thenApply(Answer::ok));
+    }
+
+    public CompletionStage<Answer> rule(Request request) {
+        request.allowParameters(List.of(FACTS));
+        List<String> facts = Stream.of(request.parameter(FACTS).split(","))
+                .filter(name -> !name.isEmpty())
+                .toList();
+        return CompletableFuture.completedStage(Answer.ok(here().rule(facts)));
+    }
+
+    public CompletionStage<Answer> search(Request request, String transaction) {
+        return onBroker(request, here -> here.search(transaction).thenApply(Answer::ok));
+    }
+
+    public CompletionStage<Answer> loadCoordinator(Request request, String transaction) {
+        return onBroker(request, here -> here.loadCoordinator(transaction).thenApply(loaded -> Answer.state("loaded")));
+    }
+
     public CompletionStage<Answer> brokers(Request request) {
         request.allowParameters(List.of());
         return here().brokers().thenApply(ids -> Answer.ok(Map.of("brokers", ids)));
     }
 
     public CompletionStage<Answer> preview(Request request, String transaction) {
-        Body body = parse(request);
+        TransactionRequest body = parse(request);
         return onBroker(
                 request, here -> here.preview(transaction, body.topics()).thenApply(Answer::ok));
     }
 
     public CompletionStage<Answer> end(Request request, String transaction, boolean commit) {
-        Body body = parse(request);
+        TransactionRequest body = parse(request);
         return onBroker(
                 request,
-                here -> here.end(transaction, body.topics(), body.unlisted(), commit, body.giveUp())
-                        .thenApply(ended -> Answer.ok(ended).withNote(note(ended))));
+                here -> here.end(transaction, body, commit)
+                        .thenApply(ended -> Answer.ok(ended)
+                                .withNote((body.facts().isEmpty() ? "" : "facts: " + body.facts() + ", ")
+                                        + note(ended))));
     }
 
     private static String note(EndPreview ended) {
@@ -87,27 +112,44 @@ public record HangingRequests(Optional<HangingTransactions> transactions) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8);
     }
 
-    private static Body parse(Request request) {
+    private static TransactionRequest parse(Request request) {
         if (request.body().length == 0) {
-            return new Body(List.of(), List.of(), false);
+            return new TransactionRequest(List.of(), List.of(), false, List.of(), false);
         }
         JsonNode body = Json.object(request.body());
-        List<JsonNode> topics = new ArrayList<>();
-        body.path(TOPICS).forEach(topics::add);
-        int valid = (body.path(UNLISTED).isArray() ? 1 : 0)
-                + (body.path(TOPICS).isArray() ? 1 : 0)
-                + (body.path(GIVE_UP).isBoolean() ? 1 : 0);
-        if (!body.isObject() || body.size() != valid || !topics.stream().allMatch(JsonNode::isTextual)) {
+        long valid = Stream.of(
+                        body.path(UNLISTED).isArray(),
+                        isTexts(body.path(TOPICS)),
+                        isTexts(body.path(FACTS)),
+                        body.path(GIVE_UP).isBoolean(),
+                        body.path(MESSAGES_ONLY).isBoolean())
+                .filter(Boolean::booleanValue)
+                .count();
+        if (!body.isObject() || body.size() != valid) {
             throw new Refusal(
                     400,
-                    "the body must be a JSON object with at most topics (strings), unlisted (list) and giveUp (boolean)");
+                    "the body must be a JSON object with at most topics and facts (strings), unlisted (list),"
+                            + " giveUp and messagesOnly (boolean)");
         }
         List<Participant> unlisted = new ArrayList<>();
         body.path(UNLISTED).forEach(each -> unlisted.add(participant(each)));
-        return new Body(
-                topics.stream().map(JsonNode::textValue).toList(),
+        return new TransactionRequest(
+                texts(body.path(TOPICS)),
                 unlisted,
-                body.path(GIVE_UP).asBoolean());
+                body.path(GIVE_UP).asBoolean(),
+                texts(body.path(FACTS)),
+                body.path(MESSAGES_ONLY).asBoolean());
+    }
+
+    private static boolean isTexts(JsonNode list) {
+        return list.isArray() && texts(list).size() == list.size();
+    }
+
+    private static List<String> texts(JsonNode list) {
+        return StreamSupport.stream(list.spliterator(), false)
+                .filter(JsonNode::isTextual)
+                .map(JsonNode::textValue)
+                .toList();
     }
 
     private static Participant participant(JsonNode named) {

@@ -10,6 +10,8 @@ import io.ackrecovery.admin.TestRequests;
 import io.ackrecovery.admin.hanging.EndPreview;
 import io.ackrecovery.admin.hanging.HangingReport;
 import io.ackrecovery.admin.hanging.Participant;
+import io.ackrecovery.admin.hanging.RulingView;
+import io.ackrecovery.admin.hanging.SearchProgress;
 import io.ackrecovery.admin.recoveries.Answer;
 import io.ackrecovery.admin.recoveries.Request;
 import org.junit.jupiter.api.Test;
@@ -29,6 +31,9 @@ class HangingApiTest {
         Description.assertHasFieldsOf("NotKnownTransactions", HangingReport.NotKnown.class);
         Description.assertHasFieldsOf("Participant", Participant.class);
         Description.assertHasFieldsOf("EndPreview", EndPreview.class);
+        Description.assertHasFieldsOf("Ruling", RulingView.class);
+        Description.assertHasFieldsOf("RulingEnd", RulingView.End.class);
+        Description.assertHasFieldsOf("SearchProgress", SearchProgress.class);
     }
 
     @Test
@@ -50,6 +55,8 @@ class HangingApiTest {
                 "{\"topics\": \"a\"}",
                 "{\"topics\": [1]}",
                 "{\"giveUp\": 1}",
+                "{\"facts\": [1]}",
+                "{\"messagesOnly\": 1}",
                 "{\"unlisted\": [1]}",
                 "{\"unlisted\": [{\"topic\": \"a\", \"subscription\": 1}]}",
                 "{\"a\": 1}"

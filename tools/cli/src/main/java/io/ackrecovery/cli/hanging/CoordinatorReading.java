@@ -45,7 +45,8 @@ final class CoordinatorReading {
      * Call this after the replay. A cursor can forget which records of a batch were deleted, so a transaction that
      * begins in a batch may have its end in a deleted entry.
      */
-    CompletionStage<List<CoordinatedTransaction>> result(ReadOnlyCluster cluster) {
+    CompletionStage<List<CoordinatedTransaction>> result(ReadOnlyCluster cluster, List<Long> droppedLedgers) {
+        droppedLedgers.forEach(transactions::onDropped);
         List<LogPosition> batches = new ArrayList<>();
         for (Unfinished unfinished : transactions.finish()) {
             CoordinatedTransaction transaction;

@@ -3,15 +3,19 @@ package io.ackrecovery.cli.hanging;
 import io.ackrecovery.cli.hanging.ParticipantState.Hold;
 import io.ackrecovery.cli.hanging.ParticipantState.Read;
 import io.ackrecovery.store.hanging.Decision;
+import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.hanging.HangingKind;
+import io.ackrecovery.store.hanging.Ruling;
 import io.ackrecovery.store.record.TxnId;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -19,16 +23,18 @@ import java.util.stream.Stream;
  * What one look has seen of a transaction that may hang.
  *
  * @param logged empty if its coordinator does not have it
+ * @param ofOperator the decision that a command has stored
  */
 record Finding(
         TxnId id,
         HangingKind kind,
         Optional<CoordinatedTransaction> logged,
-        Map<Participant, ParticipantState> participants) {
+        Map<Participant, ParticipantState> participants,
+        Optional<Decision> ofOperator) {
 
-    /** Whether any log still has the transaction. */
+    /** Whether any log still has the transaction, and a command can change that. */
     boolean remains() {
-        return logged.isPresent() || !holds().isEmpty();
+        return logged.isPresent() || (!holds().isEmpty() && !Ruling.of(facts()).isGivenUp());
     }
 
     private List<Hold> holds() {
@@ -63,18 +69,31 @@ record Finding(
                 participants.entrySet().stream()
                         .map(each -> ParticipantReport.of(id, each.getKey(), each.getValue()))
                         .toList(),
-                decision().orElse(null));
+                facts());
     }
 
     private Optional<Instant> first(Function<Hold, Optional<Instant>> time) {
         return holds().stream().map(time).flatMap(Optional::stream).min(Comparator.naturalOrder());
     }
 
-    /** A timeout means abort only if no record can be missing. */
-    private Optional<Decision> decision() {
-        return logged.flatMap(transaction -> Decision.of(transaction.status()))
-                .or(() -> ofParticipants(Read::markers).reduce(ParticipantState::stronger))
-                .or(() -> logged.filter(transaction -> !transaction.inDoubt()).map(timedOut -> Decision.ABORT));
+    private Set<Fact> facts() {
+        Set<Fact> facts = EnumSet.of(logged.map(late -> Fact.ofCoordinator(late.status(), late.inDoubt(), true))
+                .orElse(Fact.FORGOTTEN));
+        ofOperator.map(Fact::ofOperator).ifPresent(facts::add);
+        participants.forEach((participant, state) -> {
+            if (state instanceof Read read) {
+                facts.addAll(
+                        participant.subscription() == null
+                                ? read.of(id).inTopic(read.isTerminated())
+                                : read.of(id).inSubscription());
+                if (read.isTerminated() && logged.isPresent()) {
+                    facts.add(Fact.TERMINATED);
+                }
+            } else if (state instanceof ParticipantState.Unreadable) {
+                facts.add(Fact.NOT_RECOVERED);
+            }
+        });
+        return facts;
     }
 
     private String why() {
@@ -89,6 +108,9 @@ record Finding(
         String what = kind == HangingKind.OVERDUE
                 ? "it timed out at " + due + ", but " + coordinator + " has not aborted it"
                 : coordinator + " decided at " + due + ", but has not finished";
+        if (facts().contains(Fact.TERMINATED)) {
+            return what + "; a topic is terminated";
+        }
         boolean fails = kind != HangingKind.OVERDUE
                 && participants.entrySet().stream()
                         .anyMatch(each -> ParticipantReport.of(id, each.getKey(), each.getValue())

@@ -3,6 +3,7 @@ package io.ackrecovery.cli.hanging;
 import io.ackrecovery.cli.Colors;
 import io.ackrecovery.cli.TerminalText;
 import io.ackrecovery.store.hanging.EndCommand;
+import io.ackrecovery.store.hanging.Ruling;
 import java.io.PrintWriter;
 import java.util.Comparator;
 import java.util.List;
@@ -57,9 +58,14 @@ public record HangingTable(PrintWriter out, Colors paint, boolean all) {
         if (found.coordinatorEntry() != null) {
             detail("trimming", "the coordinator keeps its log from entry " + found.coordinatorEntry() + " on");
         }
-        if (found.decision() == null) {
-            detail("decision", "none found, so it may have been committed; run one of these commands");
-        }
+        Ruling ruling = found.ruling();
+        detail(
+                "decision",
+                ruling.outcome() + ": " + ruling.reason()
+                        + (found.decision() == null
+                                ? "; it may have been committed, so choose one of these commands"
+                                : ""));
+        ruling.unexamined().ifPresent(text -> detail("search", text));
         found.commands().forEach(command -> detail("end", command));
     }
 

@@ -6,16 +6,21 @@ import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import io.ackrecovery.cli.hanging.ParticipantReport.State;
 import io.ackrecovery.store.hanging.Decision;
-import io.ackrecovery.store.hanging.EndCommand;
+import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.hanging.HangingKind;
+import io.ackrecovery.store.hanging.Ruling;
 import io.ackrecovery.store.record.TxnId;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param coordinatorEntry from which it keeps the log of its coordinator from being trimmed
  * @param decision the only right end; null if the logs do not show it
  * @param commands one for each end that may be right
+ * @param facts from which the decision follows
  */
 public record HangingTransaction(
         String transaction,
@@ -44,7 +50,8 @@ public record HangingTransaction(
         @Nullable
         Decision decision,
 
-        List<String> commands) {
+        List<String> commands,
+        List<String> facts) {
 
     private static final Pattern ID = Pattern.compile("\\((-?\\d+),(-?\\d+)\\)");
 
@@ -54,6 +61,50 @@ public record HangingTransaction(
         Objects.requireNonNull(why, "why");
         participants = List.copyOf(participants);
         commands = List.copyOf(commands);
+        facts = facts == null ? impliedFacts(kind, participants, decision) : List.copyOf(facts);
+    }
+
+    /** With the facts that the other fields imply. */
+    public HangingTransaction(
+            String transaction,
+            HangingKind kind,
+            long atLeastSeconds,
+            @Nullable Long atMostSeconds,
+            String why,
+            @Nullable String coordinatorEntry,
+            List<ParticipantReport> participants,
+            @Nullable Decision decision,
+            List<String> commands) {
+        this(
+                transaction,
+                kind,
+                atLeastSeconds,
+                atMostSeconds,
+                why,
+                coordinatorEntry,
+                participants,
+                decision,
+                commands,
+                impliedFacts(kind, participants, decision));
+    }
+
+    /** A document of an earlier version has no facts. */
+    private static List<String> impliedFacts(
+            HangingKind kind, List<ParticipantReport> participants, @Nullable Decision decision) {
+        Set<Fact> facts = EnumSet.of(
+                switch (kind) {
+                    case UNKNOWN_TO_COORDINATOR -> Fact.FORGOTTEN;
+                    case OVERDUE -> decision == Decision.ABORT ? Fact.TIMED_OUT : Fact.IN_DOUBT;
+                    case STUCK_COMMITTING -> Fact.COMMITTING;
+                    case STUCK_ABORTING -> Fact.ABORTING;
+                });
+        if (decision != null && (facts.contains(Fact.FORGOTTEN) || facts.contains(Fact.IN_DOUBT))) {
+            facts.add(decision == Decision.COMMIT ? Fact.COMMIT_MARKER : Fact.ACKS_ABORTED);
+        }
+        participants.stream()
+                .filter(participant -> participant.state() == State.held)
+                .forEach(held -> facts.add(held.subscription() == null ? Fact.MESSAGES_OPEN : Fact.ACKS_OPEN));
+        return Fact.names(facts);
     }
 
     static HangingTransaction of(
@@ -64,11 +115,8 @@ public record HangingTransaction(
             String why,
             @Nullable String coordinatorEntry,
             List<ParticipantReport> participants,
-            @Nullable Decision decision) {
-        List<String> commands = Stream.of(Decision.values())
-                .filter(end -> decision == null || end == decision)
-                .map(end -> command(id, kind, participants, end))
-                .toList();
+            Set<Fact> facts) {
+        Ruling ruling = Ruling.of(facts);
         return new HangingTransaction(
                 id.toString(),
                 kind,
@@ -77,18 +125,20 @@ public record HangingTransaction(
                 why,
                 coordinatorEntry,
                 participants,
-                decision,
-                commands);
+                ruling.decision().orElse(null),
+                commands(id, kind, participants, ruling),
+                Fact.names(facts));
     }
 
-    private static String command(TxnId id, HangingKind kind, List<ParticipantReport> participants, Decision end) {
+    private static List<String> commands(
+            TxnId id, HangingKind kind, List<ParticipantReport> participants, Ruling ruling) {
         List<String> topics = participants.stream()
                 .filter(participant -> participant.state() == State.held)
                 .map(ParticipantReport::topic)
                 .toList();
         boolean giveUp = kind != HangingKind.UNKNOWN_TO_COORDINATOR
                 && participants.stream().anyMatch(participant -> participant.state() == State.gone);
-        return EndCommand.of(id, end, topics, giveUp);
+        return ruling.commands(id, topics, giveUp);
     }
 
     /** @param reports of one transaction by several shards, the latest last */
@@ -110,10 +160,16 @@ public record HangingTransaction(
                 latest.why,
                 latest.coordinatorEntry,
                 List.copyOf(participants.values()),
-                reports.stream()
-                        .flatMap(report -> Stream.ofNullable(report.decision))
-                        .reduce(ParticipantState::stronger)
-                        .orElse(null));
+                reports.stream().flatMap(HangingTransaction::knownFacts).collect(Collectors.toSet()));
+    }
+
+    Ruling ruling() {
+        return Ruling.of(knownFacts().collect(Collectors.toSet()));
+    }
+
+    /** A document of a later version may have others. */
+    private Stream<Fact> knownFacts() {
+        return facts.stream().map(Fact::named).flatMap(Optional::stream);
     }
 
     TxnId id() {

@@ -2,6 +2,7 @@ package io.ackrecovery.cli.hanging;
 
 import io.ackrecovery.cli.Await;
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.store.hanging.Decision;
 import io.ackrecovery.store.hanging.HangingKind;
 import io.ackrecovery.store.record.TxnId;
 import io.ackrecovery.supervisor.policy.Causes;
@@ -60,8 +61,9 @@ final class Look {
             }
         });
         Map<Participant, ParticipantState> states = participants(candidates);
+        Map<TxnId, Decision> decisions = decisions(candidates);
         return candidates.stream()
-                .map(candidate -> candidate.with(states))
+                .map(candidate -> candidate.with(states, decisions))
                 .filter(Finding::remains)
                 .toList();
     }
@@ -78,10 +80,10 @@ final class Look {
                     .map(kind -> new Candidate(id, kind, logged, participants));
         }
 
-        Finding with(Map<Participant, ParticipantState> states) {
+        Finding with(Map<Participant, ParticipantState> states, Map<TxnId, Decision> decisions) {
             Map<Participant, ParticipantState> own = new TreeMap<>();
             participants.forEach(participant -> own.put(participant, Objects.requireNonNull(states.get(participant))));
-            return new Finding(id, kind, logged, own);
+            return new Finding(id, kind, logged, own, Optional.ofNullable(decisions.get(id)));
         }
     }
 
@@ -124,6 +126,19 @@ final class Look {
                         })
                         .thenAccept(state -> states.put(each.getKey(), state)));
         return states;
+    }
+
+    private Map<TxnId, Decision> decisions(List<Candidate> candidates) throws InterruptedException {
+        Map<TxnId, Decision> decisions = new ConcurrentHashMap<>();
+        forEach(
+                candidates,
+                each -> logs.decision(each.id())
+                        .thenAccept(stored -> stored.ifPresent(decision -> decisions.put(each.id(), decision)))
+                        .exceptionally(failure -> {
+                            notKnown.add("the decisions of operators: " + Causes.text(failure));
+                            return null;
+                        }));
+        return decisions;
     }
 
     private <T> void forEach(List<T> all, Function<T, CompletionStage<Void>> read) throws InterruptedException {

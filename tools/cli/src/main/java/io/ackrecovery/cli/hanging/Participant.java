@@ -23,6 +23,10 @@ record Participant(String topic, @Nullable String subscription) implements Compa
         }
     }
 
+    boolean isPersistent() {
+        return topic.startsWith("persistent://");
+    }
+
     @Override
     public int compareTo(Participant other) {
         return ORDER.compare(this, other);

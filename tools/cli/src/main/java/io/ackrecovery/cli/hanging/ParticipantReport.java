@@ -4,6 +4,7 @@ import io.ackrecovery.cli.hanging.ParticipantState.Hold;
 import io.ackrecovery.store.hanging.Decision;
 import io.ackrecovery.store.record.TxnId;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +23,7 @@ public record ParticipantReport(
         /** The transaction holds messages back. */
         held,
         free,
-        /** The topic was deleted. */
+        /** The topic was deleted, or is not persistent. */
         gone,
         unreadable;
 
@@ -40,22 +41,35 @@ public record ParticipantReport(
     static ParticipantReport of(TxnId transaction, Participant participant, ParticipantState state) {
         if (state instanceof ParticipantState.Read read) {
             Hold hold = read.holds().get(transaction);
-            Decision marker = read.markers().get(transaction);
+            String markers = read.of(transaction).markers().stream()
+                    .sorted()
+                    .map(Decision::toString)
+                    .collect(Collectors.joining(" and the "));
+            String terminated = read.isTerminated() ? "; the topic is terminated, and can store no marker" : "";
             return hold == null
-                    ? of(participant, State.free, marker == null ? "holds nothing" : "has logged the " + marker)
+                    ? of(
+                            participant,
+                            State.free,
+                            (markers.isEmpty() ? "holds nothing" : "has logged the " + markers) + terminated)
                     : new ParticipantReport(
                             participant.topic(),
                             participant.subscription(),
                             State.held,
                             hold.position(),
-                            hold.text() + (marker == null ? "" : "; the transaction was used after its " + marker));
+                            hold.text()
+                                    + (markers.isEmpty() ? "" : "; the transaction was used after its " + markers)
+                                    + terminated);
         }
         if (state instanceof ParticipantState.Unreadable unreadable) {
             return of(participant, State.unreadable, unreadable.cause());
         }
         return switch (((ParticipantState.Absent) state).missing()) {
             case NAMESPACE -> of(participant, State.gone, "the namespace does not exist");
-            case TOPIC -> of(participant, State.gone, "the topic does not exist");
+            case TOPIC ->
+                of(
+                        participant,
+                        State.gone,
+                        participant.isPersistent() ? "the topic does not exist" : "the topic is not persistent");
             case SUBSCRIPTION -> of(participant, State.free, "the subscription does not exist, or is not durable");
             case LOG -> of(participant, State.free, "shows no sign of transactions");
         };

@@ -5,15 +5,20 @@ import io.ackrecovery.cli.Replays;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.LogRefused;
 import io.ackrecovery.log.LogUnavailable;
+import io.ackrecovery.log.bookkeeper.DroppedLedgers;
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.log.bookkeeper.StoredMetadata;
 import io.ackrecovery.log.survey.FoundLog;
 import io.ackrecovery.log.survey.LedgerFacts;
 import io.ackrecovery.log.survey.LogSurvey;
 import io.ackrecovery.log.survey.ParticipantLog;
 import io.ackrecovery.log.survey.ReadOnlyCluster;
+import io.ackrecovery.log.survey.StoredLogs;
 import io.ackrecovery.store.LogRecovery;
 import io.ackrecovery.store.PendingAckFailurePolicy;
 import io.ackrecovery.store.PendingAckRecovery;
+import io.ackrecovery.store.hanging.Decision;
+import io.ackrecovery.store.hanging.Traces;
 import io.ackrecovery.store.record.TxnId;
 import io.ackrecovery.supervisor.status.Outcome;
 import java.util.List;
@@ -30,11 +35,13 @@ final class StoredTransactionLogs implements TransactionLogs {
 
     private final LogAccess access;
     private final ReadOnlyCluster cluster;
+    private final StoredLogs stored;
     private final Replays replays;
 
     private StoredTransactionLogs(LogAccess access, ReadOnlyCluster cluster) {
         this.access = access;
         this.cluster = cluster;
+        stored = cluster.storedLogs();
         replays = new Replays(
                 access.config(),
                 cluster.logs(access.settings().log()),
@@ -57,12 +64,17 @@ final class StoredTransactionLogs implements TransactionLogs {
                         : CompletableFuture.failedFuture(new LogRefused("log " + log + " does not exist", null)))
                 .thenCompose(survey -> {
                     CoordinatorReading reading = new CoordinatorReading(log, survey.cursor(), wanted);
-                    return replay(reading.recovery(), false).thenCompose(none -> reading.result(cluster));
+                    return replay(reading.recovery(), false)
+                            .thenCompose(none -> DroppedLedgers.of(stored.metadata(), log))
+                            .thenCompose(dropped -> reading.result(cluster, dropped));
                 }));
     }
 
     @Override
     public CompletionStage<ParticipantState> participant(Participant participant, Set<TxnId> wanted) {
+        if (!participant.isPersistent()) {
+            return CompletableFuture.completedFuture(new ParticipantState.Absent(ParticipantLog.Missing.TOPIC));
+        }
         return limited(cluster.participant(participant.topic(), Optional.ofNullable(participant.subscription()))
                 .thenCompose(found -> found instanceof ParticipantLog.Present present
                         ? read(present.log(), wanted)
@@ -70,17 +82,39 @@ final class StoredTransactionLogs implements TransactionLogs {
                                 new ParticipantState.Absent((ParticipantLog.Missing) found))));
     }
 
+    @Override
+    public CompletionStage<Optional<Decision>> decision(TxnId transaction) {
+        return limited(stored.text(Decision.pathOf(transaction)).thenApply(text -> text.map(Decision::valueOf)));
+    }
+
+    /** A replay omits the markers before the snapshot or cursor. A broker needs none of those entries to load the log. */
     private CompletionStage<ParticipantState> read(FoundLog log, Set<TxnId> wanted) {
-        if (log.subscription().isEmpty()) {
-            TopicReading reading = new TopicReading(log.name(), wanted);
-            return replay(reading.recovery(), false)
-                    .thenCompose(none -> ledgers(log, reading.hasOpen()))
-                    .thenCompose(ledgers -> reading.result(ledgers, cluster));
-        }
-        SubscriptionReading reading = new SubscriptionReading(wanted);
+        Traces traces = new Traces(log.kind(), wanted);
+        return stored.readLast(log.name(), TopicReading.LOOK_BACK, entry -> {
+                    traces.add(entry);
+                    return true;
+                })
+                .exceptionally(unreadable -> null)
+                .thenCompose(none -> log.subscription().isEmpty()
+                        ? readTopic(log, new TopicReading(log.name(), wanted, traces))
+                        : cluster.acknowledged(log.subscription().get())
+                                .thenCompose(cursor ->
+                                        readSubscription(log, new SubscriptionReading(wanted, traces, cursor))));
+    }
+
+    private CompletionStage<ParticipantState> readTopic(FoundLog log, TopicReading reading) {
+        return replay(reading.recovery(), false)
+                .thenCompose(none -> ledgers(log, reading.hasOpen()))
+                .thenCompose(ledgers -> reading.lookBack(ledgers, cluster))
+                .thenCompose(
+                        none -> StoredMetadata.isTerminated(stored.metadata().metaStore(), LogKind.topicOf(log.name())))
+                .thenApply(reading::result);
+    }
+
+    private CompletionStage<ParticipantState> readSubscription(FoundLog log, SubscriptionReading reading) {
         return replay(new PendingAckRecovery(log.name(), reading), access.skipLostData())
-                .thenCompose(none -> ledgers(log, reading.hasOpen())
-                        .thenCombine(cluster.acknowledged(log.subscription().get()), reading::result));
+                .thenCompose(none -> ledgers(log, reading.hasOpen()))
+                .thenApply(reading::result);
     }
 
     private CompletionStage<List<LedgerFacts>> ledgers(FoundLog log, boolean needed) {

@@ -6,7 +6,7 @@ import io.ackrecovery.log.bookkeeper.StoredCursor;
 import io.ackrecovery.log.survey.LedgerFacts;
 import io.ackrecovery.store.PendingAckEntry;
 import io.ackrecovery.store.PendingAckTarget;
-import io.ackrecovery.store.hanging.Decision;
+import io.ackrecovery.store.hanging.Traces;
 import io.ackrecovery.store.record.AckedPosition;
 import io.ackrecovery.store.record.OpenTransaction;
 import io.ackrecovery.store.record.PendingAckRecord;
@@ -28,28 +28,30 @@ final class SubscriptionReading implements PendingAckTarget {
 
     private final Set<TxnId> wanted;
     private final PendingAckState state = new PendingAckState();
-    private final Map<TxnId, Decision> markers = new HashMap<>();
+    private final Traces traces;
+    private final StoredCursor subscription;
+    private final CumulativeHolder holder;
 
-    SubscriptionReading(Set<TxnId> wanted) {
+    SubscriptionReading(Set<TxnId> wanted, Traces traces, StoredCursor subscription) {
+        this.traces = traces;
+        this.subscription = subscription;
+        holder = new CumulativeHolder(subscription.markDelete());
         this.wanted = wanted;
     }
 
     @Override
     public CompletionStage<Void> apply(List<PendingAckEntry> entries) {
         for (PendingAckEntry entry : entries) {
-            entry.records().stream()
-                    .filter(record -> wanted.contains(record.txnId()))
-                    .forEach(record -> apply(entry.position(), record));
+            entry.records().forEach(record -> apply(entry.position(), record));
         }
         return CompletableFuture.completedFuture(null);
     }
 
     private void apply(LogPosition at, PendingAckRecord record) {
-        state.apply(at, record);
-        if (record instanceof PendingAckRecord.Commit) {
-            markers.merge(record.txnId(), Decision.COMMIT, ParticipantState::stronger);
-        } else if (record instanceof PendingAckRecord.Abort) {
-            markers.merge(record.txnId(), Decision.ABORT, ParticipantState::stronger);
+        holder.apply(record);
+        traces.add(record);
+        if (wanted.contains(record.txnId())) {
+            state.apply(at, record);
         }
     }
 
@@ -59,15 +61,14 @@ final class SubscriptionReading implements PendingAckTarget {
     }
 
     /** A broker logs the acknowledgement of a deleted message before it refuses it, and may log no end for it. */
-    ParticipantState result(List<LedgerFacts> ledgers, StoredCursor subscription) {
+    ParticipantState result(List<LedgerFacts> ledgers) {
         Map<Long, LedgerFacts> byId = ledgers.stream().collect(Collectors.toMap(LedgerFacts::id, ledger -> ledger));
         Map<TxnId, Hold> holds = new HashMap<>();
         for (OpenTransaction open : state.openTransactions()) {
             List<AckedPosition> individual = open.individual().stream()
                     .filter(acked -> !isDeleted(acked, subscription))
                     .toList();
-            Optional<AckedPosition> cumulative =
-                    open.cumulative().filter(acked -> entry(acked).isAfter(subscription.markDelete()));
+            Optional<AckedPosition> cumulative = open.cumulative().filter(acked -> holder.is(open.txnId()));
             Optional<LedgerFacts> ledger =
                     Optional.ofNullable(byId.get(open.first().ledgerId()));
             if (cumulative.isPresent() || !individual.isEmpty()) {
@@ -85,7 +86,7 @@ final class SubscriptionReading implements PendingAckTarget {
                                 ledger.flatMap(LedgerFacts::closed)));
             }
         }
-        return new ParticipantState.Read(holds, markers);
+        return new ParticipantState.Read(holds, traces.markers(), false);
     }
 
     private static String text(String first, int entries) {

@@ -8,7 +8,7 @@ import io.ackrecovery.log.survey.LedgerFacts;
 import io.ackrecovery.log.survey.ReadOnlyCluster;
 import io.ackrecovery.store.BufferTransactions;
 import io.ackrecovery.store.LogRecovery;
-import io.ackrecovery.store.hanging.Decision;
+import io.ackrecovery.store.hanging.Traces;
 import io.ackrecovery.store.record.MessageRecord;
 import io.ackrecovery.store.record.MessageRecord.Kind;
 import io.ackrecovery.store.record.MessageRecordReader;
@@ -27,56 +27,47 @@ import java.util.concurrent.CompletionStage;
 final class TopicReading {
 
     /** How many entries before an open transaction are searched for its marker, which a snapshot may hide. */
-    private static final int LOOK_BACK = 10_000;
+    static final int LOOK_BACK = 10_000;
 
     private final String log;
     private final Set<TxnId> wanted;
     private final BufferTransactions transactions = new BufferTransactions(aborted -> false);
     private final MessageRecordReader reader = new MessageRecordReader();
-    private final Map<TxnId, Decision> markers = new HashMap<>();
+    private final Traces traces;
     private final Map<TxnId, Instant> published = new HashMap<>();
     private final Map<TxnId, LogPosition> open = new HashMap<>();
 
-    TopicReading(String log, Set<TxnId> wanted) {
+    TopicReading(String log, Set<TxnId> wanted, Traces traces) {
+        this.traces = traces;
         this.log = log;
         this.wanted = wanted;
     }
 
     LogRecovery recovery() {
-        return TransactionReplay.recovery(log, transactions, this::keepMarker);
+        return TransactionReplay.recovery(log, transactions, traces::add);
     }
 
-    private void keepMarker(MessageRecord record) {
-        if (record.txnId() != null && record.kind() != Kind.MESSAGE && wanted.contains(record.txnId())) {
-            markers.merge(
-                    record.txnId(),
-                    record.kind() == Kind.COMMIT ? Decision.COMMIT : Decision.ABORT,
-                    ParticipantState::stronger);
-        }
-    }
-
-    /** Call this after the replay, like {@link #result}. */
+    /** Call this after the replay, like {@link #lookBack}. */
     boolean hasOpen() {
         return wanted.stream().anyMatch(transactions.open()::containsKey);
     }
 
-    CompletionStage<ParticipantState> result(List<LedgerFacts> ledgers, ReadOnlyCluster cluster) {
+    CompletionStage<Void> lookBack(List<LedgerFacts> ledgers, ReadOnlyCluster cluster) {
         open.putAll(transactions.open());
         open.keySet().retainAll(wanted);
         if (open.isEmpty()) {
-            return CompletableFuture.completedFuture(state());
+            return CompletableFuture.completedFuture(null);
         }
         LogPosition last = Collections.max(open.values());
         return cluster.history(log, back(Collections.min(open.values()), LOOK_BACK, ledgers), entry -> {
-                    onEarlier(entry);
-                    return last.isAfter(entry.position());
-                })
-                .thenApply(none -> state());
+            onEarlier(entry);
+            return last.isAfter(entry.position());
+        });
     }
 
     private void onEarlier(LogEntry entry) {
         MessageRecord record = reader.read(entry);
-        keepMarker(record);
+        traces.add(record);
         if (record.kind() == Kind.ABORT) {
             // A broker hides the later messages of an aborted transaction, and does not wait for them.
             open.remove(record.txnId());
@@ -98,7 +89,7 @@ final class TopicReading {
         return new LogPosition(ledger, Math.max(0, entry));
     }
 
-    private ParticipantState state() {
+    ParticipantState result(boolean isTerminated) {
         Map<TxnId, Hold> holds = new HashMap<>();
         open.forEach((transaction, first) -> {
             Optional<Instant> time = Optional.ofNullable(published.get(transaction));
@@ -106,6 +97,6 @@ final class TopicReading {
                     transaction,
                     new Hold(first.toString(), "consumers get no message from " + first + " on", time, time));
         });
-        return new ParticipantState.Read(holds, markers);
+        return new ParticipantState.Read(holds, traces.markers(), isTerminated);
     }
 }

@@ -1,7 +1,9 @@
 package io.ackrecovery.cli.hanging;
 
+import io.ackrecovery.store.hanging.Decision;
 import io.ackrecovery.store.record.TxnId;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
@@ -21,6 +23,9 @@ interface TransactionLogs extends AutoCloseable {
     CompletionStage<List<CoordinatedTransaction>> coordinator(long id, Predicate<CoordinatedTransaction> wanted);
 
     CompletionStage<ParticipantState> participant(Participant participant, Set<TxnId> wanted);
+
+    /** What an operator has decided. */
+    CompletionStage<Optional<Decision>> decision(TxnId transaction);
 
     @Override
     void close();

@@ -38,11 +38,12 @@ class HangingCheckTest {
     private final List<CoordinatedTransaction> coordinator = new ArrayList<>();
     private final Map<TxnId, Hold> holds =
             new HashMap<>(Map.of(ID, new Hold("5:1", "holds", Optional.empty(), Optional.empty())));
-    private final Map<TxnId, Decision> markers = new HashMap<>();
+    private final Map<TxnId, Set<Decision>> markers = new HashMap<>();
     /** Each look has three steps: connect, read the coordinator, read the topic. */
     private final Map<Integer, Runnable> beforeStep = new HashMap<>();
 
     private Instant now = START;
+    private Optional<Decision> stored = Optional.empty();
     private int steps;
     private int pauses;
 
@@ -76,13 +77,20 @@ class HangingCheckTest {
         }
 
         assertThat(check().transactions().get(0).commands())
-                .containsExactly(command(Decision.COMMIT), command(Decision.ABORT));
+                .containsExactly(withSearch(Decision.COMMIT), withSearch(Decision.ABORT));
+    }
+
+    @Test
+    void aStoredDecisionLeavesOneCommand() throws Exception {
+        stored = Optional.of(Decision.COMMIT);
+
+        assertThat(check().transactions().get(0).commands()).containsExactly(withSearch(Decision.COMMIT));
     }
 
     @Test
     void aCommitMarkerCountsMoreThanATimeout() throws Exception {
         log(Status.OPEN, false, 61);
-        markers.put(ID, Decision.COMMIT);
+        markers.put(ID, Set.of(Decision.COMMIT));
 
         HangingTransaction found = check().transactions().get(0);
 
@@ -158,6 +166,10 @@ class HangingCheckTest {
         return EndCommand.of(ID, decision, List.of(TOPIC.topic()), false);
     }
 
+    private static String withSearch(Decision decision) {
+        return command(decision).replace("--yes", "--search --yes");
+    }
+
     private void log(Status status, boolean inDoubt, int dueSecondsAgo) {
         coordinator.add(new CoordinatedTransaction(
                 ID,
@@ -197,7 +209,12 @@ class HangingCheckTest {
 
         @Override
         public CompletionStage<ParticipantState> participant(Participant participant, Set<TxnId> wanted) {
-            return read(() -> new ParticipantState.Read(Map.copyOf(holds), Map.copyOf(markers)));
+            return read(() -> new ParticipantState.Read(Map.copyOf(holds), Map.copyOf(markers), false));
+        }
+
+        @Override
+        public CompletionStage<Optional<Decision>> decision(TxnId transaction) {
+            return CompletableFuture.completedFuture(stored);
         }
 
         private <T> CompletionStage<T> read(Supplier<T> result) {

@@ -20,14 +20,14 @@ function element(tag, ...children) {
   return created;
 }
 
-function hangingItem({transaction, kind, decision, participants, commands}) {
+function hangingItem({transaction, kind, decision, reason, participants, commands}) {
   return element("li",
     element("b", `${transaction} ${KINDS[kind] ?? kind}`), element("span"),
     ...participants.map((each) =>
       element("p", `${topicName(each)}${each.subscription === null ? "" : `, subscription ${each.subscription}`}: ${each.state}`)),
     element("p", decision === null
-      ? "No decision was found. Check in the application whether it was committed, then run one of these. Omit --yes for a preview."
-      : `It must ${decision}. Omit --yes for a preview.`),
+      ? `No decision was found: ${reason}. Check in the application whether it was committed, then run one of these. Omit --yes for a preview.`
+      : `It must ${decision}: ${reason}. Omit --yes for a preview.`),
     ...commands.map((command) => element("code", command)));
 }
 

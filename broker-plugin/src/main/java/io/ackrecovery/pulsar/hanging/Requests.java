@@ -1,0 +1,66 @@
+package io.ackrecovery.pulsar.hanging;
+
+import io.ackrecovery.admin.hanging.Participant;
+import io.ackrecovery.admin.hanging.TransactionRequest;
+import io.ackrecovery.admin.recoveries.Refusal;
+import io.ackrecovery.store.hanging.Fact;
+import io.ackrecovery.supervisor.policy.Causes;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.common.naming.TopicName;
+
+/** Checks and normalises what the admin API has received. Throws a {@link Refusal} for bad input. */
+final class Requests {
+
+    private static final Pattern ID = Pattern.compile("\\((\\d{1,9}),(\\d{1,18})\\)");
+
+    private Requests() {}
+
+    static TxnID transaction(String text) {
+        Matcher id = ID.matcher(text);
+        if (!id.matches()) {
+            throw new Refusal(400, "a transaction id has the form (0,12)");
+        }
+        return new TxnID(Long.parseLong(id.group(1)), Long.parseLong(id.group(2)));
+    }
+
+    static List<String> topics(List<String> names) {
+        return names.stream().map(Requests::fullName).distinct().toList();
+    }
+
+    static TransactionRequest withFullNames(TransactionRequest request) {
+        List<Participant> unlisted = request.unlisted().stream()
+                .map(each -> new Participant(fullName(each.topic()), each.subscription(), each.state(), false))
+                .toList();
+        return new TransactionRequest(
+                topics(request.topics()), unlisted, request.giveUp(), request.facts(), request.messagesOnly());
+    }
+
+    private static String fullName(String topic) {
+        try {
+            return TopicName.get(topic).toString();
+        } catch (RuntimeException invalid) {
+            throw new Refusal(400, "invalid topic name: " + topic);
+        }
+    }
+
+    /** A fact that this version ignored could be the one that forbids the command. */
+    static Set<Fact> facts(List<String> names) {
+        return names.stream()
+                .map(name -> Fact.named(name)
+                        .orElseThrow(
+                                () -> new Refusal(400, "unknown fact: " + name + "; openapi.json lists the facts")))
+                .collect(Collectors.toSet());
+    }
+
+    @SuppressWarnings("TypeParameterUnusedInFormals") // Never returns.
+    static <T> T refuse(Throwable failure) {
+        throw Causes.unwrap(failure) instanceof Refusal refusal
+                ? refusal
+                : new Refusal(503, "the command has failed and may be repeated: " + Causes.text(failure));
+    }
+}
