@@ -3,22 +3,19 @@ package io.ackrecovery.lines;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.ackrecovery.it.support.AuditDocument;
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.Coordinators;
 import io.ackrecovery.it.support.HangingCases;
-import io.ackrecovery.it.support.JavaProcess;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RecoveryResource;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.TransactionClient;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.ServiceConfiguration;
@@ -157,19 +154,6 @@ class AuditHangingIT {
     }
 
     private JsonNode hanging(BrokerCluster cluster, int exitCode, String... command) throws Exception {
-        List<String> arguments = new ArrayList<>(List.of(command));
-        arguments.addAll(List.of(
-                "--metadata-url=" + cluster.metadataUrl(),
-                "--connect-timeout=1m",
-                "--output=json",
-                "--hanging-after=0s",
-                "--confirm-after=0s"));
-        try (JavaProcess process =
-                JavaProcess.ackRecovery(Files.createTempDirectory(folder, "run"), arguments.toArray(String[]::new))) {
-            assertThat(process.awaitExit())
-                    .as("%s%s", process.out(), process.err())
-                    .isEqualTo(exitCode);
-            return AuditDocument.of(process.out()).root().get("hanging");
-        }
+        return new AuditedHanging(cluster, folder).run(Set.of(exitCode), command);
     }
 }

@@ -35,15 +35,23 @@ final class OperatorShell {
 
     /** Runs a command that must succeed, and returns its output. */
     String paste(String command) throws IOException, InterruptedException {
-        return run(command, true);
+        return expect(command, true);
     }
 
     /** Runs a command that must fail, and returns its output. */
     String pasteRefused(String command) throws IOException, InterruptedException {
-        return run(command, false);
+        return expect(command, false);
     }
 
-    private String run(String command, boolean succeeds) throws IOException, InterruptedException {
+    private String expect(String command, boolean succeeds) throws IOException, InterruptedException {
+        Result result = run(command);
+        assertThat(result.succeeded()).as("%s: %s", command, result.output()).isEqualTo(succeeds);
+        return result.output();
+    }
+
+    record Result(boolean succeeded, String output) {}
+
+    Result run(String command) throws IOException, InterruptedException {
         Path out = folder.resolve("pasted");
         ProcessBuilder shell = new ProcessBuilder("sh", "-c", command)
                 .directory(folder.toFile())
@@ -57,8 +65,8 @@ final class OperatorShell {
         try {
             boolean succeeded = process.waitFor(3, TimeUnit.MINUTES) && process.exitValue() == 0;
             String output = Files.readString(out);
-            assertThat(succeeded).as("%s: %s", command, output).isEqualTo(succeeds);
-            return output;
+            System.out.println("$ " + command + "\n" + output);
+            return new Result(succeeded, output);
         } finally {
             process.descendants().forEach(ProcessHandle::destroyForcibly);
             process.destroyForcibly();

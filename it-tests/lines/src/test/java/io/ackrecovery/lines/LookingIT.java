@@ -1,0 +1,139 @@
+package io.ackrecovery.lines;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ackrecovery.it.support.BrokerCluster;
+import io.ackrecovery.it.support.Coordinators;
+import io.ackrecovery.it.support.HangingCases;
+import io.ackrecovery.it.support.HangingResource;
+import io.ackrecovery.it.support.RecoveryResource;
+import io.ackrecovery.it.support.RunningBroker;
+import io.ackrecovery.it.support.TransactionClient;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.apache.pulsar.broker.ServiceConfiguration;
+import org.apache.pulsar.client.api.Consumer;
+import org.apache.pulsar.client.api.Message;
+import org.apache.pulsar.client.api.PulsarClientException;
+import org.apache.pulsar.client.api.SubscriptionType;
+import org.apache.pulsar.client.api.transaction.Transaction;
+import org.apache.pulsar.client.api.transaction.TxnID;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Looking for hanging transactions changes nothing, and gives neither a false alarm nor a false all-clear. */
+@Tag("long")
+@Timeout(value = 6, unit = TimeUnit.MINUTES)
+class LookingIT {
+
+    private static final String TOPIC = "persistent://public/default/looking";
+    private static final Duration HOUR = Duration.ofHours(1);
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void aPreviewLoadsNoCoordinator() throws Exception {
+        try (BrokerCluster cluster = new BrokerCluster();
+                RunningBroker broker = cluster.run(BrokerCluster.OURS, LookingIT::replayOnly)) {
+            TxnID transaction = new HangingCases(broker).sendAfterCommit(TOPIC);
+            Coordinators.of(broker.broker()).unload(0);
+
+            String preview = shell(broker)
+                    .paste("pulsar-admin ack-recovery end-transaction --transaction '" + transaction + "'");
+
+            assertThat(Coordinators.of(broker.broker()).managedLedger(0)).isNull();
+            assertThat(preview).contains("Nothing was ended", "not loaded");
+            assertThat(new HangingResource(broker).look().get("notKnown").toString())
+                    .contains("not loaded");
+            assertThat(Coordinators.of(broker.broker()).managedLedger(0)).isNull();
+        }
+    }
+
+    @Test
+    void theCheckLoadsNoCoordinatorInAStockBroker() throws Exception {
+        try (BrokerCluster cluster = new BrokerCluster();
+                RunningBroker stock = cluster.run(BrokerCluster.STOCK);
+                RunningBroker ours = cluster.run(BrokerCluster.OURS, HangingResource::configure)) {
+            HangingCases.own(ours.broker(), "public/default");
+            new HangingCases(ours).send(TOPIC, HOUR);
+            Coordinators coordinators = Coordinators.of(stock.broker());
+            coordinators.unload(0);
+
+            new HangingResource(ours)
+                    .awaitReport(report -> coordinators.managedLedger(0) != null
+                            || report.get("notKnown").toString().contains("Pulsar's own provider"));
+
+            assertThat(coordinators.managedLedger(0)).isNull();
+        }
+    }
+
+    @Test
+    void findHangingDoesNotWaitForTheCheck() throws Exception {
+        try (BrokerCluster cluster = new BrokerCluster();
+                RunningBroker broker = cluster.run(BrokerCluster.OURS, conf -> {
+                    HangingResource.configure(conf);
+                    conf.setManagedLedgerMaxEntriesPerLedger(1000);
+                    conf.getProperties().setProperty("ackRecoveryHangingMinAge", "1h");
+                })) {
+            HangingCases cases = new HangingCases(broker);
+            TxnID transaction = cases.send(TOPIC, HOUR).getTxnID();
+            cases.loseCoordinatorLog();
+            Coordinators.of(broker.broker()).connect(0);
+            RecoveryResource recovery = new RecoveryResource(broker, Coordinators.log(0));
+            recovery.await("stopped");
+            recovery.skip();
+            recovery.awaitRecovered();
+
+            assertThat(shell(broker).paste("pulsar-admin ack-recovery find-hanging"))
+                    .contains("Transaction " + transaction, "not loaded were not examined");
+        }
+    }
+
+    @Test
+    void aRefusedCumulativeAcknowledgementDoesNotHang() throws Exception {
+        try (BrokerCluster cluster = new BrokerCluster();
+                RunningBroker broker = cluster.run(BrokerCluster.OURS, LookingIT::replayOnly)) {
+            refuseSecondAcknowledgement(broker.client(), TOPIC + "-commit", true);
+            refuseSecondAcknowledgement(broker.client(), TOPIC + "-abort", false);
+
+            assertThat(new AuditedHanging(cluster, folder)
+                            .run(Set.of(0), "audit", "--fail-on-hanging")
+                            .get("transactions"))
+                    .isEmpty();
+        }
+    }
+
+    private static void refuseSecondAcknowledgement(TransactionClient client, String topic, boolean firstCommits)
+            throws Exception {
+        try (Consumer<Integer> consumer = client.subscribe(topic, SubscriptionType.Failover)) {
+            client.produce(topic, 2);
+            List<Message<Integer>> messages = TransactionClient.receive(consumer, 2);
+            Transaction first = client.begin();
+            Transaction second = client.begin();
+            consumer.acknowledgeCumulativeAsync(messages.get(0).getMessageId(), first)
+                    .get();
+            assertThatThrownBy(() -> consumer.acknowledgeCumulativeAsync(
+                                    messages.get(1).getMessageId(), second)
+                            .get())
+                    .hasCauseInstanceOf(PulsarClientException.class);
+            client.end(first.getTxnID(), firstCommits);
+            client.end(second.getTxnID(), false);
+        }
+    }
+
+    private OperatorShell shell(RunningBroker broker) throws Exception {
+        return new OperatorShell(folder, broker.broker().getWebServiceAddress());
+    }
+
+    private static void replayOnly(ServiceConfiguration conf) {
+        BrokerCluster.serveApi(conf);
+        conf.getProperties().setProperty("ackRecoveryBrokerReplayOnly", "true");
+    }
+}
