@@ -54,15 +54,25 @@ final class GuardedBuffer extends SupervisedTransactionBuffer {
      */
     @Override
     protected CompletableFuture<Void> abort(TxnID txn, long lowWaterMark) {
-        if (txn.getLeastSigBits() > lowWaterMark) {
+        if (txn.getLeastSigBits() > lowWaterMark || !isOpen(txn)) {
             return guardedAbort(txn, lowWaterMark);
         }
         Duration timeout = Duration.ofSeconds(broker.getConfiguration().getMetadataStoreOperationTimeoutSeconds());
         return Stages.withTimeout(
                         timeout, Stages.call(() -> StoredDecisions.of(broker).get(txn)), TimeoutException::new)
-                .thenCompose(stored -> stored.equals(Optional.of(Decision.COMMIT))
-                        ? commitTxn(txn, lowWaterMark)
-                        : guardedAbort(txn, lowWaterMark));
+                .thenCompose(stored -> {
+                    if (!isOpen(txn)) {
+                        // A command has ended it during the read. An abort would hide what that has committed.
+                        return CompletableFuture.completedFuture(null);
+                    }
+                    return stored.equals(Optional.of(Decision.COMMIT))
+                            ? commitTxn(txn, lowWaterMark)
+                            : guardedAbort(txn, lowWaterMark);
+                });
+    }
+
+    private boolean isOpen(TxnID txn) {
+        return getTransactionInBufferStats(txn).startPosition != null;
     }
 
     private CompletableFuture<Void> guardedAbort(TxnID txn, long lowWaterMark) {
