@@ -15,12 +15,15 @@ final class OperatorShell {
             Path.of("../../../tools/pulsar-admin/target").toAbsolutePath();
     private static final String ARCHIVE = "ack-recovery-pulsar-admin.nar";
 
+    /** The property selects the extension of another release. */
+    private static final Path EXTENSION = BUILT.resolve(System.getProperty("ackrecovery.it.extension", ARCHIVE));
+
     private final Path folder;
 
     OperatorShell(Path folder, String webServiceUrl) throws IOException {
         this.folder = folder;
         Files.copy(
-                BUILT.resolve(ARCHIVE),
+                EXTENSION,
                 Files.createDirectory(folder.resolve("cliextensions")).resolve(ARCHIVE));
         Files.write(
                 folder.resolve("client.conf"),
