@@ -29,6 +29,7 @@ public final class BufferTransactions implements RecordHandler<MessageRecord> {
     private final Map<TxnId, LogPosition> aborted = new LinkedHashMap<>();
     private final List<LogGap> gaps = new ArrayList<>();
     private boolean found;
+    private long advances;
 
     /** @param isAborted whether the transaction was aborted before the first message, according to the snapshot of the buffer */
     public BufferTransactions(Predicate<TxnId> isAborted) {
@@ -57,6 +58,9 @@ public final class BufferTransactions implements RecordHandler<MessageRecord> {
             aborted.put(transaction, record.position());
         }
         if (record.kind() != Kind.MESSAGE) {
+            if (!open.isEmpty() && open.keySet().iterator().next().equals(transaction)) {
+                advances++;
+            }
             open.remove(transaction);
         } else if (!aborted.containsKey(transaction) && !isAborted.test(transaction)) {
             open.putIfAbsent(transaction, record.position());
@@ -71,6 +75,11 @@ public final class BufferTransactions implements RecordHandler<MessageRecord> {
     /** Whether any message or marker belonged to a transaction. */
     public boolean foundAny() {
         return found;
+    }
+
+    /** How often the oldest open transaction has ended, which lets consumers read further. */
+    public long advances() {
+        return advances;
     }
 
     /** The first message of each transaction that has not ended, in log order. */

@@ -43,6 +43,13 @@ public record LogParts(
                 : Optional.empty();
     }
 
+    /** Fails with the {@link #closedReason}. */
+    CompletableFuture<Void> confirmOpen() {
+        return closedReason()
+                .map(CompletableFuture::<Void>failedFuture)
+                .orElseGet(() -> CompletableFuture.completedFuture(null));
+    }
+
     /** Reads the metadata. Fails if another owner has opened the log. */
     CompletableFuture<Void> confirmOwned() {
         return StoredMetadata.listed(metaStore, managedLedger.getName())

@@ -136,9 +136,13 @@ public final class ManagedLedgerLog extends BookKeeperLog {
                 : List.of();
     }
 
+    /**
+     * The stored ledgers of a topic do not show its owner: a terminated topic, a shadow topic and one that replaces an
+     * empty ledger all drop ledgers from memory alone. A topic notices another owner itself, when it writes.
+     */
     @Override
     public CompletionStage<Void> confirmOwned() {
-        return whileOpen("confirm its ownership", parts::confirmOwned);
+        return whileOpen("confirm its ownership", topicStart == null ? parts::confirmOwned : parts::confirmOpen);
     }
 
     @Override

@@ -51,6 +51,12 @@ final class BufferLoadRequest implements LoadRequest {
     private final String log;
     private final BufferTransactions transactions;
 
+    /**
+     * Whether the topic was terminated in an empty ledger. Pulsar then forgets its open transactions. No marker can end
+     * them, so keeping them would hold back for good what a stock broker delivers.
+     */
+    private final boolean endsWithEmptyLedger;
+
     /** Whether an operator has chosen to commit. The marker of a command that has timed out can still be stored. */
     private final Map<TxnId, Boolean> decisions = new ConcurrentHashMap<>();
 
@@ -71,6 +77,8 @@ final class BufferLoadRequest implements LoadRequest {
         this.recovery = recovery;
         this.buffer = buffer;
         this.supervision = supervision;
+        endsWithEmptyLedger = topic.getManagedLedger().isTerminated()
+                && topic.getLastPosition().getEntryId() < 0;
         from.ifPresent(this::follow);
         log = LogKind.bufferOf(TopicName.get(topic.getName()).getPersistenceNamingEncoding());
         transactions =
@@ -117,9 +125,10 @@ final class BufferLoadRequest implements LoadRequest {
         supervision.logs().tell(new BrokerLogs.ToLog(log, message));
     }
 
+    /** Asks the buffer, because Pulsar resumes a topic whose deletion fails. */
     @Override
     public Optional<Exception> closedReason() {
-        return topic.isClosingOrDeleting() || isReplaced()
+        return buffer.checkIfClosed() || isReplaced()
                 ? Optional.of(new ServiceUnitNotReadyException("Topic " + topic.getName() + " is closing or closed"))
                 : Optional.empty();
     }
@@ -181,8 +190,13 @@ final class BufferLoadRequest implements LoadRequest {
                 .open()
                 .forEach((transaction, first) ->
                         open.put(TxnIds.toPulsar(transaction), Positions.toManagedLedger(first)));
-        buffer.recovered(
-                open, transactions.inDoubt().stream().map(TxnIds::toPulsar).collect(Collectors.toSet()));
+        if (endsWithEmptyLedger) {
+            buffer.recovered(Map.of(), Set.of());
+        } else {
+            buffer.recovered(
+                    open, transactions.inDoubt().stream().map(TxnIds::toPulsar).collect(Collectors.toSet()));
+        }
+        buffer.replayed(transactions.advances());
         if (snapshot().isPresent()) {
             recovery.complete();
         } else if (transactions.foundAny() || recovery.hadTransactions()) {

@@ -1,5 +1,6 @@
 package io.ackrecovery.pulsar.buffer;
 
+import com.google.common.base.Ticker;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.bookkeeper.TopicApprovals;
 import io.ackrecovery.pulsar.runtime.BrokerSupervisions;
@@ -31,6 +32,7 @@ public final class BufferProvider implements TransactionBufferProvider {
     private final TransactionBufferProvider stock;
     private final SnapshotReads snapshots = new SnapshotReads();
     private final SnapshotLosses losses = new SnapshotLosses();
+    private final TopicReloads reloads = new TopicReloads(Ticker.systemTicker(), Math::random);
     private final AtomicBoolean reported = new AtomicBoolean();
     private final AtomicBoolean requiresApprovals = new AtomicBoolean();
 
@@ -57,7 +59,7 @@ public final class BufferProvider implements TransactionBufferProvider {
                 ? new SnapshotSegmentAbortedTxnProcessorImpl(persistent)
                 : new SingleSnapshotAbortedTxnProcessorImpl(persistent);
         BufferRecovery recovery =
-                new BufferRecovery(persistent, new BufferSnapshot(persistent, processors, snapshots, losses));
+                new BufferRecovery(persistent, new BufferSnapshot(persistent, processors, snapshots, losses), reloads);
         SupervisedTransactionBuffer buffer = new GuardedBuffer(
                 persistent,
                 recovery,

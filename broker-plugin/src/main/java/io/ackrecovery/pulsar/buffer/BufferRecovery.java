@@ -7,9 +7,11 @@ import io.ackrecovery.pulsar.buffer.BufferStart.Source;
 import io.ackrecovery.pulsar.runtime.BrokerSupervision;
 import io.ackrecovery.pulsar.runtime.BrokerSupervisions;
 import io.ackrecovery.supervisor.policy.Causes;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.bookkeeper.mledger.AsyncCallbacks.UpdatePropertiesCallback;
 import org.apache.bookkeeper.mledger.ManagedLedgerException;
@@ -36,14 +38,17 @@ final class BufferRecovery implements AbortedTxnProcessor {
 
     private final PersistentTopic topic;
     private final BufferSnapshot snapshot;
+    private final TopicReloads reloads;
     private final CompletableFuture<SupervisedTransactionBuffer> buffer = new CompletableFuture<>();
     private volatile CompletableFuture<Position> recovered = new CompletableFuture<>();
     private final AtomicBoolean marked = new AtomicBoolean();
+    private final AtomicBoolean failed = new AtomicBoolean();
     private volatile BufferLoadRequest load;
 
-    BufferRecovery(PersistentTopic topic, BufferSnapshot snapshot) {
+    BufferRecovery(PersistentTopic topic, BufferSnapshot snapshot, TopicReloads reloads) {
         this.topic = topic;
         this.snapshot = snapshot;
+        this.reloads = reloads;
     }
 
     /** The buffer begins its recovery before it is complete, so it is attached later. */
@@ -55,6 +60,8 @@ final class BufferRecovery implements AbortedTxnProcessor {
     public CompletableFuture<Position> recoverFromSnapshot() {
         CompletableFuture<Position> answer = new CompletableFuture<>();
         recovered = answer;
+        failed.set(false);
+        answer.thenRun(() -> reloads.onRecovered(topic.getName()));
         CompletableFuture<BufferStart> start = snapshot.read();
         // A delayed read continues under supervision, where an operator can see and skip it.
         CompletableFuture.anyOf(start, snapshot.whenDelayed()).whenComplete((first, failure) -> {
@@ -88,7 +95,7 @@ final class BufferRecovery implements AbortedTxnProcessor {
     }
 
     boolean hasEnded() {
-        return recovered.isDone();
+        return recovered.isDone() || failed.get();
     }
 
     boolean hadTransactions() {
@@ -119,7 +126,7 @@ final class BufferRecovery implements AbortedTxnProcessor {
     /** @param from empty if the snapshot has to be read again */
     void load(Optional<CompletableFuture<BufferStart>> from, BrokerSupervision supervision) {
         buffer.thenAccept(ready -> {
-            if (!recovered.isDone()) {
+            if (!hasEnded()) {
                 load = new BufferLoadRequest(topic, this, ready, supervision, from);
                 load.start();
             }
@@ -144,14 +151,27 @@ final class BufferRecovery implements AbortedTxnProcessor {
         recovered.complete(null);
     }
 
-    /** The buffer fails, and its topic is closed. */
+    /** The buffer fails, and its topic is closed: after a backoff, if the previous load has failed too. */
     void fail(Throwable failure) {
-        recovered.completeExceptionally(failure);
+        CompletableFuture<Position> answer = recovered;
+        if (answer.isDone() || failed.getAndSet(true)) {
+            return;
+        }
+        Duration delay = topic.isClosingOrDeleting() ? Duration.ZERO : reloads.onFailed(topic.getName());
+        if (delay.isZero()) {
+            answer.completeExceptionally(failure);
+        } else {
+            topic.getBrokerService()
+                    .getPulsar()
+                    .getExecutor()
+                    .schedule(() -> answer.completeExceptionally(failure), delay.toMillis(), TimeUnit.MILLISECONDS);
+        }
     }
 
     /** Marks the topic as one that has transactions. Nothing waits for it: a send must not need the metadata store. */
     private void mark() {
-        if (hadTransactions() || marked.getAndSet(true)) {
+        // A terminated topic would store its ledgers without the empty last one, which its next load needs.
+        if (hadTransactions() || topic.getManagedLedger().isTerminated() || marked.getAndSet(true)) {
             return;
         }
         topic.getManagedLedger()

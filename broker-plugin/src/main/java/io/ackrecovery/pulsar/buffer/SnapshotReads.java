@@ -8,8 +8,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.apache.bookkeeper.mledger.Position;
+import org.apache.commons.lang3.exception.ExceptionUtils;
+import org.apache.pulsar.client.api.PulsarClientException;
 
 /**
  * Reads the snapshots of transaction buffers, one at a time in each namespace: Pulsar 4 has one reader per namespace, and two reads at the
@@ -23,7 +26,7 @@ final class SnapshotReads {
     /** The reads that wait, for each namespace in which one is running. Guarded by this object. */
     private final Map<String, Queue<Read>> waiting = new HashMap<>();
 
-    /** @param onDelay runs whenever another read fails while this one waits */
+    /** @param onDelay runs whenever another read meets an outage while this one waits */
     CompletableFuture<Position> read(String namespace, Supplier<CompletableFuture<Position>> call, Runnable onDelay) {
         Read read = new Read(call, new CompletableFuture<>(), onDelay);
         synchronized (this) {
@@ -56,7 +59,7 @@ final class SnapshotReads {
             CompletableFuture<Position> result = Stages.call(read.get().call());
             if (!result.isDone()) {
                 result.whenComplete((position, failure) -> {
-                    if (failure != null) {
+                    if (failure != null && isOutage(failure)) {
                         queued(namespace).forEach(delayed -> delayed.onDelay().run());
                     }
                     next(namespace).ifPresent(following -> run(namespace, following));
@@ -66,6 +69,12 @@ final class SnapshotReads {
             }
             Stages.forward(result, answer);
         }
+    }
+
+    /** Whether the namespace's reader has failed. A closed topic or a damaged segment concerns only one read. */
+    private static boolean isOutage(Throwable failure) {
+        return ExceptionUtils.getThrowableList(failure).stream()
+                .anyMatch(cause -> cause instanceof TimeoutException || cause instanceof PulsarClientException);
     }
 
     private synchronized List<Read> queued(String namespace) {

@@ -33,6 +33,7 @@ enum Member {
             "ConcurrentSkipListMap<Position, Position> pendingAckLogIndex",
             Map.class),
     INDEX_LAG(PENDING_ACK_RECOVERY, Owner.STORE, "AtomicLong currentIndexLag", AtomicLong.class),
+    MAX_INDEX_LAG(PENDING_ACK_RECOVERY, Owner.STORE, "long maxIndexLag", long.class),
     MAX_ACK_POSITION(PENDING_ACK_RECOVERY, Owner.STORE, "Position maxAckPosition", Position.class),
     INDIVIDUAL_ACKS(
             CHECKPOINTS,
@@ -59,6 +60,7 @@ enum Member {
             TxnLogBufferedWriterMetricsStats.class),
 
     ONGOING_TRANSACTIONS(BUFFER_RECOVERY, Owner.BUFFER, "LinkedMap<TxnID, Position> ongoingTxns", Map.class),
+    CHANGES_SINCE_SNAPSHOT(BUFFER_RECOVERY, Owner.BUFFER, "AtomicLong changeMaxReadPositionCount", AtomicLong.class),
     WAITING_MESSAGES(
             BUFFER_RECOVERY,
             Owner.BUFFER,

@@ -63,11 +63,12 @@ public final class StockInternals {
 
     /** Sets the key of the next entry in the trim index. Call this before the first append. */
     public static void setMaxAckPosition(MLPendingAckStore store, Position highest) {
-        try {
-            ((Field) PULSAR.get(Member.MAX_ACK_POSITION)).set(store, highest);
-        } catch (IllegalAccessException impossible) {
-            throw new IllegalStateException("Cannot set " + Member.MAX_ACK_POSITION, impossible);
-        }
+        write(Member.MAX_ACK_POSITION, store, highest);
+    }
+
+    /** Sets the {@link #indexLag} at which the trim index gets its next entry. */
+    public static void setMaxIndexLag(MLPendingAckStore store, long records) {
+        write(Member.MAX_INDEX_LAG, store, records);
     }
 
     /** Whether {@link #individualAcks}, {@link #cumulativeAck} and {@link #ongoingTransactions} work. */
@@ -102,6 +103,11 @@ public final class StockInternals {
         return (Map<TxnID, Position>) read(Member.ONGOING_TRANSACTIONS, buffer);
     }
 
+    /** How often the maximum read position has advanced since the last snapshot. At zero, the buffer takes none. */
+    public static AtomicLong changesSinceSnapshot(TopicTransactionBuffer buffer) {
+        return (AtomicLong) read(Member.CHANGES_SINCE_SNAPSHOT, buffer);
+    }
+
     /** The messages that wait for the recovery. The queue is its own lock. */
     public static Queue<?> waitingMessages(TopicTransactionBuffer buffer) {
         return (Queue<?>) read(Member.WAITING_MESSAGES, buffer);
@@ -121,6 +127,14 @@ public final class StockInternals {
             return ((Field) PULSAR.get(field)).get(owner);
         } catch (IllegalAccessException impossible) {
             throw new IllegalStateException("Cannot read " + field, impossible);
+        }
+    }
+
+    private static void write(Member field, Object owner, Object value) {
+        try {
+            ((Field) PULSAR.get(field)).set(owner, value);
+        } catch (IllegalAccessException impossible) {
+            throw new IllegalStateException("Cannot set " + field, impossible);
         }
     }
 

@@ -7,6 +7,7 @@ import io.ackrecovery.pulsar.compat.StockInternals;
 import io.ackrecovery.pulsar.guard.GivenUpEnd;
 import io.ackrecovery.pulsar.guard.Guard;
 import io.ackrecovery.pulsar.guard.SkippedTopic;
+import io.ackrecovery.pulsar.logs.Cursors;
 import io.ackrecovery.pulsar.logs.LoadRequest;
 import io.ackrecovery.pulsar.logs.TxnIds;
 import io.ackrecovery.pulsar.runtime.BrokerSupervisions;
@@ -27,7 +28,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import org.apache.bookkeeper.mledger.AsyncCallbacks.MarkDeleteCallback;
 import org.apache.bookkeeper.mledger.AsyncCallbacks.UpdatePropertiesCallback;
 import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
 import org.apache.bookkeeper.mledger.ManagedLedgerException;
@@ -62,14 +62,6 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
     private static final long NUMBERS_OF_A_GAP = 1L << 32;
 
     private static final String HIGHEST_ID = MLTransactionSequenceIdGenerator.MAX_LOCAL_TXN_ID;
-
-    private static final MarkDeleteCallback IGNORED = new MarkDeleteCallback() {
-        @Override
-        public void markDeleteComplete(Object context) {}
-
-        @Override
-        public void markDeleteFailed(ManagedLedgerException failure, Object context) {}
-    };
 
     private final MLTransactionSequenceIdGenerator ids;
     private final TransactionStore store;
@@ -171,10 +163,7 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
     /** If this fails, the entries are deleted after the next replay. */
     @Override
     public void deleteBefore(LogPosition entry) {
-        Position last = getManagedLedger().getPreviousPosition(Positions.toManagedLedger(entry));
-        if (last.compareTo(parts.cursor().getMarkDeletedPosition()) > 0) {
-            parts.cursor().asyncMarkDelete(last, IGNORED, null);
-        }
+        Cursors.trim(parts.cursor(), getManagedLedger().getPreviousPosition(Positions.toManagedLedger(entry)));
     }
 
     private static Position position(CoordinatorRecord record) {

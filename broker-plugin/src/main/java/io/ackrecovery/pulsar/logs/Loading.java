@@ -99,7 +99,9 @@ final class Loading extends BrokerLog.WithRecovery {
 
     private LogException ownershipFailure(Throwable failure) {
         String message = "log " + setup.log() + " cannot be opened: " + failure.getMessage();
-        return failure instanceof ServiceUnitNotReadyException
+        // A topic can outlive the ownership of its bundle, as in a split. Its handle would never ask again.
+        boolean isFinal = setup.isCoordinator() || load.closedReason().isPresent();
+        return failure instanceof ServiceUnitNotReadyException && isFinal
                 ? new LogClosed(message, failure)
                 : new LogUnavailable(message, failure);
     }

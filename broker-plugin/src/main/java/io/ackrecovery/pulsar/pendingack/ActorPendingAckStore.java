@@ -65,7 +65,8 @@ final class ActorPendingAckStore extends MLPendingAckStore {
         parts.cursor().setAlwaysInactive();
         this.parts = parts;
         this.subscriptionCursor = subscriptionCursor;
-        trimming = new LogTrimming(this, parts, subscriptionCursor);
+        trimming = new LogTrimming(
+                this, parts, subscriptionCursor, pulsar.getConfiguration().getTransactionPendingAckLogIndexMinLag());
         this.load = load;
     }
 
@@ -96,8 +97,7 @@ final class ActorPendingAckStore extends MLPendingAckStore {
     /** The replay has succeeded. */
     void continueFrom(HandleTarget replayed) {
         checkpoints.replayed(replayed.takeHighestBatches());
-        trimming.continueFrom(
-                replayed, load.subscription().broker().getConfiguration().getTransactionPendingAckLogIndexMinLag());
+        trimming.continueFrom(replayed);
         isReplayed = true;
     }
 

@@ -1,5 +1,6 @@
 package io.ackrecovery.pulsar.pendingack;
 
+import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.store.PendingAckEntry;
 import io.ackrecovery.store.PendingAckTarget;
 import io.ackrecovery.store.PendingAckTarget.Appended;
@@ -15,10 +16,12 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.bookkeeper.mledger.Position;
+import org.apache.bookkeeper.mledger.PositionFactory;
 import org.apache.pulsar.broker.transaction.pendingack.proto.PendingAckMetadata;
 import org.apache.pulsar.broker.transaction.pendingack.proto.PendingAckMetadataEntry;
 import org.apache.pulsar.broker.transaction.pendingack.proto.PendingAckOp;
 import org.apache.pulsar.common.api.proto.CommandAck.AckType;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies replayed records to a broker's pending-ack handle. The handle is not thread-safe, so this runs on the handle's executor. Other
@@ -39,11 +42,19 @@ final class HandleTarget implements PendingAckTarget {
     private int appliedOfNext;
     private long ackedLedgerId = TopicPosition.EARLIEST.ledgerId();
     private long ackedEntryId = TopicPosition.EARLIEST.entryId();
-    private long recordsApplied;
+    private boolean entryAcknowledges;
+
+    /** Follows the replay on the handle's executor. */
+    interface EntryListener {
+
+        /** @param highestAcked by this entry and the earlier ones; null if this entry acknowledges nothing */
+        void onApplied(LogPosition entry, int records, @Nullable Position highestAcked);
+    }
 
     private record Attached(
             Consumer<PendingAckMetadataEntry> handle,
             CheckpointReplay checkpoint,
+            EntryListener entries,
             Supplier<Position> markDelete,
             Executor executor,
             Supplier<Optional<TopicPosition>> settled,
@@ -65,12 +76,13 @@ final class HandleTarget implements PendingAckTarget {
     void attach(
             Consumer<PendingAckMetadataEntry> handle,
             Consumer<List<Position>> committed,
+            EntryListener entries,
             Supplier<Position> markDelete,
             Executor executor,
             Supplier<Optional<TopicPosition>> settled,
             Supplier<Optional<Appended>> appended) {
-        attached =
-                new Attached(handle, new CheckpointReplay(handle, committed), markDelete, executor, settled, appended);
+        attached = new Attached(
+                handle, new CheckpointReplay(handle, committed), entries, markDelete, executor, settled, appended);
     }
 
     /** Whether no record has been applied yet. */
@@ -81,7 +93,8 @@ final class HandleTarget implements PendingAckTarget {
     @Override
     public CompletionStage<Void> apply(List<PendingAckEntry> entries) {
         Attached to = attached;
-        last = new TimeSlices(entries, appliedOfNext, record -> applyRecord(record, to), to.executor(), ticker);
+        last = new TimeSlices(
+                entries, appliedOfNext, record -> applyRecord(record, to), this::endEntry, to.executor(), ticker);
         appliedOfNext = 0;
         return last.start();
     }
@@ -101,12 +114,12 @@ final class HandleTarget implements PendingAckTarget {
             for (int i = 0; i < record.getPendingAckMetadatasCount(); i++) {
                 PendingAckMetadata position = record.getPendingAckMetadataAt(i);
                 updateHighestAcked(position);
+                entryAcknowledges = true;
                 if (position.getAckSetsCount() > 0) {
                     addBatch(position);
                 }
             }
         }
-        recordsApplied++;
         if (to.checkpoint().apply(record)) {
             return;
         }
@@ -116,6 +129,12 @@ final class HandleTarget implements PendingAckTarget {
         if (!cumulative) {
             to.handle().accept(record);
         }
+    }
+
+    private void endEntry(LogPosition entry, int records) {
+        Position highest = entryAcknowledges ? PositionFactory.create(ackedLedgerId, ackedEntryId) : null;
+        entryAcknowledges = false;
+        attached.entries().onApplied(entry, records, highest);
     }
 
     private void addBatch(PendingAckMetadata position) {
@@ -155,14 +174,10 @@ final class HandleTarget implements PendingAckTarget {
 
     /**
      * The highest topic position that the applied records acknowledge; {@link TopicPosition#EARLIEST} if there is none. Not thread-safe: call
-     * this and {@link #recordsApplied} only after the replay.
+     * this only after the replay.
      */
     TopicPosition highestAcked() {
         return new TopicPosition(ackedLedgerId, ackedEntryId);
-    }
-
-    long recordsApplied() {
-        return recordsApplied;
     }
 
     @Override

@@ -13,6 +13,7 @@ import org.apache.pulsar.broker.service.BrokerServiceException.ServiceUnitNotRea
 import org.apache.pulsar.broker.service.Topic;
 import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
+import org.apache.pulsar.broker.transaction.buffer.impl.TopicTransactionBuffer;
 import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl;
 import org.apache.pulsar.common.naming.TopicDomain;
 import org.apache.pulsar.common.naming.TopicName;
@@ -67,7 +68,7 @@ record LiveSubscription(PersistentSubscription subscription) {
     Optional<Exception> closedReason() {
         PendingAckHandleImpl handle = handle();
         String reason = null;
-        if (topic().isClosingOrDeleting()) {
+        if (isTopicClosed()) {
             reason = "Topic " + topic().getName() + " is closing or closed";
         } else if (isReplaced()) {
             reason = "Subscription " + subscription.getName() + " of topic " + topic().getName() + " was replaced";
@@ -75,6 +76,13 @@ record LiveSubscription(PersistentSubscription subscription) {
             reason = "Subscription " + subscription.getName() + " of topic " + topic().getName() + " is closed";
         }
         return reason == null ? Optional.empty() : Optional.of(new ServiceUnitNotReadyException(reason));
+    }
+
+    /** Pulsar resumes a topic whose deletion fails, but never opens a closed transaction buffer again. */
+    private boolean isTopicClosed() {
+        return topic().isClosingOrDeleting()
+                && (!(topic().getTransactionBuffer() instanceof TopicTransactionBuffer buffer)
+                        || buffer.checkIfClosed());
     }
 
     /** Whether the broker now uses another topic or subscription object of the same name. A new subscription is not in the topic's map yet. */

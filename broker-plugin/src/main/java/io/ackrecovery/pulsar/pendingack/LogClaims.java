@@ -44,6 +44,11 @@ public final class LogClaims {
         default boolean isExclusive() {
             return this instanceof Exclusive;
         }
+
+        /** Whether several subscriptions have the log's name, and none has claimed it. */
+        default boolean isShared() {
+            return this instanceof Shared;
+        }
     }
 
     private record Exclusive() implements Claim {}

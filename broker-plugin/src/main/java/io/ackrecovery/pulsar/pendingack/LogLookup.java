@@ -25,9 +25,9 @@ public final class LogLookup {
                         Stages.call(log::find),
                         () -> HandleExceptions.transientFailure(
                                 "Could not check whether log " + log.name() + " exists: timed out", null))
-                .thenCompose(found -> mayStayClosed
-                        ? withoutIdle(found, live, recovery, !live.hasStoredAll())
-                        : CompletableFuture.completedFuture(found))
+                .thenCompose(found -> found.map(existing -> isNeeded(existing, live, recovery, mayStayClosed))
+                        .orElseGet(() -> CompletableFuture.completedFuture(false))
+                        .thenApply(isNeeded -> found.filter(existing -> isNeeded)))
                 .thenApply(found -> recovery.found().keep(live.subscription(), found))
                 .exceptionallyCompose(failure -> failUnlessLoading(live, Causes.unwrap(failure)));
     }
@@ -53,16 +53,21 @@ public final class LogLookup {
 
     /**
      * A handle without a log is ready at once, and asks for its store with the first request of a transaction. This
-     * also suits an idle log, and saves its opening, which creates a ledger.
+     * also suits an idle log, and saves its opening, which creates a ledger. And it keeps a subscription without
+     * transactions from taking the log of its namesake.
      */
-    private static CompletableFuture<Optional<TopicLog>> withoutIdle(
-            Optional<TopicLog> found, LiveSubscription live, BrokerSupervision recovery, boolean isNeeded) {
-        return found.map(log -> findClaim(live, log, recovery)
-                        .thenCompose(claim -> claim.isExclusive()
-                                ? log.isIdle(recovery.settings(), recovery.batches(), isNeeded)
-                                : CompletableFuture.completedFuture(false))
-                        .thenApply(idle -> idle ? Optional.<TopicLog>empty() : found))
-                .orElseGet(() -> CompletableFuture.completedFuture(found));
+    private static CompletableFuture<Boolean> isNeeded(
+            TopicLog log, LiveSubscription live, BrokerSupervision recovery, boolean mayStayClosed) {
+        boolean hasStoredAll = mayStayClosed && live.hasStoredAll();
+        return findClaim(live, log, recovery).thenCompose(claim -> {
+            if (claim.isShared()) {
+                return OwnRecords.mayExist(live, log, recovery);
+            }
+            return mayStayClosed && claim.isExclusive()
+                    ? log.isIdle(recovery.settings(), recovery.batches(), !hasStoredAll)
+                            .thenApply(isIdle -> !isIdle)
+                    : CompletableFuture.completedFuture(true);
+        });
     }
 
     /** If the subscription was closed meanwhile, fails in a way that its handle does not retry. */

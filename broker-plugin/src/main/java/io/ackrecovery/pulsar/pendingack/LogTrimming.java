@@ -5,6 +5,7 @@ import io.ackrecovery.log.bookkeeper.LogParts;
 import io.ackrecovery.log.bookkeeper.Positions;
 import io.ackrecovery.pulsar.checkpoint.TopicPositions;
 import io.ackrecovery.pulsar.compat.StockInternals;
+import io.ackrecovery.pulsar.logs.Cursors;
 import io.ackrecovery.store.PendingAckTarget.Appended;
 import io.ackrecovery.store.record.TopicPosition;
 import java.util.Optional;
@@ -12,6 +13,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.bookkeeper.mledger.Position;
+import org.apache.bookkeeper.mledger.PositionFactory;
 import org.apache.commons.lang3.ObjectUtils;
 import org.apache.pulsar.broker.transaction.pendingack.impl.MLPendingAckStore;
 
@@ -21,28 +23,32 @@ final class LogTrimming {
     private final MLPendingAckStore store;
     private final LogParts parts;
     private final ManagedCursor subscriptionCursor;
+    private final ReplayedIndex index;
     private final RewindGuard rewindGuard;
     private final AtomicReference<TopicPosition> highestAcked = new AtomicReference<>(TopicPosition.EARLIEST);
     private final AtomicBoolean isJustLoaded = new AtomicBoolean(true);
 
-    LogTrimming(MLPendingAckStore store, LogParts parts, ManagedCursor subscriptionCursor) {
+    LogTrimming(MLPendingAckStore store, LogParts parts, ManagedCursor subscriptionCursor, long minIndexLag) {
         this.store = store;
         this.parts = parts;
         this.subscriptionCursor = subscriptionCursor;
+        index = new ReplayedIndex(subscriptionCursor, minIndexLag);
         rewindGuard = new RewindGuard(subscriptionCursor);
     }
 
+    HandleTarget.EntryListener replayedEntries() {
+        return index;
+    }
+
     /**
-     * On each append, Pulsar may trim the log based on the highest position acknowledged so far. If that ignored the
-     * replayed records, entries of open transactions would be trimmed.
-     *
-     * @param minLag the broker's number of records between two entries of the index
+     * Leaves the store and its log as Pulsar's replay does. On each append, Pulsar may trim the log based on the
+     * highest position acknowledged so far. If that ignored the replayed records, open transactions would be trimmed.
      */
-    void continueFrom(HandleTarget replayed, long minLag) {
+    void continueFrom(HandleTarget replayed) {
         updateHighestAcked(replayed.highestAcked());
         StockInternals.setMaxAckPosition(store, TopicPositions.toPulsar(replayed.highestAcked()));
-        // Pulsar's replay would have indexed the others. Counting them would trim new entries earlier than it does.
-        StockInternals.indexLag(store).addAndGet(replayed.recordsApplied() % Math.max(1, minLag));
+        index.moveTo(store);
+        index.trimmable().ifPresent(entry -> Cursors.trim(parts.cursor(), entry));
     }
 
     void beforeAppend(Position position) {
@@ -65,11 +71,11 @@ final class LogTrimming {
     }
 
     /**
-     * Like {@link #settled()}, but empty right after a replay that Pulsar would not have trimmed either: a trim creates
-     * a cursor ledger, which delays the logs that are still loading. Housekeeping asks again.
+     * Like {@link #settled()}, but empty right after the replay, which trims only what Pulsar's would: a trim creates a
+     * cursor ledger, which delays the logs that are still loading. Housekeeping asks again.
      */
-    Optional<TopicPosition> settledAfter(HandleTarget replayed, long minLag) {
-        boolean canWait = isJustLoaded.getAndSet(false) && replayed.recordsApplied() < minLag;
+    Optional<TopicPosition> settledAfterLoad() {
+        boolean canWait = isJustLoaded.getAndSet(false);
         return settled().filter(position -> !canWait);
     }
 
@@ -81,9 +87,14 @@ final class LogTrimming {
                 : Optional.of(new Appended(Positions.fromManagedLedger(last), highestAcked.get()));
     }
 
-    /** Removes what is about to be trimmed from Pulsar's index: otherwise its next trim would move backwards. */
+    /**
+     * Moves the marks of Pulsar's index behind what is about to be trimmed: otherwise its next trim would move
+     * backwards. Removing them would change the distance to the next mark, which depends on their number.
+     */
     void beforeTrim(LogPosition upTo) {
-        Position position = Positions.toManagedLedger(upTo);
-        StockInternals.trimIndex(store).values().removeIf(indexed -> indexed.compareTo(position) <= 0);
+        // A cursor at the end of a ledger moves on to the start of the next one.
+        Position next = parts.managedLedger().getNextValidPosition(Positions.toManagedLedger(upTo));
+        Position trimmed = PositionFactory.create(next.getLedgerId(), next.getEntryId() - 1);
+        StockInternals.trimIndex(store).replaceAll((acked, mark) -> ObjectUtils.max(mark, trimmed));
     }
 }

@@ -132,13 +132,13 @@ final class SubscriptionLoadRequest implements LoadRequest {
         ManagedCursor cursor = subscription.subscription().getCursor();
         ReplayedHandle replayed = new ReplayedHandle(handle, callBack, cursor);
         deferred = new DeferredAcks(replayed, subscription.subscription());
-        long minLag = subscription.broker().getConfiguration().getTransactionPendingAckLogIndexMinLag();
         target.attach(
                 deferred::apply,
                 deferred::acknowledge,
+                store.trimming().replayedEntries(),
                 cursor::getMarkDeletedPosition,
                 executor,
-                () -> store.trimming().settledAfter(target, minLag),
+                store.trimming()::settledAfterLoad,
                 store.trimming()::appended);
         replay = new ReplayCall(handle, callBack, executor);
         tell(new BrokerLog.ReplayRequested(this));

@@ -1,5 +1,6 @@
 package io.ackrecovery.pulsar.pendingack;
 
+import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.store.PendingAckEntry;
 import io.ackrecovery.store.record.MalformedRecord;
 import io.ackrecovery.supervisor.policy.Ticker;
@@ -10,6 +11,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 import org.apache.pulsar.broker.transaction.pendingack.proto.PendingAckMetadataEntry;
 
 /**
@@ -29,6 +31,7 @@ final class TimeSlices {
 
     private final List<PendingAckEntry> entries;
     private final Consumer<PendingAckMetadataEntry> handler;
+    private final ObjIntConsumer<LogPosition> onEntry;
     private final Executor executor;
     private final Ticker ticker;
     private final CompletableFuture<Void> applied = new CompletableFuture<>();
@@ -42,16 +45,21 @@ final class TimeSlices {
     private int done;
     private int skip;
 
-    /** @param skip the number of records of the first entry that an earlier batch has applied */
+    /**
+     * @param skip the number of records of the first entry that an earlier batch has applied
+     * @param onEntry receives each entry with its number of records, after the last of them
+     */
     TimeSlices(
             List<PendingAckEntry> entries,
             int skip,
             Consumer<PendingAckMetadataEntry> handler,
+            ObjIntConsumer<LogPosition> onEntry,
             Executor executor,
             Ticker ticker) {
         this.entries = entries;
         this.skip = skip;
         this.handler = handler;
+        this.onEntry = onEntry;
         this.executor = executor;
         this.ticker = ticker;
     }
@@ -91,6 +99,9 @@ final class TimeSlices {
         try {
             while (hasNext()) {
                 handler.accept(entry.record(done++));
+                if (done == count) {
+                    onEntry.accept(entries.get(parsed - 1).position(), count);
+                }
                 if (ticker.nanos() - start >= SLICE_NANOS && hasNext()) {
                     state.set(State.QUEUED);
                     submit();

@@ -3,8 +3,11 @@ package io.ackrecovery.pulsar.buffer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.bookkeeper.mledger.PositionFactory;
+import org.apache.pulsar.broker.service.BrokerServiceException.ServiceUnitNotReadyException;
 import org.junit.jupiter.api.Test;
 
 class SnapshotReadsTest {
@@ -25,6 +28,20 @@ class SnapshotReadsTest {
         running.completeExceptionally(closed);
         assertThat(first).isCompletedExceptionally();
         assertThat(last).isCompletedWithValue(PositionFactory.LATEST);
+    }
+
+    @Test
+    void onlyAFailureOfTheReaderDelaysTheOthers() {
+        CompletableFuture<Position> second = new CompletableFuture<>();
+        AtomicInteger delays = new AtomicInteger();
+        reads.read("a", () -> running, () -> {});
+        reads.read("a", () -> second, () -> {});
+        reads.read("a", CompletableFuture::new, delays::incrementAndGet);
+
+        running.completeExceptionally(new ServiceUnitNotReadyException("closed"));
+        assertThat(delays).hasValue(0);
+        second.completeExceptionally(new RuntimeException(new TimeoutException()));
+        assertThat(delays).hasValue(1);
     }
 
     @Test

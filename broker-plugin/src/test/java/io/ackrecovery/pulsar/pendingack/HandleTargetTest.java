@@ -41,6 +41,7 @@ class HandleTargetTest {
     private long nanos;
     private long nanosPerRecord;
 
+    private final List<String> indexed = new ArrayList<>();
     private final HandleTarget target = new HandleTarget(() -> nanos);
 
     @BeforeEach
@@ -51,6 +52,7 @@ class HandleTargetTest {
                     nanos += nanosPerRecord;
                 },
                 committed::addAll,
+                (entry, records, highest) -> indexed.add(records + " up to " + highest),
                 MARK_DELETE,
                 executor::add,
                 () -> Optional.of(SETTLED),
@@ -147,6 +149,7 @@ class HandleTargetTest {
         busy.attach(
                 record -> answers.add(busy.withdraw()),
                 committed::addAll,
+                (entry, records, highest) -> indexed.add(records + " up to " + highest),
                 MARK_DELETE,
                 Runnable::run,
                 Optional::empty,
@@ -166,6 +169,7 @@ class HandleTargetTest {
                     throw thrown;
                 },
                 committed::addAll,
+                (entry, records, highest) -> indexed.add(records + " up to " + highest),
                 MARK_DELETE,
                 Runnable::run,
                 Optional::empty,
@@ -184,6 +188,7 @@ class HandleTargetTest {
         late.attach(
                 record -> {},
                 committed::addAll,
+                (entry, records, highest) -> indexed.add(records + " up to " + highest),
                 MARK_DELETE,
                 step -> {
                     throw new RejectedExecutionException();
@@ -221,7 +226,7 @@ class HandleTargetTest {
         executor.remove().run();
 
         assertThat(target.highestAcked()).isEqualTo(new TopicPosition(3, 7));
-        assertThat(target.recordsApplied()).isEqualTo(3);
+        assertThat(indexed).containsExactly("1 up to 3:7", "1 up to 3:7", "1 up to null");
     }
 
     @Test

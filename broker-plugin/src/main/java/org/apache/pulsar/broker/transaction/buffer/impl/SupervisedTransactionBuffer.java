@@ -72,6 +72,21 @@ public class SupervisedTransactionBuffer extends TopicTransactionBuffer {
         }
     }
 
+    /**
+     * Has the effects of Pulsar's replay on snapshots, replicated subscriptions and the topic's last message. Takes the
+     * lock of the topic, so the caller must not hold that of the buffer.
+     *
+     * @param advances how often the replayed markers have moved the maximum read position forward
+     */
+    public void replayed(long advances) {
+        if (advances > 0) {
+            StockInternals.changesSinceSnapshot(this).addAndGet(advances);
+            topic.getMaxReadPositionCallBack()
+                    .maxReadPositionMovedForward(getMaxReadPosition(), topic.getLastPosition());
+            topic.updateLastDispatchablePosition(null);
+        }
+    }
+
     /** The recovery has stopped. No transaction can end, and consumers wait, until {@link #resume}. */
     public void stop(String reason) {
         stopped = reason;

@@ -1,0 +1,74 @@
+package io.ackrecovery.pulsar.pendingack;
+
+import io.ackrecovery.log.LogBatch;
+import io.ackrecovery.log.LogEntry;
+import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.PendingAckLog;
+import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.pulsar.logs.TopicLog;
+import io.ackrecovery.pulsar.runtime.BrokerSupervision;
+import io.ackrecovery.store.record.MalformedRecord;
+import io.ackrecovery.store.replay.StoreSettings;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Searches a log that several subscriptions may have written for an acknowledgement of one of them. Records do not name
+ * their subscription, but a ledger belongs to one topic. Read-only.
+ */
+final class OwnRecords {
+
+    private final Set<Long> ledgersOfTopic;
+    private final StoreSettings settings;
+    private final EntryParser parser = new EntryParser();
+
+    private OwnRecords(Set<Long> ledgersOfTopic, StoreSettings settings) {
+        this.ledgersOfTopic = ledgersOfTopic;
+        this.settings = settings;
+    }
+
+    /** False only if the whole log was read in time, and acknowledges no message of the topic. Never fails. */
+    static CompletableFuture<Boolean> mayExist(LiveSubscription live, TopicLog log, BrokerSupervision recovery) {
+        StoreSettings settings = recovery.settings().store();
+        OwnRecords search =
+                new OwnRecords(live.topic().getManagedLedger().getLedgersInfo().keySet(), settings);
+        CompletableFuture<PendingAckLog> opened =
+                Stages.call(() -> TopicLog.readOnly(log.broker(), recovery.settings(), recovery.batches())
+                        .open(log.name(), Set.of()));
+        return Stages.withTimeout(
+                        settings.readTimeout(),
+                        opened.thenCompose(open -> search.from(open, open.first())),
+                        TimeoutException::new)
+                .exceptionally(doubt -> true)
+                // This also ends a search that has timed out.
+                .whenComplete((found, never) -> opened.thenAccept(PendingAckLog::close));
+    }
+
+    private CompletableFuture<Boolean> from(PendingAckLog log, LogPosition next) {
+        return Stages.call(() -> log.read(next, settings.maxBatchEntries(), settings.maxBatchBytes()))
+                .thenCompose(batch -> after(log, batch));
+    }
+
+    private CompletableFuture<Boolean> after(PendingAckLog log, LogBatch batch) {
+        boolean isFound = batch.entries().stream().anyMatch(this::mayBeOwn);
+        return isFound || batch.entries().isEmpty()
+                ? CompletableFuture.completedFuture(isFound)
+                : from(log, batch.next());
+    }
+
+    private boolean mayBeOwn(LogEntry entry) {
+        try {
+            parser.parse(entry.payload());
+        } catch (MalformedRecord unreadable) {
+            return true;
+        }
+        for (int i = 0; i < parser.count(); i++) {
+            if (parser.record(i).getPendingAckMetadatasList().stream()
+                    .anyMatch(position -> ledgersOfTopic.contains(position.getLedgerId()))) {
+                return true;
+            }
+        }
+        return false;
+    }
+}
