@@ -147,6 +147,26 @@ class SameLogNameIT {
         TransactionClient.commit(open);
     }
 
+    @ParameterizedTest(name = "transaction is open: {0}")
+    @ValueSource(booleans = {false, true})
+    void aNamesakeWithoutTransactionsDoesNotTakeAnUnclaimedLog(boolean isOpen) throws Exception {
+        Subscription user = Subscription.first("unclaimed-" + isOpen);
+        Subscription namesake = Subscription.second("unclaimed-" + isOpen);
+        namesake.subscribe().close();
+        Transaction earlier =
+                broker.withStockStores(() -> user.acknowledge(broker.client().begin()));
+        if (!isOpen) {
+            TransactionClient.commit(earlier);
+        }
+        broker.unload(user.topic());
+        broker.unload(namesake.topic());
+
+        assertThat(namesake.delivered()).isEmpty();
+
+        TransactionClient.commit(user.acknowledge(broker.client().begin()));
+        assertThat(user.delivered()).isEmpty();
+    }
+
     @Test
     void theLogIsFreeOnceItsSubscriptionIsDeleted() throws Exception {
         Subscription first = Subscription.first("deleted");

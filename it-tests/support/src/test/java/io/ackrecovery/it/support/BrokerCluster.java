@@ -97,6 +97,14 @@ public final class BrokerCluster implements AutoCloseable {
         conf.setDefaultRetentionSizeInMB(100);
     }
 
+    /** Restores the Pulsar line's own size of ledgers and its setting for acknowledgements within batches. */
+    public static void useDefaults(ServiceConfiguration conf) {
+        ServiceConfiguration defaults = new ServiceConfiguration();
+        conf.setManagedLedgerMaxEntriesPerLedger(defaults.getManagedLedgerMaxEntriesPerLedger());
+        conf.setManagedLedgerMinLedgerRolloverTimeMinutes(defaults.getManagedLedgerMinLedgerRolloverTimeMinutes());
+        conf.setAcknowledgmentAtBatchIndexLevelEnabled(defaults.isAcknowledgmentAtBatchIndexLevelEnabled());
+    }
+
     public static void keepIdleLogsClosed(ServiceConfiguration conf) {
         conf.getProperties().setProperty("ackRecoveryBrokerKeepIdleLogsClosed", "true");
     }
