@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.bookkeeper.mledger.ManagedCursor;
+import org.apache.bookkeeper.mledger.ManagedLedger;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.bookkeeper.mledger.PositionFactory;
 import org.apache.commons.lang3.ObjectUtils;
@@ -48,7 +49,11 @@ final class LogTrimming {
         updateHighestAcked(replayed.highestAcked());
         StockInternals.setMaxAckPosition(store, TopicPositions.toPulsar(replayed.highestAcked()));
         index.moveTo(store);
-        index.trimmable().ifPresent(entry -> Cursors.trim(parts.cursor(), entry));
+        // Pulsar's replay of a log without entries never ends.
+        ManagedLedger log = parts.managedLedger();
+        index.trimmable()
+                .map(entry -> ObjectUtils.min(entry, log.getPreviousPosition(log.getLastConfirmedEntry())))
+                .ifPresent(entry -> Cursors.trim(parts.cursor(), entry));
     }
 
     void beforeAppend(Position position) {

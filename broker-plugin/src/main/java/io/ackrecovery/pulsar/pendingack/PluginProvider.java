@@ -21,7 +21,7 @@ import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl
 
 /**
  * Creates the pending-ack stores of a broker's subscriptions. Failures are mapped by {@link HandleExceptions}, so that a handle retries
- * transient ones and gives up if its topic is closing, was replaced, or belongs to another broker.
+ * transient ones and gives up if its topic is closing or was replaced.
  */
 @SuppressWarnings("overloads") // Of andThen, which is never called.
 public final class PluginProvider

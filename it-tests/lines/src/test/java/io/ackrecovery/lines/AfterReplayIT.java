@@ -93,6 +93,19 @@ class AfterReplayIT {
         assertThat(orders.delivered()).hasSize(2_000);
     }
 
+    /** A stock broker could not load the log again. */
+    @Test
+    void aReplayNeverTrimsTheLastEntry() throws Exception {
+        DirectSubscription orders = new DirectSubscription(broker, "mark-on-last-entry", 500, 1);
+        orders.acknowledgeEach(0, 500);
+        orders.subscription().getCursor().clearBacklog();
+
+        orders.reload();
+
+        assertThat(broker.cursorOfLog(orders.topic()).getNumberOfEntriesInBacklog(true))
+                .isEqualTo(1);
+    }
+
     @Test
     void theNextLoadDoesNotNeedTheLedgersThatAReplayHasRead() throws Exception {
         String topic = committed("replayed-once", 10);

@@ -16,6 +16,9 @@ final class Differences {
             new Allowed(".* topic\\.(lastActive|\\S*Nanos): .*", "Readings of System.nanoTime."),
             new Allowed(".*ursor\\.rollover\\w+Jitter: .*", "Random numbers."),
             new Allowed(
+                    ".* stored\\.properties\\.ackRecoveryTransactions: stock null, ours true",
+                    "The mark by which the plug-in notices a lost snapshot."),
+            new Allowed(
                     ".* topic\\.subscriptions: .*transaction-buffer-sub.*",
                     "By a race in Pulsar, a topic can take the cursor of its buffer's replay for a subscription."),
             new Allowed(

@@ -3,11 +3,13 @@ package io.ackrecovery.lines.parity;
 import static io.ackrecovery.it.support.DirectSubscription.await;
 
 import io.ackrecovery.it.support.Coordinators;
+import io.ackrecovery.it.support.Pause;
 import java.util.List;
 import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.bookkeeper.mledger.PositionFactory;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.common.util.collections.TripleLongPriorityQueue;
 import org.apache.pulsar.transaction.coordinator.TransactionCoordinatorID;
 import org.apache.pulsar.transaction.coordinator.TransactionMetadataStore;
 import org.apache.pulsar.transaction.coordinator.TransactionSubscription;
@@ -17,6 +19,7 @@ record ParityCoordinator(PulsarService broker, long id) {
 
     private static final int TRANSACTIONS = 30;
     private static final int OLDEST_OPEN = 5;
+    private static final int OPEN = 3;
 
     void write(boolean batched) throws Exception {
         broker.getConfiguration().setTransactionLogBatchedWriteEnabled(batched);
@@ -46,6 +49,8 @@ record ParityCoordinator(PulsarService broker, long id) {
     }
 
     void readInto(Fields fields) {
+        Pause.until(() -> store().getCoordinatorStats().recoverEndTime > 0
+                && store().getCoordinatorStats().ongoingTxnSize == OPEN);
         ParityTopic.persist(cursor());
         fields.add("coordinator", store()).add("coordinatorLog", log()).add("logCursor", cursor());
     }
@@ -55,6 +60,10 @@ record ParityCoordinator(PulsarService broker, long id) {
         Coordinators coordinators = Coordinators.of(broker);
         coordinators.commit(new TxnID(id, OLDEST_OPEN));
         coordinators.commit(coordinators.begin(id));
+    }
+
+    long nextTimeout() {
+        return ((TripleLongPriorityQueue) Fields.get(Fields.get(store(), "timeoutTracker"), "priorityQueue")).peekN1();
     }
 
     ManagedCursor cursor() {

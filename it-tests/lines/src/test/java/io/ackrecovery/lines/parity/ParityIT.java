@@ -126,6 +126,7 @@ class ParityIT {
     private static Map<String, String> observe(ParityCoordinator coordinator) throws Exception {
         coordinator.load();
         Map<String, String> seen = whenSteady(coordinator::readInto);
+        seen.put("coordinator.nextTimeout", "" + coordinator.nextTimeout());
         coordinator.traffic();
         seen.put("stored.logEntries", entries(coordinator.cursor()));
         return seen;
@@ -138,6 +139,10 @@ class ParityIT {
         Map<String, String> seen = whenSteady(topic::readInto);
         each.traffic().run(topic);
         topic.runSnapshotTimer();
+        seen.put("stored.messages", "" + topic.ledger().getNumberOfEntries());
+        topic.ledger().getProperties().forEach((key, value) -> seen.put("stored.properties." + key, value));
+        seen.put(
+                "buffer.entriesHeldBack", "" + topic.entriesAfter(topic.buffer().getMaxReadPosition()));
         seen.put("stored.entriesAfterSnapshot", "" + topic.entriesAfterSnapshot());
         topic.store()
                 .ifPresent(

@@ -95,10 +95,11 @@ final class ParityTopic {
     }
 
     /** Waits until both replays have ended, with or without success. */
-    void awaitReplays() {
+    void awaitReplays() throws Exception {
         CompletableFuture<?> replays =
                 CompletableFuture.allOf(buffer().getTransactionBufferFuture(), handle().pendingAckHandleFuture());
-        Pause.until(replays::isDone);
+        Pause.until(() -> replays.isDone() && buffer().recoverTime.getRecoverEndTime() > 0);
+        await(CompletableFuture.runAsync(() -> {}, handle().getInternalPinnedExecutor()));
     }
 
     /** Leaves an empty last ledger. */
@@ -203,10 +204,12 @@ final class ParityTopic {
                 : new SingleSnapshotAbortedTxnProcessorImpl(topic());
         Position snapshot = reader.recoverFromSnapshot().get(Pause.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         await(reader.closeAsync());
+        return snapshot == null ? 0 : entriesAfter(snapshot);
+    }
+
+    long entriesAfter(Position position) {
         Position last = ledger().getLastConfirmedEntry();
-        return snapshot == null || snapshot.compareTo(last) >= 0
-                ? 0
-                : ledger().getNumberOfEntries(Range.openClosed(snapshot, last));
+        return position.compareTo(last) >= 0 ? 0 : ledger().getNumberOfEntries(Range.openClosed(position, last));
     }
 
     List<Integer> receive(int count) throws Exception {

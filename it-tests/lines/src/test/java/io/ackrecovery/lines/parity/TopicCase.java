@@ -270,7 +270,8 @@ record TopicCase(String name, Step write, Step load, Step traffic, List<Integer>
         CompletableFuture<Void> request;
         try (LogLines lines = new LogLines()) {
             request = topic.acknowledge(topic.begin(), topic.entry(0), 1);
-            Pause.until(() -> request.isDone() || !lines.at(Level.WARN).isEmpty());
+            Pause.until(() -> request.isDone()
+                    || lines.at(Level.WARN).stream().anyMatch(line -> line.contains("inactive-bundle")));
         } finally {
             topic.broker.setBundleActive(topic.name, true);
         }

@@ -83,8 +83,8 @@ public class SupervisedTransactionBuffer extends TopicTransactionBuffer {
             StockInternals.changesSinceSnapshot(this).addAndGet(advances);
             topic.getMaxReadPositionCallBack()
                     .maxReadPositionMovedForward(getMaxReadPosition(), topic.getLastPosition());
-            topic.updateLastDispatchablePosition(null);
         }
+        topic.updateLastDispatchablePosition(null);
     }
 
     /** The recovery has stopped. No transaction can end, and consumers wait, until {@link #resume}. */
