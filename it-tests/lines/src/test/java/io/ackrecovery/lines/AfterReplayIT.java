@@ -77,6 +77,7 @@ class AfterReplayIT {
         orders.commit(orders.acknowledgeEach(0, 1));
         CursorLedgers.awaitPersisted(orders.subscription().getCursor());
         orders.commit(orders.acknowledgeEach(2_011, 2_012));
+        CursorLedgers.awaitPersisted(broker.cursorOfLog(orders.topic()));
         broker.unload(orders.topic());
 
         ManagedLedger stored = broker.broker()

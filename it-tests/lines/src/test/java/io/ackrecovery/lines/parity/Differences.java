@@ -25,7 +25,7 @@ final class Differences {
                     ".* coordinator\\.timeoutTracker\\.priorityQueue\\.array\\.segments: .*",
                     "The layout of a heap, which Pulsar fills in the order of a hash table."),
             new Allowed(
-                    ".* (log)?[cC]ursor\\.(managedCursorInfo|reusable|lastMarkDeleteEntry\\.(callback|ctx)).*",
+                    ".* (log)?[cC]ursor\\.(managedCursorInfo|cursorLedgerStat|reusable|lastMarkDeleteEntry\\.(callback|ctx)).*",
                     "What is left of a cursor's last write. It depends on how Pulsar's threads have grouped the writes."),
             new Allowed(
                     ".* (logCursor\\.(entriesRead(Count|Size)|readPosition)|store\\.currentLoadPosition): .*",
