@@ -8,6 +8,7 @@ import io.ackrecovery.log.PendingAckLog;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -15,7 +16,11 @@ import java.util.function.Predicate;
  *
  * @param executor runs {@code entries}, which therefore needs no locks
  */
-record LogHistory(PendingAckLog log, Executor executor, Predicate<LogEntry> entries) {
+record LogHistory(PendingAckLog log, Executor executor, Predicate<LogEntry> entries, Consumer<LogLoss> losses) {
+
+    LogHistory(PendingAckLog log, Executor executor, Predicate<LogEntry> entries) {
+        this(log, executor, entries, loss -> {});
+    }
 
     private static final int READ_ENTRIES = 1_000;
     private static final int READ_BYTES = 1 << 20;
@@ -27,11 +32,15 @@ record LogHistory(PendingAckLog log, Executor executor, Predicate<LogEntry> entr
         return done.whenComplete((none, failure) -> log.close());
     }
 
+    private LogBatch omit(LogLoss loss) {
+        losses.accept(loss);
+        return new LogBatch(List.of(), loss.gap().resumeAt());
+    }
+
     private void read(LogPosition from, CompletableFuture<Void> done) {
         log.read(from, READ_ENTRIES, READ_BYTES)
                 .exceptionallyCompose(failure -> failure instanceof LogLoss loss && loss.gap() != null
-                        ? CompletableFuture.completedFuture(
-                                new LogBatch(List.of(), loss.gap().resumeAt()))
+                        ? CompletableFuture.completedFuture(omit(loss))
                         : CompletableFuture.failedFuture(failure))
                 .thenAcceptAsync(
                         batch -> {

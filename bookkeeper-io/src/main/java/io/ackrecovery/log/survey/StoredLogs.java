@@ -1,5 +1,6 @@
 package io.ackrecovery.log.survey;
 
+import io.ackrecovery.log.ApprovedGaps;
 import io.ackrecovery.log.LogEntry;
 import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogKind;
@@ -18,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.apache.pulsar.metadata.api.MetadataStore;
 
@@ -76,11 +78,11 @@ public final class StoredLogs {
      * Reads the last entries in order, whatever the cursor or snapshot says. Omits those that are lost.
      *
      * @param entries returns whether to continue; must not block
+     * @return false if something is lost that no operator has skipped
      */
-    public CompletableFuture<Void> readLast(String log, long count, Predicate<LogEntry> entries) {
+    public CompletableFuture<Boolean> readLast(String log, long count, Predicate<LogEntry> entries) {
         return Stages.call(() -> logs.openWhole(log))
-                .thenCompose(
-                        whole -> new LogHistory(whole, executor, entries).readFrom(after(whole, whole.size() - count)));
+                .thenCompose(whole -> read(whole, after(whole, whole.size() - count), entries));
     }
 
     private static LogPosition after(PendingAckLog log, long omitted) {
@@ -104,8 +106,25 @@ public final class StoredLogs {
         return Stages.call(() -> logs.open(log, abandoned));
     }
 
-    /** Reads what a replay would read, without what is lost, and closes the log. */
-    public CompletableFuture<Void> read(PendingAckLog log, Predicate<LogEntry> entries) {
-        return new LogHistory(log, executor, entries).readFrom(log.first());
+    /** Reads what a replay would read, without what is lost, and closes the log. Returns as {@link #readLast}. */
+    public CompletableFuture<Boolean> read(PendingAckLog log, Predicate<LogEntry> entries) {
+        return read(log, log.first(), entries);
+    }
+
+    private CompletableFuture<Boolean> read(PendingAckLog log, LogPosition from, Predicate<LogEntry> entries) {
+        AtomicBoolean isComplete = new AtomicBoolean(true);
+        return new LogHistory(log, executor, entries, loss -> {
+                    // A range of several entries is omitted whole, so only the skip of its ledger covers it.
+                    ApprovedGaps lost = ApprovedGaps.of(loss);
+                    if (lost.isEmpty()
+                            ? !log.approved()
+                                    .ledgers()
+                                    .contains(loss.gap().first().ledgerId())
+                            : !log.approved().covers(lost)) {
+                        isComplete.set(false);
+                    }
+                })
+                .readFrom(from)
+                .thenApply(none -> isComplete.get());
     }
 }

@@ -1,20 +1,15 @@
 package io.ackrecovery.pulsar.buffer;
 
-import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.guard.Guard;
 import io.ackrecovery.pulsar.guard.IgnoredAbort;
 import io.ackrecovery.pulsar.guard.LateMessage;
-import io.ackrecovery.pulsar.hanging.StoredDecisions;
-import io.ackrecovery.store.hanging.Decision;
+import io.ackrecovery.pulsar.hanging.Leftovers;
 import io.netty.buffer.ByteBuf;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.apache.bookkeeper.mledger.Position;
-import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
 import org.apache.pulsar.broker.transaction.buffer.AbortedTxnProcessor;
 import org.apache.pulsar.broker.transaction.buffer.AbortedTxnProcessor.SnapshotType;
@@ -27,11 +22,11 @@ final class GuardedBuffer extends SupervisedTransactionBuffer {
 
     private final Optional<IgnoredAbort> ignoredAbort;
     private final Optional<LateMessage> lateMessage;
-    private final PulsarService broker;
+    private final Leftovers leftovers;
 
     GuardedBuffer(PersistentTopic topic, AbortedTxnProcessor processor, SnapshotType type, Set<Guard> guards) {
         super(topic, processor, type);
-        broker = topic.getBrokerService().getPulsar();
+        leftovers = new Leftovers(topic, this);
         ignoredAbort = guards.contains(Guard.IGNORED_ABORT)
                 ? Optional.of(new IgnoredAbort(this, topic.getName()))
                 : Optional.empty();
@@ -48,37 +43,14 @@ final class GuardedBuffer extends SupervisedTransactionBuffer {
         return stored;
     }
 
-    /**
-     * A low-water mark passes only leftovers, of which an operator may have committed other parts. After a failure,
-     * Pulsar repeats the call at the next end of a transaction.
-     */
     @Override
     protected CompletableFuture<Void> abort(TxnID txn, long lowWaterMark) {
-        if (txn.getLeastSigBits() > lowWaterMark || !isOpen(txn)) {
-            return guardedAbort(txn, lowWaterMark);
-        }
-        Duration timeout = Duration.ofSeconds(broker.getConfiguration().getMetadataStoreOperationTimeoutSeconds());
-        return Stages.withTimeout(
-                        timeout, Stages.call(() -> StoredDecisions.of(broker).get(txn)), TimeoutException::new)
-                .thenCompose(stored -> {
-                    if (!isOpen(txn)) {
-                        // A command has ended it during the read. An abort would hide what that has committed.
-                        return CompletableFuture.completedFuture(null);
-                    }
-                    return stored.equals(Optional.of(Decision.COMMIT))
-                            ? commitTxn(txn, lowWaterMark)
-                            : guardedAbort(txn, lowWaterMark);
-                });
-    }
-
-    private boolean isOpen(TxnID txn) {
-        return getTransactionInBufferStats(txn).startPosition != null;
-    }
-
-    private CompletableFuture<Void> guardedAbort(TxnID txn, long lowWaterMark) {
         Supplier<CompletableFuture<Void>> stock = () -> super.abort(txn, lowWaterMark);
         Supplier<CompletableFuture<Void>> remembered =
                 () -> lateMessage.map(guard -> guard.abort(txn, stock)).orElseGet(stock);
-        return ignoredAbort.map(guard -> guard.abort(remembered)).orElseGet(remembered);
+        return leftovers.abort(
+                txn,
+                lowWaterMark,
+                () -> ignoredAbort.map(guard -> guard.abort(remembered)).orElseGet(remembered));
     }
 }

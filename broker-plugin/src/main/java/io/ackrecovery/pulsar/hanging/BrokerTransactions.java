@@ -11,6 +11,7 @@ import io.ackrecovery.admin.hanging.TransactionRequest;
 import io.ackrecovery.admin.recoveries.Caller;
 import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.pulsar.compat.StockInternals;
+import io.ackrecovery.pulsar.logs.TxnIds;
 import io.ackrecovery.store.hanging.Decision;
 import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.hanging.Ruling;
@@ -213,9 +214,28 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
     }
 
     @Override
-    public CompletionStage<Void> loadCoordinator(String transaction) {
+    public CompletionStage<Void> loadCoordinator(String transaction, boolean forCommit) {
         TxnID id = Requests.transaction(transaction);
-        return command(() -> coordinators.requireLoaded(id.getMostSigBits()));
+        return command(() -> load(id, forCommit));
+    }
+
+    private CompletableFuture<Void> load(TxnID id, boolean forCommit) {
+        return coordinators.requireLoaded(
+                id.getMostSigBits(),
+                () -> forCommit
+                        ? search.participants()
+                                .unloaded()
+                                .wouldTimeOut(TxnIds.fromPulsar(id))
+                                .thenAccept(wouldTimeOut -> {
+                                    if (wouldTimeOut) {
+                                        throw new Refusal(
+                                                409,
+                                                "cannot commit transaction " + id
+                                                        + ": it is open in a coordinator that is not loaded, and that"
+                                                        + " aborts it after its timeout; only its client can commit it");
+                                    }
+                                })
+                        : CompletableFuture.completedFuture(null));
     }
 
     @Override
@@ -236,10 +256,26 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
         TxnID id = Requests.transaction(transaction);
         TransactionRequest request = Requests.withFullNames(received);
         Set<Fact> given = Requests.facts(request.facts());
-        return command(() -> coordinators
-                .requireLoaded(id.getMostSigBits())
+        Decision decision = commit ? Decision.COMMIT : Decision.ABORT;
+        return command(() -> load(id, commit)
                 .thenCompose(loaded -> examine(id, request.topics()))
-                .thenCompose(found -> end(found.and(given), request, commit ? Decision.COMMIT : Decision.ABORT)));
+                .thenCompose(found -> given.isEmpty()
+                        ? searchIfNeeded(found, request, decision)
+                        : CompletableFuture.completedFuture(found.and(given)))
+                .thenCompose(found -> end(found, request, decision)));
+    }
+
+    /** A client of an earlier version sends no facts, and cannot ask for a search. */
+    private CompletableFuture<Examination> searchIfNeeded(
+            Examination found, TransactionRequest request, Decision decision) {
+        Predicate<Evidence> allows =
+                evidence -> evidence.ruling().end(decision).refusal().isEmpty();
+        if (allows.test(found.evidence()) || !allows.test(found.evidence().and(Set.of(Fact.SEARCHED_ALL)))) {
+            return CompletableFuture.completedFuture(found);
+        }
+        return searches.progress(found.transaction(), settings.timeout())
+                .thenCompose(searched -> examine(found.transaction(), request.topics())
+                        .thenApply(again -> again.and(Requests.facts(searched.facts()))));
     }
 
     private CompletableFuture<EndPreview> end(Examination found, TransactionRequest request, Decision decision) {

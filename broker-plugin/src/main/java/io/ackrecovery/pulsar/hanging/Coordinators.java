@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.client.admin.PulsarAdminException.NotFoundException;
 import org.apache.pulsar.client.api.transaction.TxnID;
@@ -122,17 +123,21 @@ record Coordinators(PulsarService broker, Calls calls, CoordinatorLoader loader)
         return loader.loadUnlessInDoubt(id);
     }
 
-    /** For an operator's command. Fails with a {@link Refusal}. */
-    CompletableFuture<Void> requireLoaded(long id) {
+    /** For an operator's command. Runs the check only before a load. Fails with a {@link Refusal}. */
+    CompletableFuture<Void> requireLoaded(long id, Supplier<CompletableFuture<Void>> check) {
         return exists(id)
                 .thenCompose(exists ->
                         exists ? stats(id).thenApply(Optional::isEmpty) : CompletableFuture.completedFuture(false))
-                .thenCompose(isNeeded -> isNeeded ? loader.load(id) : CompletableFuture.completedFuture(null))
+                .thenCompose(isNeeded -> isNeeded
+                        ? check.get().thenCompose(passed -> loader.load(id))
+                        : CompletableFuture.completedFuture(null))
                 .exceptionally(failure -> {
-                    throw new Refusal(
-                            503,
-                            "transaction coordinator " + id + " does not load; check its recovery: "
-                                    + Causes.text(failure));
+                    throw Causes.unwrap(failure) instanceof Refusal refusal
+                            ? refusal
+                            : new Refusal(
+                                    503,
+                                    "transaction coordinator " + id + " does not load; check its recovery: "
+                                            + Causes.text(failure));
                 });
     }
 }

@@ -127,6 +127,8 @@ record EvidenceSearch(
 
     /** A subscription whose last entries show nothing can have earlier acknowledgements, which a commit would apply. */
     private static Set<Fact> orAssumed(Participant listed, Set<Fact> found) {
-        return found.isEmpty() && listed.subscription() != null ? Set.of(Fact.ACKS_OPEN) : found;
+        return Set.of(Fact.NOT_RECOVERED).containsAll(found) && listed.subscription() != null
+                ? Set.of(Fact.ACKS_OPEN)
+                : found;
     }
 }

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -81,16 +82,17 @@ final class FullSearch {
             return;
         }
         FoundLog log = all.get(searched);
-        Stages.call(() -> logs.mayHaveTransactions(log))
-                .thenCompose(mayHave -> mayHave
-                        ? unloaded.facts(logs, log, transaction, Long.MAX_VALUE, this::onEntry)
-                        : CompletableFuture.completedFuture(Set.<Fact>of()))
+        // A topic without a sign of transactions is read too, because its snapshot may be lost.
+        CompletableFuture<Set<Fact>> read =
+                Stages.call(() -> unloaded.facts(logs, log, transaction, Long.MAX_VALUE, this::onEntry));
+        read.exceptionallyCompose(failure -> logs.mayHaveTransactions(log)
+                        .thenCompose(mayHave -> mayHave ? read : CompletableFuture.completedFuture(Set.of())))
                 .whenCompleteAsync(
                         (inLog, failure) -> {
                             if (failure == null) {
                                 onRead(log, inLog);
-                            } else if (unreadable.size() < MAX_UNREADABLE) {
-                                unreadable.add(log.asTopic() + ": " + Causes.text(failure));
+                            } else {
+                                onUnreadable(log, Causes.text(failure));
                             }
                             searched++;
                             readNext(logs);
@@ -103,7 +105,17 @@ final class FullSearch {
         return proceed();
     }
 
-    private void onRead(FoundLog log, Set<Fact> inLog) {
+    private void onUnreadable(FoundLog log, String reason) {
+        if (unreadable.size() < MAX_UNREADABLE) {
+            unreadable.add(log.asTopic() + ": " + reason);
+        }
+    }
+
+    private void onRead(FoundLog log, Set<Fact> read) {
+        Set<Fact> inLog = new HashSet<>(read);
+        if (inLog.remove(Fact.NOT_RECOVERED)) {
+            onUnreadable(log, "entries are lost, and were not skipped");
+        }
         if (!inLog.isEmpty() && !done.isDone()) {
             facts.addAll(inLog);
             found.add(new Participant(

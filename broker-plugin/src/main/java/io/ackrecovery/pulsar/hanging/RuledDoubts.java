@@ -90,7 +90,11 @@ record RuledDoubts(
                                 return LossPreviews.super.end(id, transaction, commit);
                             }
                             TxnID parsed = Requests.transaction(transaction);
-                            return searches.progress(parsed, search.calls().timeout())
+                            // The commit of a topic's messages is allowed without a complete search.
+                            Duration wait = commit && LogKind.of(id) != LogKind.COORDINATOR
+                                    ? previewTimeout
+                                    : search.calls().timeout();
+                            return searches.progress(parsed, wait)
                                     .thenCompose(searched -> examine(parsed, searched)
                                             .thenCompose(found -> LogKind.of(id) == LogKind.COORDINATOR
                                                     ? ending(found, searched.found(), decision)
@@ -116,16 +120,21 @@ record RuledDoubts(
     }
 
     /**
-     * Ends only the messages of this topic, so acknowledgements are not at risk. It is allowed while the coordinator is
-     * running the transaction or gives no answer, but then binds no other participant.
+     * Ends only the messages of this topic, so acknowledgements are not at risk. A commit hides nothing, so it is
+     * also allowed while the coordinator is running the transaction or gives no answer. It then binds no other participant.
      */
     private CompletableFuture<Void> endInTopic(String log, Examination found, Decision decision) {
         Set<Fact> facts = new HashSet<>(found.evidence().facts());
-        facts.removeAll(Set.of(Fact.RUNNING, Fact.ACKS_OPEN));
-        facts.add(
-                found.presence() instanceof Presence.Elsewhere other
-                        ? Fact.ofCoordinator(other.status(), true, false)
-                        : Fact.IN_DOUBT);
+        facts.remove(Fact.ACKS_OPEN);
+        facts.add(Fact.MESSAGES_OPEN);
+        if (found.presence() instanceof Presence.Elsewhere other) {
+            // After the timeout, only the other broker knows whether the transaction is in doubt.
+            facts.add(Fact.ofCoordinator(other.status(), other.timesOutAt() < clock.millis(), false));
+        }
+        if (decision == Decision.COMMIT
+                && (facts.remove(Fact.RUNNING) || found.presence() instanceof Presence.NotKnown)) {
+            facts.add(Fact.IN_DOUBT);
+        }
         Ending ending = ending(
                 new Examination(found.transaction(), found.presence(), NamedTopics.NONE, List.of(), Evidence.of(facts)),
                 List.of(),

@@ -22,7 +22,7 @@ import org.apache.pulsar.metadata.api.Stat;
  *
  * @param max beyond this number, the older half of each coordinator is deleted
  */
-public record StoredDecisions(MetadataStore store, int max) {
+record StoredDecisions(MetadataStore store, int max) {
 
     private static final String ROOT = Decision.ROOT;
     private static final Optional<Long> ONLY_IF_ABSENT = Optional.of(-1L);
@@ -34,11 +34,11 @@ public record StoredDecisions(MetadataStore store, int max) {
             .thenComparingInt(stat -> stat.getPath().length())
             .thenComparing(Stat::getPath);
 
-    public static StoredDecisions of(PulsarService broker) {
+    static StoredDecisions of(PulsarService broker) {
         return new StoredDecisions(broker.getLocalMetadataStore(), MAX_DECISIONS);
     }
 
-    public CompletableFuture<Optional<Decision>> get(TxnID transaction) {
+    CompletableFuture<Optional<Decision>> get(TxnID transaction) {
         return store.get(path(transaction))
                 .thenApply(found ->
                         found.map(stored -> Decision.valueOf(new String(stored.getValue(), StandardCharsets.UTF_8))));

@@ -87,14 +87,35 @@ record UnloadedLogs(PulsarService broker, Calls calls) {
                     traces.add(entry);
                     return onEntry.getAsBoolean();
                 })
-                .thenCompose(none -> {
-                    Trace trace = traces.of(transaction);
-                    if (log.kind() == LogKind.PENDING_ACKS) {
-                        return CompletableFuture.completedFuture(trace.inSubscription());
-                    }
-                    return trace.isOpen()
-                            ? isTerminated(log.asTopic()).thenApply(trace::inTopic)
-                            : CompletableFuture.completedFuture(trace.inTopic(false));
+                .thenCompose(isComplete -> facts(log, traces.of(transaction))
+                        .thenApply(facts -> isComplete ? facts : Fact.union(facts, Set.of(Fact.NOT_RECOVERED))));
+    }
+
+    private CompletableFuture<Set<Fact>> facts(FoundLog log, Trace trace) {
+        if (log.kind() == LogKind.PENDING_ACKS) {
+            return CompletableFuture.completedFuture(trace.inSubscription());
+        }
+        return trace.isOpen()
+                ? isTerminated(log.asTopic()).thenApply(trace::inTopic)
+                : CompletableFuture.completedFuture(trace.inTopic(false));
+    }
+
+    /** Whether its coordinator's log has the transaction open and not in doubt. False if that cannot be read. */
+    CompletableFuture<Boolean> wouldTimeOut(TxnId transaction) {
+        String name = LogKind.logOfCoordinator(transaction.mostBits());
+        AtomicBoolean answered = new AtomicBoolean();
+        return calls.make(() -> open().thenCompose(logs -> logs.open(name, Set.of())
+                        .thenCompose(log -> openBefore(
+                                logs,
+                                name,
+                                log,
+                                lastSkip(log.approved()).orElse(LogPosition.EARLIEST),
+                                entry -> !answered.get()))))
+                .handle((open, failure) -> {
+                    answered.set(true);
+                    return failure == null
+                            && open.isComplete()
+                            && !open.isEarlier().getOrDefault(transaction, true);
                 });
     }
 
@@ -108,7 +129,8 @@ record UnloadedLogs(PulsarService broker, Calls calls) {
                             return skipped.isEmpty()
                                     ? log.close().thenApply(closed -> false)
                                     : openBefore(logs, name, log, skipped.get(), entry -> !answered.get())
-                                            .thenApply(open -> !open.isEmpty());
+                                            .thenApply(open -> open.isComplete()
+                                                    && !open.earlier().isEmpty());
                         })))
                 .exceptionallyCompose(failure -> Causes.unwrap(failure) instanceof LogLoss
                         ? CompletableFuture.completedFuture(false)
@@ -126,7 +148,7 @@ record UnloadedLogs(PulsarService broker, Calls calls) {
     /** The transactions of a coordinator that are open where a gap begins. Fails after the timeout. */
     CompletableFuture<List<TxnId>> openAt(String coordinator, LogGap gap, Duration timeout) {
         AtomicBoolean answered = new AtomicBoolean();
-        CompletableFuture<List<TxnId>> read = open().thenCompose(logs -> logs.open(
+        CompletableFuture<Open> read = open().thenCompose(logs -> logs.open(
                         coordinator, Set.of(gap.first().ledgerId()))
                 .thenCompose(log -> openBefore(
                         logs,
@@ -134,12 +156,27 @@ record UnloadedLogs(PulsarService broker, Calls calls) {
                         log,
                         gap.first(),
                         entry -> !answered.get() && gap.first().isAfter(entry.position()))));
-        return Stages.withTimeout(timeout, read, TimeoutException::new)
+        return Stages.withTimeout(timeout, read.thenApply(Open::earlier), TimeoutException::new)
                 .whenComplete((open, failure) -> answered.set(true));
     }
 
-    /** The open transactions that have not begun after this position. */
-    private static CompletableFuture<List<TxnId>> openBefore(
+    /**
+     * The open transactions of a coordinator.
+     *
+     * @param isEarlier false for those that have begun after a given position
+     * @param isComplete false if the log has a loss that is not skipped
+     */
+    private record Open(Map<TxnId, Boolean> isEarlier, boolean isComplete) {
+
+        List<TxnId> earlier() {
+            return isEarlier.entrySet().stream()
+                    .filter(Map.Entry::getValue)
+                    .map(Map.Entry::getKey)
+                    .toList();
+        }
+    }
+
+    private static CompletableFuture<Open> openBefore(
             StoredLogs logs, String name, PendingAckLog log, LogPosition position, Predicate<LogEntry> isWanted) {
         CoordinatorRecordReader reader = new CoordinatorRecordReader();
         Map<TxnId, Boolean> isEarlier = new TreeMap<>();
@@ -160,10 +197,7 @@ record UnloadedLogs(PulsarService broker, Calls calls) {
                     }
                     return true;
                 }))
-                .thenApply(none -> isEarlier.entrySet().stream()
-                        .filter(Map.Entry::getValue)
-                        .map(Map.Entry::getKey)
-                        .toList());
+                .thenApply(isComplete -> new Open(isEarlier, isComplete));
     }
 
     private static List<CoordinatorRecord> records(CoordinatorRecordReader reader, LogEntry entry) {

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.client.api.transaction.TxnID;
@@ -27,6 +28,7 @@ import org.apache.pulsar.common.api.proto.TxnAction;
 import org.apache.pulsar.transaction.coordinator.TransactionCoordinatorID;
 import org.apache.pulsar.transaction.coordinator.impl.MLTransactionMetadataStore;
 import org.apache.pulsar.transaction.coordinator.proto.TxnStatus;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -110,12 +112,19 @@ class EndingIT {
 
     @Test
     void aStoredCommitHoldsInATopicThatLoadsLater() throws Exception {
-        TxnID transaction = erased("later");
+        brokers.endLedgerOfCoordinator();
+        Transaction first = cases.send(FAR + "later", HOUR);
+        cases.acknowledge(NEAR + "later", first);
+        Transaction second = client.begin();
+        client.produce(FAR + "later", second, 2, 1);
+        brokers.loseAndSkip(brokers.endLedgerOfCoordinator());
         near.unload(FAR + "later");
 
-        assertThat(nearApi.send(transaction, "commit")).startsWith("409").contains("--search", "--accept-loss");
-        shell.paste(command(nearApi, transaction, 0).replace("--search", "--accept-loss"));
-        passWithLowWaterMark(FAR + "later", transaction);
+        assertThat(nearApi.send(first.getTxnID(), "commit", Map.of("facts", List.of("erased"))))
+                .startsWith("409")
+                .contains("--search", "--accept-loss");
+        shell.paste(command(nearApi, first.getTxnID(), 0).replace("--search", "--accept-loss"));
+        passWithLowWaterMark(FAR + "later", second.getTxnID());
 
         assertThat(brokers.delivered(FAR + "later")).containsExactly(0, 1);
         assertThat(brokers.delivered(NEAR + "later")).containsExactly(1);
@@ -148,10 +157,27 @@ class EndingIT {
                 .contains("incomplete");
         assertThat(farApi.send(transaction.getTxnID(), "abort"))
                 .startsWith("409")
-                .contains("--search");
+                .contains("recorded its commit");
         assertThat(farApi.send(transaction.getTxnID(), "commit")).startsWith("200");
 
         assertThat(brokers.delivered(topic)).contains(0, 50);
+    }
+
+    @Test
+    void aLostLedgerLeavesTheSearchIncomplete() throws Exception {
+        String topic = NEAR + "lost";
+        TransactionClient.abort(cases.send(topic, HOUR));
+        long lost = near.ledgersOf(topic).get(0);
+        near.unload(topic);
+        client.produce(topic, 1);
+        near.broker().getBookKeeperClient().deleteLedger(lost);
+
+        String result = Awaitility.await()
+                .atMost(Pause.TIMEOUT)
+                .until(() -> nearApi.send("(0,0)", "search"), answer -> !answer.contains("\"done\":false"));
+        near.broker().getAdminClient().topics().delete(topic, true);
+
+        assertThat(result).contains(topic + ": entries are lost").doesNotContain("searched_all");
     }
 
     @Test
@@ -210,7 +236,12 @@ class EndingIT {
 
         assertThat(nearApi.awaitHanging(id).toString()).contains("is terminated");
         assertThat(nearApi.send(id, "commit")).startsWith("409").contains("--give-up");
-        shell.paste(agreedCommand(id));
+        assertThat(shell.paste(agreedCommand(id)))
+                .contains("LOST", "without its terminated topics")
+                .doesNotContain("come again");
+        assertThat(brokers.delivered(NEAR + "terminated"))
+                .as("Pulsar has acknowledged the input")
+                .containsExactly(1);
 
         assertThat(brokers.coordinators().unfinished(0)).doesNotContain(id.getLeastSigBits());
         assertThat(farApi.look().toString()).doesNotContain(id.toString());

@@ -109,9 +109,7 @@ class HangingIT {
                 .isOne();
         assertThat(delivered(NEAR + "erased-commit")).containsExactly(1);
 
-        assertThat(nearApi.send(aborted.getTxnID(), "abort")).startsWith("409").contains("--search");
-        assertThat(nearApi.send(aborted.getTxnID(), "abort", Map.of("facts", List.of("loss_accepted"))))
-                .startsWith("200");
+        assertThat(nearApi.send(aborted.getTxnID(), "abort")).startsWith("200");
         assertThat(farApi.send(aborted.getTxnID(), "commit"))
                 .startsWith("409")
                 .contains("an operator has decided to abort");
@@ -196,7 +194,7 @@ class HangingIT {
         near.tap().gate(ledger -> answered, ledger -> ledgers.contains(ledger) ? slow : answered);
         coordinators.unload(0);
 
-        String load = farApi.send(transaction.getTxnID(), "load-coordinator");
+        String load = farApi.send(transaction.getTxnID(), "load-coordinator", Map.of("decision", "abort"));
         slow.complete(null);
         coordinators.loadEventually(0);
         TransactionClient.commit(transaction);

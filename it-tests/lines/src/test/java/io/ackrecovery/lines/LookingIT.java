@@ -43,12 +43,16 @@ class LookingIT {
         try (BrokerCluster cluster = new BrokerCluster();
                 RunningBroker broker = cluster.run(BrokerCluster.OURS, LookingIT::replayOnly)) {
             TxnID transaction = new HangingCases(broker).sendAfterCommit(TOPIC);
+            TxnID open = new HangingCases(broker).send(TOPIC + "-open", HOUR).getTxnID();
             Coordinators.of(broker.broker()).unload(0);
 
             String preview = shell(broker)
                     .paste("pulsar-admin ack-recovery end-transaction --transaction '" + transaction + "'");
 
             assertThat(Coordinators.of(broker.broker()).managedLedger(0)).isNull();
+            assertThat(new HangingResource(broker).send(open, "commit"))
+                    .startsWith("409")
+                    .contains("only its client");
             assertThat(preview).contains("Nothing was ended", "not loaded");
             assertThat(new HangingResource(broker).look().get("notKnown").toString())
                     .contains("not loaded");

@@ -82,6 +82,9 @@ public final class Ruling {
 
     private static final String SEARCH =
             "; add --search to read all logs first, or --accept-loss to go on without that";
+    private static final String LOST = " Messages that wait in a terminated topic are LOST, and Pulsar may already have"
+            + " acknowledged their inputs: send them again.";
+    private static final Basis ABORT_MARKER = Basis.of(ABORT, "a topic or subscription has recorded its abort");
     private static final String HIDDEN = "a topic has recorded its abort";
 
     private final Set<Fact> facts;
@@ -136,7 +139,7 @@ public final class Ruling {
             return Basis.of(ABORT, "it has timed out in its coordinator");
         }
         if (has(MESSAGES_ABORTED, ACKS_ABORTED)) {
-            return Basis.of(ABORT, "a topic or subscription has recorded its abort");
+            return ABORT_MARKER;
         }
         return Basis.undecided(
                 has(SEARCHED_ALL) ? "no remaining log records a decision" : "the search for a decision is incomplete");
@@ -210,18 +213,22 @@ public final class Ruling {
                 refusal(COMMIT, release.isPresent() ? Optional.empty() : riskOfAcknowledging()),
                 release.isPresent() ? ABORT : COMMIT,
                 "A commit delivers its messages, also late ones"
-                        + (has(TERMINATED) ? ", except in terminated topics" : "")
-                        + release.filter(reason -> has(ACKS_OPEN, ACKS_LATE) || !isGone())
+                        + release.filter(reason -> has(ACKS_OPEN, ACKS_LATE))
                                 .map(reason ->
                                         ". Its open acknowledgements are released and their messages come again, because "
                                                 + reason + ".")
-                                .orElse(release.isPresent() ? "." : ", and then applies its acknowledgements."),
+                                .orElse(release.isPresent() ? "." : ", and then applies its acknowledgements.")
+                        + (has(TERMINATED) ? LOST : ""),
                 true);
     }
 
     private Optional<String> refusal(Decision wanted, Optional<String> risk) {
         if (coordinator.isEmpty() || is(RUNNING)) {
             return Optional.of(reason());
+        }
+        if (basis.equals(ABORT_MARKER) && has(LOSS_ACCEPTED)) {
+            // The application may know of a commit whose markers are trimmed.
+            return Optional.empty();
         }
         return decision()
                 .filter(recorded -> recorded != wanted)
@@ -269,8 +276,8 @@ public final class Ruling {
             return Optional.of("they may have been written after its end");
         }
         return when(
-                has(SEARCHED_ALL) && !has(MESSAGES_OPEN, COMMIT_MARKER),
-                "its results may have been aborted and deleted");
+                has(SEARCHED_ALL) && !has(MESSAGES_OPEN),
+                "no result waits for them, so they may be late or their results aborted");
     }
 
     private boolean canEndSomewhere() {

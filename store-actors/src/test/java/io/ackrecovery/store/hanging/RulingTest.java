@@ -115,6 +115,7 @@ class RulingTest {
             boolean hasNoSafeEnd = coordinator == RUNNING || (coordinator == ABORTING && facts.contains(COMMIT_MARKER));
             return !printed.contains("--accept-loss")
                     && (hasNoSafeEnd
+                            || facts.contains(LOSS_ACCEPTED)
                             || Stream.of(Decision.values())
                                     .allMatch(end -> allows(ruling, end) == printed.contains("--" + end)));
         });
@@ -122,7 +123,7 @@ class RulingTest {
 
     /** Only a running coordinator shows these differences, so an audit takes each for forgotten. */
     @Test
-    void anAuditPrintsTheCommandsOfABroker() {
+    void theCommandsDoNotDependOnWhatOnlyABrokerSees() {
         assertAlways(
                 Set.of(),
                 (facts, ruling) -> Stream.of(FORGOTTEN, ERASED, NEVER_ASSIGNED)
@@ -138,6 +139,8 @@ class RulingTest {
         "in_doubt acks_open searched_all, COMMIT",
         "erased acks_open messages_open searched_all, COMMIT",
         "erased acks_open searched_all, ABORT",
+        "erased acks_open commit_marker searched_all, ABORT",
+        "forgotten messages_open messages_aborted loss_accepted, ABORT",
         "erased acks_open searched_all loss_accepted, COMMIT",
         "forgotten acks_open commit_marker searched_all, ABORT",
         "forgotten acks_open commit_marker loss_accepted, COMMIT",

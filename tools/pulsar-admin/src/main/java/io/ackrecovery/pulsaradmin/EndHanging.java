@@ -66,7 +66,7 @@ record EndHanging(
             previews = previewsOfAllParticipants(names);
         }
         if (confirmed && previews.isCoordinatorUnloaded()) {
-            send(api().brokers().get(0), "load-coordinator", List.of(), Map.of());
+            post(api().brokers().get(0), "load-coordinator", Map.of("decision", decision.orElseThrow()));
             previews = previewsOfAllParticipants(names);
         }
         facts.addAll(previews.texts("facts"));
@@ -219,10 +219,15 @@ record EndHanging(
     private void end(EndPreviews previews, Set<String> facts, String decision) throws Exception {
         List<Name> notRecovered = previews.names("notRecovered");
         if (decision.equals(COMMIT)) {
-            endOnEachBroker(previews, facts, decision, true);
-            requireRecovered(notRecovered.stream()
+            List<Name> waiting = notRecovered.stream()
                     .filter(name -> name.subscription() == null)
-                    .toList());
+                    .toList();
+            if (previews.all().stream().anyMatch(Preview::hasCoordinator)) {
+                // A coordinator ends the subscriptions in the same request.
+                requireRecovered(waiting);
+            }
+            endOnEachBroker(previews, facts, decision, true);
+            requireRecovered(waiting);
         }
         EndPreviews answers = endOnEachBroker(previews, facts, decision, false);
         requireRecovered(notRecovered);
@@ -237,6 +242,7 @@ record EndHanging(
                     + ruling.path("reason").asText() + (aborted.isEmpty() ? "" : ". It was aborted in " + aborted));
         }
         out.note("Transaction " + transaction + (decision.equals(COMMIT) ? " is committed" : " is aborted")
+                + (facts.contains("terminated") ? " without its terminated topics" : "")
                 + (ruling.hasNonNull("unexamined")
                         ? " where it was found. " + ruling.get("unexamined").asText()
                         : "."));
@@ -281,10 +287,14 @@ record EndHanging(
     private Preview send(String broker, String command, List<String> some, Map<String, Object> more) throws Exception {
         Map<String, Object> fields = new TreeMap<>(more);
         fields.put("topics", some);
+        return new Preview(broker, some, post(broker, command, fields));
+    }
+
+    private JsonNode post(String broker, String command, Map<String, Object> fields) throws Exception {
         String body = Output.ascii(new ObjectMapper().writeValueAsString(fields));
         for (int attempt = 1; ; attempt++) {
             try {
-                return new Preview(broker, some, api().post(path(transaction, command, broker), body));
+                return api().post(path(transaction, command, broker), body);
             } catch (PulsarAdminException failed) {
                 if (failed.getStatusCode() != 503 || attempt == ATTEMPTS) {
                     throw failed;

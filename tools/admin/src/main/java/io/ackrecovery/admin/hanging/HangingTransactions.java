@@ -59,8 +59,12 @@ public interface HangingTransactions {
         throw unsupported();
     }
 
-    /** Pulsar then aborts all transactions of that coordinator that have timed out. */
-    default CompletionStage<Void> loadCoordinator(String transaction) {
+    /**
+     * Pulsar then aborts all transactions of that coordinator that have timed out.
+     *
+     * @param forCommit whether to refuse if the load could abort this transaction
+     */
+    default CompletionStage<Void> loadCoordinator(String transaction, boolean forCommit) {
         throw unsupported();
     }
 

@@ -58,7 +58,14 @@ public record HangingRequests(Optional<HangingTransactions> transactions) {
     }
 
     public CompletionStage<Answer> loadCoordinator(Request request, String transaction) {
-        return onBroker(request, here -> here.loadCoordinator(transaction).thenApply(loaded -> Answer.state("loaded")));
+        String decision = Json.onlyField(request.body(), "decision");
+        if (!List.of("commit", "abort").contains(decision)) {
+            throw new Refusal(400, "decision must be commit or abort");
+        }
+        return onBroker(
+                request,
+                here -> here.loadCoordinator(transaction, decision.equals("commit"))
+                        .thenApply(loaded -> Answer.state("loaded")));
     }
 
     public CompletionStage<Answer> brokers(Request request) {
