@@ -94,8 +94,8 @@ final class StoredTransactionLogs implements TransactionLogs {
                     traces.add(entry);
                     return true;
                 })
-                .exceptionally(unreadable -> null)
-                .thenCompose(none -> log.subscription().isEmpty()
+                .exceptionally(unreadable -> false)
+                .thenCompose(isComplete -> log.subscription().isEmpty()
                         ? readTopic(log, new TopicReading(log.name(), wanted, traces))
                         : cluster.acknowledged(log.subscription().get())
                                 .thenCompose(cursor ->
