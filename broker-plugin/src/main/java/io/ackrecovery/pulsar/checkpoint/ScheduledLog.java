@@ -39,7 +39,6 @@ final class ScheduledLog {
     private long notBefore;
     private long lastSeek;
     private boolean hasWarned;
-    private boolean hasUnreportedRepair;
     private boolean isClosing;
 
     ScheduledLog(CheckpointedLog log, CheckpointSetup setup, Consumer<CheckpointResult> observer) {
@@ -56,19 +55,14 @@ final class ScheduledLog {
 
     /** Call this periodically. */
     Need check() {
-        Optional<Seek> seek = seek();
-        boolean needsCursorWrite = settings.afterSeek() && log.seeks().needsCursorWrite();
-        if (needsCursorWrite) {
-            log.subscription().persist();
-        }
-        return need(seek, entries(), needsCursorWrite);
+        return need(seek(), settings.forSize() ? entries() : 0);
     }
 
     private Optional<Seek> seek() {
         return settings.afterSeek() ? log.seeks().check() : Optional.empty();
     }
 
-    private synchronized Need need(Optional<Seek> seek, long entries, boolean needsCursorWrite) {
+    private synchronized Need need(Optional<Seek> seek, long entries) {
         if (isClosing || !running.isDone()) {
             return Need.NONE;
         }
@@ -76,13 +70,7 @@ final class ScheduledLog {
             lastSeek = seek.get().number();
             failures = 0;
         }
-        if (hasUnreportedRepair && seek.isEmpty() && !needsCursorWrite) {
-            hasUnreportedRepair = false;
-            LOG.info(
-                    "Deleted the acknowledgements from before a seek: log={}",
-                    log.storage().name());
-        }
-        boolean isLong = growth.isDue(entries) && settings.forSize();
+        boolean isLong = settings.forSize() && growth.isDue(entries);
         if (failures > 0 && setup.ticker().nanos() - notBefore < 0) {
             return Need.NONE;
         }
@@ -178,7 +166,11 @@ final class ScheduledLog {
             hasWarned = false;
             if (result instanceof Shortened shortened) {
                 growth.shortened(shortened.entriesAfter());
-                hasUnreportedRepair |= wasSeek;
+                if (wasSeek) {
+                    LOG.info(
+                            "Deleted the acknowledgements from before a seek: log={}",
+                            log.storage().name());
+                }
             }
         }
     }

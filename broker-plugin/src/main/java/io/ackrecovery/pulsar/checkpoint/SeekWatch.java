@@ -5,7 +5,6 @@ import io.ackrecovery.pulsar.checkpoint.SubscriptionCursor.Acknowledged;
 import io.ackrecovery.store.record.AckedPosition;
 import io.ackrecovery.store.record.TopicPosition;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -27,8 +26,6 @@ final class SeekWatch {
     private int progress = SubscriptionCursor.NOTHING;
     private long seeks;
     private @Nullable Seek unrepaired;
-    /** The writes of the cursor at the last seek; empty once there was another. */
-    private OptionalLong writesAtSeek = OptionalLong.empty();
 
     SeekWatch(SubscriptionCursor subscription, Supplier<LogPosition> logEnd) {
         this.subscription = subscription;
@@ -94,7 +91,6 @@ final class SeekWatch {
             return; // It has refused a commit, which only the log has now.
         }
         unrepaired = new Seek(++seeks, logEnd.get(), left, new CommitsAfterSeek());
-        writesAtSeek = OptionalLong.of(subscription.writes());
         watched = subscription.highestAcknowledged();
         progress = SubscriptionCursor.WHOLE_ENTRY;
     }
@@ -115,13 +111,5 @@ final class SeekWatch {
         if (seek.number() == seeks) {
             unrepaired = null;
         }
-    }
-
-    /** A seek stores the new position with the old acknowledgements. Only the next write corrects that. */
-    synchronized boolean needsCursorWrite() {
-        if (writesAtSeek.isPresent() && writesAtSeek.getAsLong() != subscription.writes()) {
-            writesAtSeek = OptionalLong.empty();
-        }
-        return writesAtSeek.isPresent();
     }
 }

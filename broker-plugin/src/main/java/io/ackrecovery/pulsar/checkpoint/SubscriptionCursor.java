@@ -1,7 +1,6 @@
 package io.ackrecovery.pulsar.checkpoint;
 
 import com.google.common.collect.Range;
-import io.ackrecovery.pulsar.compat.StockInternals;
 import io.ackrecovery.store.record.AckedPosition;
 import io.ackrecovery.store.record.PendingAckRecord;
 import io.ackrecovery.store.record.PendingAckRecord.CumulativeAck;
@@ -10,18 +9,14 @@ import io.ackrecovery.store.record.TopicPosition;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import org.apache.bookkeeper.mledger.AsyncCallbacks.MarkDeleteCallback;
 import org.apache.bookkeeper.mledger.ManagedCursor;
-import org.apache.bookkeeper.mledger.ManagedLedgerException;
 import org.apache.bookkeeper.mledger.Position;
-import org.apache.bookkeeper.mledger.PositionFactory;
-import org.apache.bookkeeper.mledger.impl.ManagedLedgerImpl;
 import org.apache.commons.lang3.ObjectUtils;
-import org.jspecify.annotations.Nullable;
 
-/** The cursor of a subscription, in the terms of its pending-ack log. Thread-safe. */
+/**
+ * The cursor of a subscription, in the terms of its pending-ack log. This only reads: even a mark-delete at the current
+ * position moves the read position out of a compacted ledger, and races with a seek. Thread-safe.
+ */
 record SubscriptionCursor(ManagedCursor cursor) {
     /** See {@link #progress}. */
     static final int NOTHING = -1;
@@ -126,56 +121,5 @@ record SubscriptionCursor(ManagedCursor cursor) {
             left.or(AckSets.of(known));
             return AckSets.overlap(committed, known) ? Optional.of(AckSets.with(committed, left)) : Optional.empty();
         });
-    }
-
-    /** The number of writes to the cursor ledger. */
-    long writes() {
-        return cursor.getStats().getPersistLedgerSucceed();
-    }
-
-    /**
-     * Asks for a write. It is rate-limited, and Pulsar reports a skipped one as successful: see {@link #writes}.
-     *
-     * <p>A seek between reading the position and writing it would be undone. None can begin meanwhile, because seeks
-     * begin on the topic's thread.
-     */
-    void persist() {
-        topicThread()
-                .ifPresent(thread -> thread.execute(() -> {
-                    if (!isSeeking()) {
-                        markDelete(cursor.getMarkDeletedPosition());
-                    }
-                }));
-    }
-
-    /** Empty for other storage. */
-    private Optional<Executor> topicThread() {
-        return cursor.getManagedLedger() instanceof ManagedLedgerImpl topic
-                ? Optional.of(StockInternals.thread(topic))
-                : Optional.empty();
-    }
-
-    /** The cursor refuses to move back at once, but first checks whether a seek is running or it is closed. */
-    private boolean isSeeking() {
-        return !markDelete(PositionFactory.create(Long.MIN_VALUE, 0))
-                .handle((none, refusal) -> refusal != null && refusal.getCause() instanceof IllegalArgumentException)
-                .getNow(false);
-    }
-
-    private CompletableFuture<Void> markDelete(Position position) {
-        CompletableFuture<Void> result = new CompletableFuture<>();
-        MarkDeleteCallback callback = new MarkDeleteCallback() {
-            @Override
-            public void markDeleteComplete(@Nullable Object context) {
-                result.complete(null);
-            }
-
-            @Override
-            public void markDeleteFailed(ManagedLedgerException failure, @Nullable Object context) {
-                result.completeExceptionally(failure);
-            }
-        };
-        cursor.asyncMarkDelete(position, cursor.getProperties(), callback, null);
-        return result;
     }
 }

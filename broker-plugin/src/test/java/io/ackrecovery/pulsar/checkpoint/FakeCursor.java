@@ -7,7 +7,6 @@ import java.util.BitSet;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.bookkeeper.mledger.ManagedCursor;
-import org.apache.bookkeeper.mledger.ManagedCursorMXBean;
 import org.apache.bookkeeper.mledger.ManagedLedger;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.bookkeeper.mledger.PositionFactory;
@@ -75,7 +74,6 @@ final class FakeCursor {
             case "isMessageDeleted" -> isDeleted(entry(arguments));
             case "getBatchPositionAckSet" -> ackSets.get(entry(arguments));
             case "getManagedLedger" -> topic;
-            case "getStats" -> proxy(ManagedCursorMXBean.class, (stats, getter, none) -> 0L);
             case "isClosed" -> isClosed;
             default -> null;
         });

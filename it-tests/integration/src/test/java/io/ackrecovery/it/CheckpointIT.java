@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -162,12 +163,31 @@ class CheckpointIT {
         consumers.get(sought).seek(MessageId.earliest);
         IntStream.range(0, MESSAGES).forEach(sought.deliverable::add);
         sought.deliverable.removeAll(sought.held.values());
+        storeCursor(admin, consumers.get(sought));
         Awaitility.await()
                 .atMost(Pause.TIMEOUT)
                 .until(() -> broker.out().stream()
                                 .filter(line -> line.contains("Deleted the acknowledgements from before a seek"))
                                 .count()
                         >= PARTITIONS + 1);
+    }
+
+    /** A seek stores the cursor with the acknowledgements that it clears. A later one corrects that. */
+    private void storeCursor(PulsarAdmin admin, Consumer<Integer> consumer) throws Exception {
+        Callable<String> lastWrite = () -> {
+            CursorStats cursor =
+                    admin.topics().getInternalStats(sought.name).cursors.get(TransactionClient.SUBSCRIPTION);
+            return cursor.cursorLedger + ":" + cursor.cursorLedgerLastEntry;
+        };
+        String afterSeek = lastWrite.call();
+        // Writes are rate-limited.
+        Awaitility.await().atMost(Pause.TIMEOUT).until(() -> {
+            Message<Integer> next = consumer.receive(15, TimeUnit.SECONDS);
+            consumer.acknowledge(next);
+            sought.deliverable.remove(next.getValue());
+            sought.acknowledged.add(next.getValue());
+            return !lastWrite.call().equals(afterSeek);
+        });
     }
 
     /** Also moves some subscriptions whose repair has to wait, because they have an open cumulative acknowledgement. */
