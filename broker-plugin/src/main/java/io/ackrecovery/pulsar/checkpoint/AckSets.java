@@ -4,9 +4,14 @@ import io.ackrecovery.store.record.AckedPosition;
 import io.ackrecovery.store.record.PendingAckRecord;
 import io.ackrecovery.store.record.PendingAckRecord.CumulativeAck;
 import io.ackrecovery.store.record.PendingAckRecord.IndividualAck;
+import io.ackrecovery.store.record.TopicPosition;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Operations on acknowledgements of the same entry. In an ack set, a bit is clear if its message is acknowledged. */
@@ -56,6 +61,20 @@ final class AckSets {
         BitSet missing = of(all);
         missing.andNot(of(part));
         return missing.isEmpty();
+    }
+
+    /** Matches the individual acknowledgements of which every message is among these, which have distinct entries. */
+    static Predicate<PendingAckRecord> coveredBy(List<AckedPosition> positions) {
+        Map<TopicPosition, AckedPosition> all = byEntry(positions);
+        return record -> record instanceof IndividualAck ack
+                && ack.positions().stream().allMatch(part -> {
+                    AckedPosition known = all.get(part.position());
+                    return known != null && covers(known, part);
+                });
+    }
+
+    static Map<TopicPosition, AckedPosition> byEntry(List<AckedPosition> positions) {
+        return positions.stream().collect(Collectors.toMap(AckedPosition::position, Function.identity()));
     }
 
     /** The abort of such a part releases the other parts of its batch instead of its own. */

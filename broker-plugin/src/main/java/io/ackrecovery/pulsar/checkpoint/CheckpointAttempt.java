@@ -115,8 +115,8 @@ final class CheckpointAttempt {
     }
 
     private SeekFilter filter() {
-        return seek.map(last ->
-                        new SeekFilter(last.logEnd(), ack -> subscription.remaining(ack, last.left()), last.commits()))
+        return seek.map(last -> new SeekFilter(
+                        last.logEnd(), ack -> subscription.remaining(ack, last.left()), last.commits()::heldBy))
                 .orElse(SeekFilter.NONE);
     }
 
@@ -202,6 +202,11 @@ final class CheckpointAttempt {
     private void write(LogSummary summary) {
         LogPosition last = log.last();
         outdatedReason(last).map(Postponed::new).ifPresent(result::complete);
+        if (seek.isPresent() && seek.get().commits().isReleased()) {
+            result.complete(new Declined("the commits since the seek exceed ackRecoveryCheckpointMaxBytes"));
+        } else if (summary.wasAheadOf(held)) {
+            result.complete(new Postponed("a commit was read before the subscription had applied it"));
+        }
         if (result.isDone()) {
             return;
         }

@@ -51,7 +51,7 @@ public final class CheckpointSchedule {
             Ticker ticker,
             RecoveryHistory history,
             List<Meter> meters) {
-        this.setup = new CheckpointSetup(settings, timer, worker, ticker, new AtomicLong());
+        this.setup = new CheckpointSetup(settings, timer, worker, ticker, new AtomicLong(), new AtomicLong());
         this.history = history;
         this.counters = meters.stream()
                 .map(meter -> meter.counterBuilder("ack_recovery.checkpoints")
@@ -79,7 +79,7 @@ public final class CheckpointSchedule {
 
     /** Adds a log whose replay has ended. */
     public void add(CheckpointedLog log) {
-        if (setup.settings().enabled()) {
+        if (setup.settings().isAnyOn()) {
             logs.put(
                     log,
                     new ScheduledLog(log, setup, result -> onEnded(log.storage().name(), result)));

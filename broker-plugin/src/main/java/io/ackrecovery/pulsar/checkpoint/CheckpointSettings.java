@@ -51,6 +51,10 @@ public record CheckpointSettings(
                 Map.of(section + "for-size", asksForAll || hasThreshold, section + "open-acks", asksForAll)));
     }
 
+    boolean isAnyOn() {
+        return enabled && (forSize || afterSeek || openAcks);
+    }
+
     public CheckpointSettings disabled() {
         return new CheckpointSettings(
                 false, forSize, afterSeek, openAcks, minEntries, maxBytes, interval, maxHold, maxRate, timeout);

@@ -12,10 +12,12 @@ import java.util.function.BiConsumer;
  * @param timer runs a task after a delay
  * @param worker decodes and summarises entries
  * @param bufferedBytes the memory that all running attempts take
+ * @param commitBytes the memory that all {@link CommitsAfterSeek} take
  */
 record CheckpointSetup(
         CheckpointSettings settings,
         BiConsumer<Duration, Runnable> timer,
         Executor worker,
         Ticker ticker,
-        AtomicLong bufferedBytes) {}
+        AtomicLong bufferedBytes,
+        AtomicLong commitBytes) {}

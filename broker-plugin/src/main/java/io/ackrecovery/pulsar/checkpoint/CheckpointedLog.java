@@ -42,7 +42,10 @@ public final class CheckpointedLog {
         subscription = new SubscriptionCursor(cursor);
         gate = new AppendGate(owner);
         pause = new AppendPause(owner, gate, setup);
-        seeks = new SeekWatch(subscription, storage::last);
+        seeks = new SeekWatch(
+                subscription,
+                storage::last,
+                () -> new CommitsAfterSeek(setup.commitBytes(), setup.settings().maxBytes()));
         overtaken = new OvertakenAcks(held, subscription);
     }
 
@@ -63,28 +66,37 @@ public final class CheckpointedLog {
 
     /** Appends an acknowledgement. */
     public CompletableFuture<Void> append(Supplier<CompletionStage<Void>> append) {
-        if (!setup.settings().enabled()) {
+        if (!setup.settings().isAnyOn()) {
             return Stages.call(append);
         }
         return gate.append(append, () -> {});
     }
 
     public CompletableFuture<Void> abort(TxnId transaction, Supplier<CompletionStage<Void>> append) {
-        if (!setup.settings().enabled()) {
+        if (!setup.settings().isAnyOn()) {
             return Stages.call(append);
         }
-        return gate.append(append, () -> overtaken.ended(transaction));
+        return gate.append(append, () -> onEnded(transaction));
     }
 
     public CompletableFuture<Void> commit(TxnId transaction, Supplier<CompletionStage<Void>> append) {
-        if (!setup.settings().enabled()) {
+        if (!setup.settings().isAnyOn()) {
             return Stages.call(append);
+        }
+        if (!setup.settings().afterSeek()) {
+            return gate.append(append, () -> onEnded(transaction));
         }
         Optional<AckedPosition> highest = held.highestOf(transaction);
         return gate.append(() -> appendCommit(transaction, append), () -> {
-            overtaken.ended(transaction);
+            onEnded(transaction);
             highest.ifPresent(this::onCommitted);
         });
+    }
+
+    private void onEnded(TxnId transaction) {
+        if (setup.settings().openAcks()) {
+            overtaken.ended(transaction);
+        }
     }
 
     private CompletionStage<Void> appendCommit(TxnId transaction, Supplier<CompletionStage<Void>> append) {
@@ -93,11 +105,9 @@ public final class CheckpointedLog {
         } else {
             seeks.check();
         }
-        // A seek can also be noticed while the commit is being written.
+        // A seek can also come while the commit is being written.
         return append.get()
-                .thenRun(() -> seeks.unrepaired()
-                        .filter(seek -> setup.settings().afterSeek())
-                        .ifPresent(seek -> seek.commits().add(transaction, held.of(transaction))));
+                .thenRun(() -> seeks.check().ifPresent(seek -> seek.commits().add(transaction, held.of(transaction))));
     }
 
     /** If the append was faster than the owner, the cursor receives the commit later in the owner's current task. */

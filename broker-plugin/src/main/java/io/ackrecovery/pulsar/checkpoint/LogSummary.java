@@ -15,12 +15,14 @@ import io.ackrecovery.store.record.PendingAckRecordFormat;
 import io.ackrecovery.store.record.TopicPosition;
 import io.ackrecovery.store.record.TxnId;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Turns the entries of a log into those of its checkpoint. A replay of the checkpoint has the effect of a replay of the
@@ -41,12 +43,13 @@ final class LogSummary {
      *
      * @param logEnd commits after this entry came after the seek
      * @param remaining returns what the seek has left of an earlier acknowledgement
+     * @param heldBy see {@link CommitsAfterSeek#heldBy}
      */
     record SeekFilter(
             LogPosition logEnd,
             Function<PendingAckRecord, Optional<PendingAckRecord>> remaining,
-            CommitsAfterSeek commits) {
-        static final SeekFilter NONE = new SeekFilter(LogPosition.EARLIEST, Optional::of, new CommitsAfterSeek());
+            Function<TxnId, Optional<List<AckedPosition>>> heldBy) {
+        static final SeekFilter NONE = new SeekFilter(LogPosition.EARLIEST, Optional::of, id -> Optional.empty());
     }
 
     private final TopicPosition durable;
@@ -56,6 +59,8 @@ final class LogSummary {
     private final ConflictGroups groups = new ConflictGroups();
     private final Set<TxnId> openCumulative = new LinkedHashSet<>();
     private final ReplayHazards hazards = new ReplayHazards();
+    /** Commits after the seek for which it was not known what the handle held. */
+    private final Set<TxnId> unknownCommits = new HashSet<>();
 
     private long records;
     private long grownBytes;
@@ -87,13 +92,7 @@ final class LogSummary {
     private void add(LogPosition at, Numbered next) {
         TxnId id = next.record().txnId();
         if (next.record() instanceof Commit commit) {
-            boolean isBeforeSeek = !at.isAfter(seek.logEnd());
-            end(id, transaction -> {
-                if (!isBeforeSeek && commit.ackType() == AckType.INDIVIDUAL) {
-                    seek.commits().heldBy(id).ifPresent(held -> hasUndone |= transaction.keepHeld(held));
-                }
-                transaction.commit(next, commit.ackType(), ack -> onCommitted(isBeforeSeek, ack));
-            });
+            end(id, transaction -> commit(transaction, next, commit.ackType(), !at.isAfter(seek.logEnd())));
             if (commit.ackType() == AckType.CUMULATIVE) {
                 // Only the holder can commit, so the acknowledgements of all others were refused.
                 List.copyOf(openCumulative).forEach(refused -> end(refused, transaction -> {}));
@@ -107,6 +106,28 @@ final class LogSummary {
                 hasUnrepeatable |= openCumulative.size() > 1;
             }
         }
+    }
+
+    private void commit(LoggedTransaction transaction, Numbered commit, AckType type, boolean isBeforeSeek) {
+        Optional<List<AckedPosition>> held = seek.heldBy().apply(transaction.id());
+        if (!isBeforeSeek && type == AckType.INDIVIDUAL && !seek.equals(SeekFilter.NONE)) {
+            held.ifPresentOrElse(
+                    positions -> hasUndone |= transaction.keepHeld(positions),
+                    () -> unknownCommits.add(transaction.id()));
+        }
+        // A seek can come after a commit is in the log, and before the handle applies it.
+        Predicate<PendingAckRecord> isAppliedLater =
+                held.map(AckSets::coveredBy).orElse(ack -> false);
+        transaction.commit(commit, type, ack -> onCommitted(isBeforeSeek && !isAppliedLater.test(ack), ack));
+    }
+
+    /**
+     * Whether a commit was added before the handle had processed it, so that its refused acknowledgements were kept.
+     * Other unknown commits are from an interrupted repair, and have none. Call this like {@link #dropRefused}.
+     */
+    boolean wasAheadOf(HeldAcks held) {
+        return unknownCommits.stream()
+                .anyMatch(id -> held.contains(id) || seek.heldBy().apply(id).isPresent());
     }
 
     /** Returns what the seek has left of the acknowledgement. */

@@ -16,7 +16,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.commons.lang3.ObjectUtils;
 
@@ -138,13 +137,10 @@ final class LoggedTransaction {
      * @return whether there were others
      */
     boolean keepHeld(List<AckedPosition> positions) {
-        Map<TopicPosition, AckedPosition> held =
-                positions.stream().collect(Collectors.toMap(AckedPosition::position, Function.identity()));
-        Predicate<AckedPosition> isHeld = position -> Optional.ofNullable(held.get(position.position()))
-                .filter(all -> AckSets.covers(all, position))
-                .isPresent();
-        boolean hadOthers = pending.removeIf(next -> next.record() instanceof IndividualAck ack
-                && !ack.positions().stream().allMatch(isHeld));
+        Map<TopicPosition, AckedPosition> held = AckSets.byEntry(positions);
+        Predicate<PendingAckRecord> isHeld = AckSets.coveredBy(positions);
+        boolean hadOthers =
+                pending.removeIf(next -> next.record() instanceof IndividualAck && !isHeld.test(next.record()));
         Map<TopicPosition, AckedPosition> kept = new HashMap<>();
         for (Numbered ack : take(AckType.INDIVIDUAL)) {
             List<AckedPosition> rest = new ArrayList<>();

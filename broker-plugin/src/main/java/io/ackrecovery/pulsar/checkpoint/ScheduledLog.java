@@ -97,6 +97,7 @@ final class ScheduledLog {
                 .thenCompose(repaired -> retry(left -> repeatOvertaken(), deadline, ATTEMPTS));
         return Stages.withTimeout(limit, finished, TimeoutException::new).handle((none, late) -> {
             seek().ifPresent(unrepaired -> warnOfSeek("the subscription is closing"));
+            log.seeks().close();
             return null;
         });
     }

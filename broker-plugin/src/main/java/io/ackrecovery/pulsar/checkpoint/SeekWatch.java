@@ -22,14 +22,17 @@ final class SeekWatch {
 
     private final SubscriptionCursor subscription;
     private final Supplier<LogPosition> logEnd;
+    private final Supplier<CommitsAfterSeek> newCommits;
     private TopicPosition watched = TopicPosition.EARLIEST;
     private int progress = SubscriptionCursor.NOTHING;
     private long seeks;
     private @Nullable Seek unrepaired;
+    private boolean isClosed;
 
-    SeekWatch(SubscriptionCursor subscription, Supplier<LogPosition> logEnd) {
+    SeekWatch(SubscriptionCursor subscription, Supplier<LogPosition> logEnd, Supplier<CommitsAfterSeek> newCommits) {
         this.subscription = subscription;
         this.logEnd = logEnd;
+        this.newCommits = newCommits;
     }
 
     /** Watches what the cursor has of this entry, unless a higher one is watched. */
@@ -81,16 +84,16 @@ final class SeekWatch {
         return seeks > 0;
     }
 
-    /** The result of the last {@link #check}. */
-    synchronized Optional<Seek> unrepaired() {
+    private Optional<Seek> unrepaired() {
         return Optional.ofNullable(unrepaired);
     }
 
     private void onSeek(Acknowledged left) {
-        if (subscription.cursor().isClosed()) {
-            return; // It has refused a commit, which only the log has now.
+        if (isClosed || subscription.cursor().isClosed()) {
+            return; // The cursor has refused a commit, which only the log has now.
         }
-        unrepaired = new Seek(++seeks, logEnd.get(), left, new CommitsAfterSeek());
+        unrepaired().ifPresent(this::forget);
+        unrepaired = new Seek(++seeks, logEnd.get(), left, newCommits.get());
         watched = subscription.highestAcknowledged();
         progress = SubscriptionCursor.WHOLE_ENTRY;
     }
@@ -109,7 +112,14 @@ final class SeekWatch {
     /** The repair of this seek is done or impossible. Has no effect after a later seek. */
     synchronized void forget(Seek seek) {
         if (seek.number() == seeks) {
+            seek.commits().release();
             unrepaired = null;
         }
+    }
+
+    /** Releases the memory of a seek without a repair, and notices no further one. */
+    synchronized void close() {
+        isClosed = true;
+        unrepaired().ifPresent(this::forget);
     }
 }

@@ -23,6 +23,7 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -50,7 +51,8 @@ class CheckpointScheduleTest {
                 FakeCursor.proxy(HeldAcks.class, (self, method, arguments) -> switch (method.getName()) {
                     case "of" -> held;
                     case "transactions" -> Set.of(txn(9));
-                    case "isEmpty", "contains" -> true;
+                    case "isEmpty" -> true;
+                    case "contains" -> arguments[0].equals(txn(9)) && !held.isEmpty();
                     default -> Optional.empty();
                 }),
                 CheckpointScheduleTest.this::execute);
@@ -69,6 +71,14 @@ class CheckpointScheduleTest {
 
         void commitOpen() {
             log.commit(txn(9), () -> store(commit(txn(9)))).thenRun(() -> held = List.of());
+        }
+
+        /** The commit is in the log at once. The handle applies it when the result is completed. */
+        CompletableFuture<Void> commitOpenWithoutAnswer() {
+            CompletableFuture<Void> answer = new CompletableFuture<>();
+            log.commit(txn(9), () -> store(commit(txn(9))).thenCompose(stored -> answer))
+                    .thenRun(() -> held = List.of());
+            return answer;
         }
 
         private CompletableFuture<Void> store(PendingAckRecord record) {
@@ -151,7 +161,7 @@ class CheckpointScheduleTest {
         Subscription orders = new Subscription();
         orders.cursor.markDelete = 1;
         orders.log.seeks().check();
-        orders.append(commit(txn(9)));
+        orders.commitOpen();
         orders.storage.trims = CompletableFuture.failedFuture(new IOException("no bookies"));
         check(2);
 
@@ -189,6 +199,92 @@ class CheckpointScheduleTest {
         check(1);
 
         assertThat(orders.storage.records()).containsExactly(ack(own(1), 9), ack(own(1), 10), commit(own(1)), END);
+    }
+
+    @Test
+    void aRepeatedCommitAppliesNoRefusedAcknowledgement() throws Exception {
+        Subscription orders = new Subscription();
+        orders.append(ack(txn(9), 3, 4));
+        orders.cursor.markDelete = -1;
+        orders.commitOpen();
+        orders.append(ack(txn(9), 10));
+        orders.held = List.of(new AckedPosition(1, 10));
+
+        orders.commitOpen();
+        check(1);
+
+        assertThat(orders.storage.records()).containsExactly(ack(own(1), 9), ack(own(1), 10), commit(own(1)), END);
+    }
+
+    @Test
+    void aCommitThatIsReadBeforeItsAnswerAppliesNoRefusedAcknowledgement() throws Exception {
+        Subscription orders = new Subscription();
+        orders.append(ack(txn(9), 3, 4));
+        orders.cursor.markDelete = -1;
+        orders.storage.reads = new CompletableFuture<>();
+        check(1);
+        CompletableFuture<Void> answer = orders.commitOpenWithoutAnswer();
+        orders.storage.reads.complete(null);
+        pass(Duration.ZERO);
+
+        answer.complete(null);
+        check(3);
+
+        assertThat(orders.storage.records()).containsExactly(ack(own(1), 9), commit(own(1)), END);
+    }
+
+    @Test
+    void aRepairKeepsACommitThatIsStoredBeforeTheSeekAndAppliedAfterIt() throws Exception {
+        Subscription orders = new Subscription();
+        CompletableFuture<Void> answer = orders.commitOpenWithoutAnswer();
+        orders.cursor.markDelete = -1;
+        schedule.check();
+        pass(Duration.ZERO);
+
+        answer.complete(null);
+        check(1);
+
+        assertThat(orders.storage.records()).containsExactly(ack(own(1), 9), commit(own(1)), END);
+    }
+
+    @Test
+    void aSeekWithTooManyLaterCommitsGetsNoRepair() {
+        schedule = schedule(false, true);
+        Subscription orders = soughtAndCommitted(20_000);
+
+        check(3);
+
+        assertThat(orders.storage.entries()).isEqualTo(6);
+        assertThat(orders.log.seeks().check()).isEmpty();
+    }
+
+    /** There is memory for 13,000 positions. */
+    @Test
+    void theMemoryForCommitsIsFreeAfterAnOverflowARepairAndAClose() throws Exception {
+        schedule = schedule(false, true);
+        soughtAndCommitted(20_000);
+        soughtAndCommitted(10_000);
+        check(1);
+        Subscription sick = soughtAndCommitted(10_000);
+        sick.storage.reads = CompletableFuture.failedFuture(new IOException("no bookies"));
+        CompletableFuture<Void> closed = schedule.remove(sick.log, Duration.ofHours(1));
+        check(1);
+        assertThat(closed).isCompleted();
+
+        Subscription orders = soughtAndCommitted(10_000);
+        check(1);
+
+        assertThat(orders.storage.records()).containsExactly(ack(own(1), 9), commit(own(1)), END);
+    }
+
+    private Subscription soughtAndCommitted(int positions) {
+        Subscription orders = new Subscription();
+        orders.cursor.markDelete = -1;
+        orders.held = IntStream.range(9, 9 + positions)
+                .mapToObj(entry -> new AckedPosition(1, entry))
+                .toList();
+        orders.commitOpen();
+        return orders;
     }
 
     @Test

@@ -51,7 +51,8 @@ class SeekRepairSimulationTest {
         }
         cursor.seek(random.nextBoolean() ? 0 : records.entry());
         FakeCursor stored = cursor.copy();
-        SeekFilter seek = seekFilter(new SubscriptionCursor(stored.cursor()));
+        CommitsAfterSeek commits = TestSummaries.noCommits();
+        SeekFilter seek = seekFilter(new SubscriptionCursor(stored.cursor()), commits);
         LogSummary summary = summary(-1, seek, 1 << 20);
         addAll(summary, log);
         isSound &= live.hasSingleHolders(messages);
@@ -60,7 +61,7 @@ class SeekRepairSimulationTest {
             TxnId id = request.txnId();
             List<PendingAckRecord> logged = logged(request, live, cursor);
             if (logged.contains(commit(id))) {
-                seek.commits().add(id, live.of(id));
+                commits.add(id, live.of(id));
                 messages.stream()
                         .filter(message -> live.holders(message).contains(id))
                         .forEach(committed::add);

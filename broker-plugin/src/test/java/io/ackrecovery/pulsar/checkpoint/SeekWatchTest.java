@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 
 class SeekWatchTest {
     private final FakeCursor cursor = new FakeCursor();
-    private final SeekWatch watch = new SeekWatch(new SubscriptionCursor(cursor.cursor()), () -> new LogPosition(7, 3));
+    private final SeekWatch watch = new SeekWatch(
+            new SubscriptionCursor(cursor.cursor()), () -> new LogPosition(7, 3), TestSummaries::noCommits);
 
     @BeforeEach
     void commitTenMessages() {

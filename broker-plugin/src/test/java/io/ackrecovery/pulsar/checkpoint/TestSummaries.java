@@ -8,6 +8,7 @@ import io.ackrecovery.store.record.PendingAckRecord;
 import io.ackrecovery.store.record.PendingAckRecordFormat;
 import io.ackrecovery.store.record.TopicPosition;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Summaries of {@link TestRecords}. */
 final class TestSummaries {
@@ -21,8 +22,16 @@ final class TestSummaries {
 
     /** For a seek that has just moved this cursor. */
     static SeekFilter seekFilter(SubscriptionCursor subscription) {
+        return seekFilter(subscription, noCommits());
+    }
+
+    static CommitsAfterSeek noCommits() {
+        return new CommitsAfterSeek(new AtomicLong(), Long.MAX_VALUE);
+    }
+
+    static SeekFilter seekFilter(SubscriptionCursor subscription, CommitsAfterSeek commits) {
         SubscriptionCursor.Acknowledged left = subscription.upToFirstGap();
-        return new SeekFilter(BEFORE_SEEK, ack -> subscription.remaining(ack, left), new CommitsAfterSeek());
+        return new SeekFilter(BEFORE_SEEK, ack -> subscription.remaining(ack, left), commits::heldBy);
     }
 
     static void addAll(LogSummary summary, List<PendingAckRecord> records) throws MalformedRecord {

@@ -1,8 +1,10 @@
 package io.ackrecovery.lines;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ackrecovery.it.support.BrokerCluster;
+import io.ackrecovery.it.support.DirectSubscription;
 import io.ackrecovery.it.support.Interception;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RunningBroker;
@@ -22,6 +24,8 @@ import org.apache.pulsar.client.api.Message;
 import org.apache.pulsar.client.api.MessageId;
 import org.apache.pulsar.client.api.SubscriptionType;
 import org.apache.pulsar.client.api.transaction.Transaction;
+import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.transaction.common.exception.TransactionConflictException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -163,6 +167,28 @@ class SeekIT {
                     before);
         }
         assertThat(deliveredAfterUnload(topic)).containsExactly(0, 1, 2);
+    }
+
+    @Test
+    void aRefusedListIsCommittedAfterManyOtherMessages() throws Exception {
+        ServiceConfiguration conf = broker.broker().getConfiguration();
+        conf.setManagedLedgerMaxEntriesPerLedger(10_000);
+        try {
+            DirectSubscription orders = new DirectSubscription(broker, "many-after-seek", 3_406, 1);
+            orders.commit(orders.acknowledgeEach(1, 2));
+            TxnID refused = orders.begin();
+            assertThatThrownBy(() -> DirectSubscription.await(orders.request(refused, 1, 3)))
+                    .hasCauseInstanceOf(TransactionConflictException.class);
+            DirectSubscription.await(orders.subscription().resetCursor(orders.entry(0)));
+            TxnID large = orders.begin();
+            DirectSubscription.await(orders.request(large, 6, 3_406));
+            orders.commit(large);
+            orders.commit(refused);
+
+            assertThat(deliveredAfterUnload(orders.topic())).containsExactly(0, 1, 2, 3, 4, 5);
+        } finally {
+            conf.setManagedLedgerMaxEntriesPerLedger(BrokerCluster.ENTRIES_PER_LEDGER);
+        }
     }
 
     @ParameterizedTest
