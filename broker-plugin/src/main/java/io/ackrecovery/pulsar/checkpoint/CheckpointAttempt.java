@@ -20,8 +20,10 @@ import io.ackrecovery.supervisor.policy.Causes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
 import org.apache.commons.lang3.ObjectUtils;
 
 /**
@@ -31,7 +33,7 @@ import org.apache.commons.lang3.ObjectUtils;
  *   <li>Reads the log into a {@link LogSummary}, while its owner continues to append.
  *   <li>Holds the owner's appends, reads the last few entries, and submits the whole checkpoint. No other record comes
  *       between the old entries and the end of the checkpoint.
- *   <li>Trims the old entries when the checkpoint is stored.
+ *   <li>When the checkpoint is stored, moves Pulsar's trim marks into it, and trims the old entries.
  * </ol>
  *
  * The steps run on several threads, one after the other. After a timeout, only the trim can still start: otherwise the
@@ -174,9 +176,10 @@ final class CheckpointAttempt {
     }
 
     private void add(LogSummary summary, LogBatch batch) {
+        Set<LogPosition> marks = log.trimMarks();
         for (LogEntry entry : batch.entries()) {
             try {
-                summary.add(entry);
+                summary.add(entry, marks);
             } catch (MalformedRecord malformed) {
                 result.complete(new Declined("entry " + entry.position() + " is malformed"));
                 return;
@@ -226,10 +229,7 @@ final class CheckpointAttempt {
         } else if (seek.isEmpty() && !summary.pays()) {
             result.complete(new Declined("it is larger than the growth of the log"));
         } else {
-            replace(
-                    last,
-                    entries.get(),
-                    new Shortened(log.entries(), entries.get().size(), summary.positions()));
+            replace(last, entries.get(), summary);
         }
     }
 
@@ -243,12 +243,31 @@ final class CheckpointAttempt {
         return subscription.cursor().isClosed() ? Optional.of("the subscription is closed") : Optional.empty();
     }
 
-    private void replace(LogPosition upTo, List<byte[]> entries, Shortened shortened) {
-        failOnError(pause.append(() -> CompletableFuture.allOf(entries.stream()
-                                .map(entry -> log.append(entry).thenAccept(at -> seeks.repeatedUpTo(at, seek)))
-                                .toArray(CompletableFuture<?>[]::new))
-                        .thenComposeAsync(stored -> log.trim(upTo), setup.worker()))
+    private void replace(LogPosition upTo, List<byte[]> entries, LogSummary summary) {
+        Shortened shortened = new Shortened(log.entries(), entries.size(), summary.positions());
+        failOnError(pause.append(() -> appendAll(entries)
+                        // On the log's thread, before a held append can make Pulsar use a mark.
+                        .thenAccept(stored -> moveMarks(upTo, stored, summary))
+                        .thenComposeAsync(moved -> log.trim(upTo), setup.worker()))
                 .thenRun(() -> result.complete(shortened)));
+    }
+
+    private CompletableFuture<LogPosition[]> appendAll(List<byte[]> entries) {
+        LogPosition[] stored = new LogPosition[entries.size()];
+        return CompletableFuture.allOf(IntStream.range(0, stored.length)
+                        .mapToObj(i -> log.append(entries.get(i)).thenAccept(at -> {
+                            stored[i] = at;
+                            seeks.repeatedUpTo(at, seek);
+                        }))
+                        .toArray(CompletableFuture<?>[]::new))
+                .thenApply(all -> stored);
+    }
+
+    private void moveMarks(LogPosition upTo, LogPosition[] stored, LogSummary summary) {
+        log.moveTrimMarks(mark -> {
+            int entries = summary.entriesUpTo(mark);
+            return ObjectUtils.max(mark, entries == 0 ? upTo : stored[entries - 1]);
+        });
     }
 
     private void postponeForAppends() {

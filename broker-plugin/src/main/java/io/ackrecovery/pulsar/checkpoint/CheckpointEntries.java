@@ -10,6 +10,8 @@ import io.ackrecovery.store.record.PendingAckRecordFormat;
 import io.ackrecovery.store.record.TxnId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 /** Packs the records of a checkpoint into entries of a bounded size. Not thread-safe. */
 final class CheckpointEntries {
@@ -21,22 +23,25 @@ final class CheckpointEntries {
 
     private final int maxEntryBytes;
     private final int entryBytes;
+    private final Supplier<TxnId> ids;
     private final List<byte[]> entries = new ArrayList<>();
     private final List<PendingAckRecord> current = new ArrayList<>();
     private long currentBytes;
     private long encodedBytes;
     private long positions;
-
-    /** Each commit has another id: Pulsar 5.0 forgets a committed transaction later, and on another thread. */
-    private TxnId transaction = next(Checkpoint.TRANSACTION);
-
+    private TxnId transaction;
     private boolean needsCommit;
     private boolean splitsTransaction;
 
-    /** @param maxEntryBytes what the log accepts */
-    CheckpointEntries(int maxEntryBytes) {
+    /**
+     * @param maxEntryBytes what the log accepts
+     * @param ids see {@link #ownIds}
+     */
+    CheckpointEntries(int maxEntryBytes, Supplier<TxnId> ids) {
+        this.ids = ids;
         this.maxEntryBytes = maxEntryBytes;
         entryBytes = Math.min(ENTRY_BYTES, maxEntryBytes / 2);
+        transaction = ids.get();
     }
 
     /** Whether a checkpoint has made up this transaction. */
@@ -44,8 +49,10 @@ final class CheckpointEntries {
         return transaction.mostBits() == Checkpoint.TRANSACTION.mostBits();
     }
 
-    private static TxnId next(TxnId transaction) {
-        return new TxnId(transaction.mostBits(), transaction.leastBits() + 1);
+    /** Each commit has another id: Pulsar 5.0 forgets a committed transaction later, and on another thread. */
+    static Supplier<TxnId> ownIds() {
+        AtomicLong last = new AtomicLong(Checkpoint.TRANSACTION.leastBits());
+        return () -> new TxnId(Checkpoint.TRANSACTION.mostBits(), last.incrementAndGet());
     }
 
     /** Adds a committed acknowledgement that may share its commit with the others in its entry. */
@@ -78,17 +85,6 @@ final class CheckpointEntries {
         records.forEach(this::put);
     }
 
-    /**
-     * Ends with an entry that has no effect. Pulsar trims only up to entries with acknowledgements, so the log cannot
-     * become empty, which Pulsar cannot replay.
-     */
-    List<byte[]> finish() {
-        endEntry();
-        add(List.of(new Commit(Checkpoint.TRANSACTION, AckType.INDIVIDUAL)));
-        return encoded();
-    }
-
-    /** The entries so far, without an end mark. */
     List<byte[]> encoded() {
         endEntry();
         return entries;
@@ -120,7 +116,7 @@ final class CheckpointEntries {
     private void commit() {
         if (needsCommit) {
             put(new Commit(transaction, AckType.INDIVIDUAL));
-            transaction = next(transaction);
+            transaction = ids.get();
             needsCommit = false;
         }
     }
@@ -131,7 +127,7 @@ final class CheckpointEntries {
         }
     }
 
-    private void endEntry() {
+    void endEntry() {
         commit();
         if (!current.isEmpty()) {
             byte[] entry = PendingAckRecordFormat.encodeBatch(current);

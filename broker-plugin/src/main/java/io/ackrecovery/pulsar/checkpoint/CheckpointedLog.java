@@ -163,7 +163,7 @@ public final class CheckpointedLog {
     }
 
     private CompletableFuture<Void> appendOvertaken() {
-        CheckpointEntries entries = new CheckpointEntries(storage.maxEntryBytes());
+        CheckpointEntries entries = new CheckpointEntries(storage.maxEntryBytes(), CheckpointEntries.ownIds());
         overtaken
                 .records()
                 .takeWhile(record -> entries.bytes() < setup.settings().maxBytes())

@@ -3,8 +3,10 @@ package io.ackrecovery.pulsar.checkpoint;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.store.record.TopicPosition;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
 
 /** The storage of an open log, as its checkpoints need it. Thread-safe; no method blocks. */
 public interface LogStorage {
@@ -27,6 +29,15 @@ public interface LogStorage {
 
     /** Entries get the order of these calls and of the owner's appends. After a failure, the entry may be stored. */
     CompletableFuture<LogPosition> append(byte[] entry);
+
+    /**
+     * The entries in Pulsar's trim index. Pulsar trims up to a mark once the subscription has passed all that the log
+     * acknowledges up to there. It sets a mark before it confirms the next entry.
+     */
+    Set<LogPosition> trimMarks();
+
+    /** Removes no mark, because their number decides where Pulsar sets the next. */
+    void moveTrimMarks(UnaryOperator<LogPosition> move);
 
     /** Durable when completed. Can be repeated. */
     CompletionStage<Void> trim(LogPosition upTo);

@@ -55,7 +55,7 @@ final class LogSummary {
     private final TopicPosition durable;
     private final TopicPosition topicEnd;
     private final SeekFilter seek;
-    private final CheckpointEntries checkpoint;
+    private final CheckpointSections checkpoint;
     private final ConflictGroups groups = new ConflictGroups();
     private final Set<TxnId> openCumulative = new LinkedHashSet<>();
     private final ReplayHazards hazards = new ReplayHazards();
@@ -75,11 +75,12 @@ final class LogSummary {
         this.durable = durable;
         this.topicEnd = topicEnd;
         this.seek = seek;
-        this.checkpoint = new CheckpointEntries(maxEntryBytes);
+        this.checkpoint = new CheckpointSections(maxEntryBytes);
     }
 
-    /** Takes the next entry of the log. */
-    void add(LogEntry entry) throws MalformedRecord {
+    /** Takes the next entry of the log, with the {@linkplain LogStorage#trimMarks marks} from after its read. */
+    void add(LogEntry entry, Set<LogPosition> marks) throws MalformedRecord {
+        checkpoint.onEntry(entry.position(), records, marks);
         grownBytes += ENTRY_HEADER_BYTES + entry.payload().length;
         for (PendingAckRecord record : PendingAckRecordFormat.decode(entry.payload())) {
             add(entry.position(), new Numbered(records++, record));
@@ -188,20 +189,27 @@ final class LogSummary {
             return;
         }
         List<LoggedTransaction> kept = withoutAborted(group);
-        List<PendingAckRecord> all = inLogOrder(kept);
+        List<Numbered> all = inLogOrder(kept);
         if (!isIndependent(kept, all)) {
             repeat(all);
             return;
         }
-        List<List<AckedPosition>> acks = all.stream()
-                .filter(IndividualAck.class::isInstance)
-                .map(AckSets::positionsOf)
-                .toList();
-        if (acks.stream().flatMap(List::stream).allMatch(this::canShareCommit)) {
-            acks.forEach(checkpoint::addCommitted);
+        List<Numbered> acks = all.stream().filter(Numbered::isAck).toList();
+        if (acks.stream().map(Numbered::positions).flatMap(List::stream).allMatch(this::canShareCommit)) {
+            acks.forEach(ack -> checkpoint.of(ack.number()).addCommitted(ack.positions()));
         } else {
-            checkpoint.addTransaction(acks);
+            sectionOf(acks)
+                    .addTransaction(acks.stream().map(Numbered::positions).toList());
         }
+    }
+
+    /** Records that stay together are needed as long as the last of their acknowledgements. */
+    private CheckpointEntries sectionOf(List<Numbered> all) {
+        return checkpoint.of(all.stream()
+                .filter(Numbered::isAck)
+                .mapToLong(Numbered::number)
+                .max()
+                .orElseGet(() -> all.get(0).number()));
     }
 
     /** Without batch-index acknowledgement, the cursor takes a batch only if one commit has all of its parts. */
@@ -212,7 +220,7 @@ final class LogSummary {
     private void writeOpen(List<LoggedTransaction> group) {
         group.stream().flatMap(LoggedTransaction::pending).forEach(hazards::open);
         List<LoggedTransaction> kept = withoutAborted(group);
-        List<PendingAckRecord> all = inLogOrder(kept);
+        List<Numbered> all = inLogOrder(kept);
         if (!isIndependent(kept, all)) {
             repeat(all);
         } else if (!CheckpointEntries.isOwn(kept.get(0).id())) {
@@ -221,24 +229,27 @@ final class LogSummary {
         }
     }
 
-    private void repeat(List<PendingAckRecord> all) {
-        all.forEach(hazards::written);
-        checkpoint.add(all);
+    private void repeat(List<Numbered> all) {
+        if (!all.isEmpty()) {
+            List<PendingAckRecord> together = all.stream().map(Numbered::record).toList();
+            together.forEach(hazards::written);
+            sectionOf(all).add(together);
+        }
     }
 
-    private static boolean isIndependent(List<LoggedTransaction> group, List<PendingAckRecord> records) {
+    private static boolean isIndependent(List<LoggedTransaction> group, List<Numbered> records) {
         return group.size() <= 1
                 && records.stream()
+                        .map(Numbered::record)
                         .noneMatch(record -> record instanceof CumulativeAck
                                 || record instanceof Abort
                                 || ReplayHazards.isCumulativeEnd(record));
     }
 
-    private static List<PendingAckRecord> inLogOrder(List<LoggedTransaction> group) {
+    private static List<Numbered> inLogOrder(List<LoggedTransaction> group) {
         return group.stream()
                 .flatMap(LoggedTransaction::records)
                 .sorted(Comparator.comparingLong(Numbered::number))
-                .map(Numbered::record)
                 .toList();
     }
 
@@ -258,6 +269,11 @@ final class LogSummary {
         return hazards.mustWait() || isUnrepeatable() && !hasUndone
                 ? Optional.empty()
                 : Optional.of(checkpoint.finish());
+    }
+
+    /** See {@link CheckpointSections#entriesUpTo}. */
+    int entriesUpTo(LogPosition mark) {
+        return checkpoint.entriesUpTo(mark);
     }
 
     /**

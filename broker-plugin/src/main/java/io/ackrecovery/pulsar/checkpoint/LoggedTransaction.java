@@ -22,7 +22,15 @@ import org.apache.commons.lang3.ObjectUtils;
 /** The records of one transaction that a {@link LogSummary} has read and not yet written. Not thread-safe. */
 final class LoggedTransaction {
     /** @param number the order in the log */
-    record Numbered(long number, PendingAckRecord record) {}
+    record Numbered(long number, PendingAckRecord record) {
+        boolean isAck() {
+            return record instanceof IndividualAck || record instanceof CumulativeAck;
+        }
+
+        List<AckedPosition> positions() {
+            return AckSets.positionsOf(record);
+        }
+    }
 
     private final TxnId id;
     private final List<Numbered> records = new ArrayList<>(2);

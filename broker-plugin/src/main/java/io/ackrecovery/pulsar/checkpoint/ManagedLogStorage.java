@@ -8,11 +8,14 @@ import io.ackrecovery.log.bookkeeper.Positions;
 import io.ackrecovery.log.bookkeeper.StoredMetadata;
 import io.ackrecovery.store.record.TopicPosition;
 import io.netty.buffer.ByteBuf;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.apache.bookkeeper.mledger.AsyncCallbacks.AddEntryCallback;
 import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.bookkeeper.mledger.ManagedLedger;
@@ -25,10 +28,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param subscription the cursor on the topic
  * @param maxMessageSize the broker's, from which it derives the frame size for bookies
+ * @param trimIndex that of Pulsar's store, from positions in the topic to positions in the log
  * @param beforeTrim see {@link ManagedLedgerLog#over}
  */
 public record ManagedLogStorage(
-        LogParts log, ManagedCursor subscription, int maxMessageSize, Consumer<LogPosition> beforeTrim)
+        LogParts log,
+        ManagedCursor subscription,
+        int maxMessageSize,
+        Map<Position, Position> trimIndex,
+        Consumer<LogPosition> beforeTrim)
         implements LogStorage {
     private static final int MAX_ENTRY_BYTES = 1024 * 1024;
 
@@ -80,6 +88,16 @@ public record ManagedLogStorage(
         };
         log.managedLedger().asyncAddEntry(entry, callback, null);
         return appended;
+    }
+
+    @Override
+    public Set<LogPosition> trimMarks() {
+        return trimIndex.values().stream().map(Positions::fromManagedLedger).collect(Collectors.toSet());
+    }
+
+    @Override
+    public void moveTrimMarks(UnaryOperator<LogPosition> move) {
+        trimIndex.replaceAll((acked, mark) -> Positions.toManagedLedger(move.apply(Positions.fromManagedLedger(mark))));
     }
 
     @Override

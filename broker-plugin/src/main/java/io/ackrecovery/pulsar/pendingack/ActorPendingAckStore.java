@@ -82,7 +82,8 @@ final class ActorPendingAckStore extends MLPendingAckStore {
     @Override
     public void replayAsync(PendingAckHandleImpl handle, ExecutorService executor) {
         int maxMessageSize = load.subscription().broker().getConfiguration().getMaxMessageSize();
-        LogStorage storage = new ManagedLogStorage(parts, subscriptionCursor, maxMessageSize, trimming::beforeTrim);
+        LogStorage storage = new ManagedLogStorage(
+                parts, subscriptionCursor, maxMessageSize, StockInternals.trimIndex(this), trimming::beforeTrim);
         checkpoints = load.checkpoints()
                 .newLog(storage, subscriptionCursor, new CheckpointedHandle(handle, subscriptionCursor), executor);
         guarded = new GuardedSubscription(load.subscription().subscription(), handle, executor, load.log())

@@ -9,13 +9,21 @@ import io.ackrecovery.store.record.PendingAckRecord;
 import io.ackrecovery.store.record.TopicPosition;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 
 /** A log of one ledger in memory. The test decides when and how reads and appends complete. */
-final class FakeStorage implements LogStorage {
+class FakeStorage implements LogStorage {
     final List<byte[]> written = new ArrayList<>();
+    /** From an entry of the topic to an entry of the log. */
+    final NavigableMap<Long, LogPosition> trimIndex = new TreeMap<>();
+
+    TopicPosition rewindPosition = TopicPosition.EARLIEST;
     CompletableFuture<Void> reads = CompletableFuture.completedFuture(null);
     CompletableFuture<Void> appends = CompletableFuture.completedFuture(null);
     CompletableFuture<Void> trims = CompletableFuture.completedFuture(null);
@@ -78,12 +86,22 @@ final class FakeStorage implements LogStorage {
     }
 
     @Override
+    public Set<LogPosition> trimMarks() {
+        return Set.copyOf(trimIndex.values());
+    }
+
+    @Override
+    public void moveTrimMarks(UnaryOperator<LogPosition> move) {
+        trimIndex.replaceAll((acked, mark) -> move.apply(mark));
+    }
+
+    @Override
     public CompletionStage<Void> trim(LogPosition upTo) {
-        return trims.thenRun(() -> trimmed = (int) upTo.entryId() + 1);
+        return trims.thenRun(() -> trimmed = Math.max(trimmed, (int) upTo.entryId() + 1));
     }
 
     @Override
     public CompletableFuture<TopicPosition> rewindPosition() {
-        return CompletableFuture.completedFuture(TopicPosition.EARLIEST);
+        return CompletableFuture.completedFuture(rewindPosition);
     }
 }

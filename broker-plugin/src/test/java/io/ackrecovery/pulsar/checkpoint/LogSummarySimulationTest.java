@@ -45,7 +45,7 @@ class LogSummarySimulationTest {
             stock.addAll(appended);
             ours.addAll(appended);
             LogSummary summary = summary(durable, SeekFilter.NONE, random.nextBoolean() ? 200 : 1 << 20);
-            addAll(summary, ours);
+            addAll(summary, ours, () -> random.nextInt(6) == 0);
             List<byte[]> checkpoint = summary.finish().orElse(List.of());
             boolean isTrimmed = !checkpoint.isEmpty() && random.nextBoolean();
             if (isTrimmed) {

@@ -54,7 +54,7 @@ class SeekRepairSimulationTest {
         CommitsAfterSeek commits = TestSummaries.noCommits();
         SeekFilter seek = seekFilter(new SubscriptionCursor(stored.cursor()), commits);
         LogSummary summary = summary(-1, seek, 1 << 20);
-        addAll(summary, log);
+        addAll(summary, log, () -> random.nextInt(6) == 0);
         isSound &= live.hasSingleHolders(messages);
         Set<AckedPosition> committed = new HashSet<>();
         for (PendingAckRecord request : records.next(random.nextInt(6))) {

@@ -8,7 +8,9 @@ import io.ackrecovery.store.record.PendingAckRecord;
 import io.ackrecovery.store.record.PendingAckRecordFormat;
 import io.ackrecovery.store.record.TopicPosition;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 
 /** Summaries of {@link TestRecords}. */
 final class TestSummaries {
@@ -35,16 +37,26 @@ final class TestSummaries {
     }
 
     static void addAll(LogSummary summary, List<PendingAckRecord> records) throws MalformedRecord {
-        add(summary, BEFORE_SEEK, records);
+        addAll(summary, records, () -> false);
+    }
+
+    /** @param followsMark asked for each record */
+    static void addAll(LogSummary summary, List<PendingAckRecord> records, BooleanSupplier followsMark)
+            throws MalformedRecord {
+        add(summary, BEFORE_SEEK, records, followsMark);
     }
 
     static void addAfterSeek(LogSummary summary, List<PendingAckRecord> records) throws MalformedRecord {
-        add(summary, BEFORE_SEEK.next(), records);
+        add(summary, BEFORE_SEEK.next(), records, () -> false);
     }
 
-    private static void add(LogSummary summary, LogPosition at, List<PendingAckRecord> records) throws MalformedRecord {
+    private static void add(
+            LogSummary summary, LogPosition at, List<PendingAckRecord> records, BooleanSupplier followsMark)
+            throws MalformedRecord {
         for (PendingAckRecord record : records) {
-            summary.add(new LogEntry(at, PendingAckRecordFormat.encode(record)));
+            summary.add(
+                    new LogEntry(at, PendingAckRecordFormat.encode(record)),
+                    followsMark.getAsBoolean() ? Set.of(at) : Set.of());
         }
     }
 }
