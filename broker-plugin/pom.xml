@@ -96,6 +96,14 @@
       <artifactId>pekko-slf4j_${scala.binary}</artifactId>
     </dependency>
     <dependency>
+      <!-- Injects bugs into the checkpoints. -->
+      <groupId>io.ackrecovery</groupId>
+      <artifactId>ack-recovery-simulation</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <!-- Virtual time for the tests of the log actors. -->
       <groupId>io.ackrecovery</groupId>
       <artifactId>ack-recovery-simulation</artifactId>

@@ -1,22 +1,25 @@
 package io.ackrecovery.pulsar.checkpoint;
 
 import com.google.common.collect.Maps;
+import com.google.common.collect.Range;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.util.BitSet;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.bookkeeper.mledger.ManagedLedger;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.bookkeeper.mledger.PositionFactory;
 
-/** The cursor of a subscription on ledger 1 of a topic. It never stores itself. */
+/** The cursor of a subscription on ledger 1 of a topic. */
 final class FakeCursor {
     final Map<Long, long[]> ackSets = new TreeMap<>();
     long markDelete = -1;
     boolean isClosed;
     boolean hasBatchIndexes = true;
+    LongSupplier persisted = () -> markDelete;
     private final BitSet deleted = new BitSet();
 
     /** @param ackSet null or empty for the whole entry */
@@ -70,7 +73,10 @@ final class FakeCursor {
                 (self, method, arguments) -> PositionFactory.create(
                         1, method.getName().equals("getPreviousPosition") ? entry(arguments) - 1 : 1_000_000));
         return proxy(ManagedCursor.class, (self, method, arguments) -> switch (method.getName()) {
-            case "getMarkDeletedPosition", "getPersistentMarkDeletedPosition" -> PositionFactory.create(1, markDelete);
+            case "getPersistentMarkDeletedPosition" -> PositionFactory.create(1, persisted.getAsLong());
+            case "getLastIndividualDeletedRange" ->
+                deleted.isEmpty() ? null : Range.singleton(PositionFactory.create(1, deleted.length() - 1));
+            case "getMarkDeletedPosition" -> PositionFactory.create(1, markDelete);
             case "isMessageDeleted" -> isDeleted(entry(arguments));
             case "getBatchPositionAckSet" -> ackSets.get(entry(arguments));
             case "getManagedLedger" -> topic;

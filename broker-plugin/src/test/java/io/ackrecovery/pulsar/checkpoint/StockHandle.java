@@ -9,6 +9,7 @@ import io.ackrecovery.store.record.PendingAckRecordFormat;
 import io.ackrecovery.store.record.TxnId;
 import java.lang.reflect.Field;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,21 +25,24 @@ import org.apache.pulsar.broker.transaction.pendingack.impl.MLPendingAckReplyCal
 import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl;
 import org.apache.pulsar.broker.transaction.pendingack.proto.PendingAckMetadataEntry;
 import org.apache.pulsar.common.api.proto.CommandAck.AckType;
-import org.objenesis.ObjenesisHelper;
+import org.objenesis.Objenesis;
+import org.objenesis.ObjenesisStd;
 
 /** Pulsar's own handle and replay callback on a {@link FakeCursor}. Skips their constructors, which need a broker. */
 final class StockHandle implements HeldAcks {
     private static final Field SUBSCRIPTION =
             FieldUtils.getDeclaredField(PendingAckHandleImpl.class, "persistentSubscription", true);
+    /** The shared instance caches classes by name, and each mutation loads them again. */
+    private static final Objenesis OBJENESIS = new ObjenesisStd();
 
-    private final PendingAckHandleImpl handle = ObjenesisHelper.newInstance(PendingAckHandleImpl.class);
+    private final PendingAckHandleImpl handle = OBJENESIS.newInstance(PendingAckHandleImpl.class);
     private final FakeCursor cursor;
     private final ManagedCursor managed;
 
     StockHandle(FakeCursor cursor) throws IllegalAccessException {
         this.cursor = cursor;
         managed = cursor.cursor();
-        Subscription subscription = ObjenesisHelper.newInstance(Subscription.class);
+        Subscription subscription = OBJENESIS.newInstance(Subscription.class);
         subscription.owner = this;
         SUBSCRIPTION.set(handle, subscription);
     }
@@ -152,7 +156,9 @@ final class StockHandle implements HeldAcks {
 
     @Override
     public Optional<AckedPosition> highestOf(TxnId transaction) {
-        throw new UnsupportedOperationException("a summary does not ask");
+        return cumulativeHolder().equals(Optional.of(transaction))
+                ? Optional.of(acked(StockInternals.cumulativeAck(handle).getValue(), AckedPosition.NO_BATCH_SIZE))
+                : of(transaction).stream().max(Comparator.comparing(AckedPosition::position));
     }
 
     private static final class Subscription extends PersistentSubscription {

@@ -3,12 +3,8 @@ package io.ackrecovery.simulation;
 import static io.ackrecovery.simulation.Mutation.inReplay;
 import static io.ackrecovery.simulation.Mutation.inStore;
 import static io.ackrecovery.simulation.Mutation.inSupervisor;
-import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ackrecovery.simulation.checkpoint.SimulatedCheckpoints;
 import java.util.List;
-import java.util.Objects;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -169,65 +165,9 @@ class MutationsSimulationTest {
                     "missedDeadlines < setup.settings().openAbandonAfter()",
                     "missedDeadlines < 1"));
 
-    static Stream<Mutation> checkpointMutations() {
-        return Stream.of(
-                inStore("checkpoint/AppendGate", "do not hold appends", "if (holding) {", "if (false) {"),
-                inStore(
-                        "checkpoint/Checkpoint",
-                        "write several positions in one record",
-                        "records.add(new IndividualAck(TRANSACTION, List.of(position)));",
-                        "records.add(new IndividualAck(TRANSACTION, positions)); break;"),
-                inStore(
-                        "checkpoint/Checkpoint",
-                        "trim before the checkpoint is stored",
-                        "written.thenComposeAsync(stored -> writeCommitted(TopicPosition",
-                        "trim(upTo).thenComposeAsync(stored -> writeCommitted(TopicPosition"),
-                inStore(
-                        "checkpoint/Checkpoints",
-                        "drop open transactions",
-                        "return Optional.of(records);",
-                        "return Optional.of(records.subList(0, records.size() / 2));"),
-                inStore(
-                        "checkpoint/Checkpoints",
-                        "forget cumulative acknowledgements inside a batch",
-                        "if (!last.isWholeEntry()) {",
-                        "if (false) {"),
-                inStore(
-                        "checkpoint/Checkpoints",
-                        "continue after a repeated acknowledgement",
-                        "positions.stream().anyMatch(this::isRepeated)",
-                        "false"),
-                inStore(
-                        "checkpoint/Checkpoints",
-                        "join the acknowledged messages of a batch",
-                        "return parts(position, acked).toList();",
-                        "return List.of(position);"));
-    }
-
     @ParameterizedTest
     @MethodSource("mutations")
     void isDetected(Mutation mutation) {
-        requireDetected(mutation, SeedRun.class, SEEDS);
-    }
-
-    /** A seed takes less than a millisecond. */
-    @ParameterizedTest
-    @MethodSource("checkpointMutations")
-    void isDetectedInCheckpoints(Mutation mutation) {
-        requireDetected(mutation, SimulatedCheckpoints.class, 100_000);
-    }
-
-    private static void requireDetected(Mutation mutation, Class<?> simulation, int seeds) {
-        Mutant mutant = new Mutant(mutation);
-
-        String breach = LongStream.range(0, seeds)
-                .mapToObj(seed -> mutant.breachOf(simulation, seed))
-                .filter(Objects::nonNull)
-                .findFirst()
-                .orElse(null);
-
-        assertThat(breach)
-                .as("'%s' is not detected with %d seeds", mutation, seeds)
-                .isNotNull();
+        mutation.requireDetected(SeedRun.class, SEEDS);
     }
 }

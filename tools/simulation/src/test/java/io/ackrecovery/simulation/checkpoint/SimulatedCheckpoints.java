@@ -35,7 +35,7 @@ import java.util.concurrent.CompletionStage;
  * a replay of all records that were ever written, without those of checkpoints: that is what a stock broker would have had.
  */
 @SuppressWarnings("deprecation")
-public final class SimulatedCheckpoints implements CheckpointedSubscription {
+final class SimulatedCheckpoints implements CheckpointedSubscription {
 
     private final SplittableRandom random;
     /** Whether the broker stores only some acknowledgements. */
@@ -90,11 +90,6 @@ public final class SimulatedCheckpoints implements CheckpointedSubscription {
 
     int shortened() {
         return shortened;
-    }
-
-    /** Returns the first violation, or null. */
-    public static String breachOf(long seed) {
-        return new SimulatedCheckpoints(seed).run().stream().findFirst().orElse(null);
     }
 
     private void restart() {

@@ -7,12 +7,13 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /**
+ * For the released class {@code Checkpoints}, which no broker uses.
  * Transactions, checkpoints and seeks in random order, and crashes at any point. Run a single seed with {@code -Dsimulation.seed=N}, or more
  * seeds with {@code -Dsimulation.seeds=100000}.
  */
-class CheckpointSimulationTest {
+class DeprecatedCheckpointsSimulationTest {
 
-    private static final int SEEDS = Integer.getInteger("simulation.seeds", 5_000);
+    private static final int SEEDS = Integer.getInteger("simulation.seeds", 500);
     private static final Long SINGLE_SEED = Long.getLong("simulation.seed");
 
     @Test
