@@ -60,8 +60,10 @@ final class CheckpointBytes {
         Map<Case, Measured> measured = new LinkedHashMap<>();
         int entriesPerLedger = new ServiceConfiguration().getManagedLedgerMaxEntriesPerLedger();
         try (BrokerCluster cluster = new BrokerCluster();
-                RunningBroker broker =
-                        cluster.run(provider, conf -> conf.setManagedLedgerMaxEntriesPerLedger(entriesPerLedger))) {
+                RunningBroker broker = cluster.run(provider, conf -> {
+                    conf.setManagedLedgerMaxEntriesPerLedger(entriesPerLedger);
+                    conf.getProperties().setProperty("ackRecoveryCheckpointForSize", "true");
+                })) {
             for (Case one : cases) {
                 measured.put(one, measure(broker, one, provider.equals(BrokerCluster.OURS) ? PAUSE : Duration.ZERO));
             }

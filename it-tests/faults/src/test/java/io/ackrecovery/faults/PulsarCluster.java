@@ -161,6 +161,7 @@ final class PulsarCluster implements AutoCloseable {
                 loadBalancerSheddingEnabled=false
                 additionalServletDirectory=brokerAdditionalServlet
                 additionalServlets=ack-recovery
+                ackRecoveryCheckpointEnabled=true
                 ackRecoveryCheckpointMinEntries=200
                 ackRecoveryCheckpointInterval=2s
                 """.formatted(hosts.address(broker)).split("\n")));
