@@ -10,7 +10,6 @@ import static io.ackrecovery.pulsar.compat.Feature.PENDING_ACK_RECOVERY;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.commons.lang3.tuple.Pair;
@@ -40,7 +39,6 @@ enum Member {
             Owner.HANDLE,
             "LinkedMap<TxnID, HashMap<Position, Position>> individualAckOfTransaction",
             Map.class),
-    TOPIC_THREAD(CHECKPOINTS, Owner.MANAGED_LEDGER, "getExecutor()", Executor.class),
     WRITER_METRICS(
             PENDING_ACK_METRICS,
             Owner.STORE_PROVIDER,
@@ -87,7 +85,6 @@ enum Member {
         static final String COORDINATORS = "org.apache.pulsar.broker.TransactionMetadataStoreService";
         static final String COORDINATOR_PROVIDER =
                 "org.apache.pulsar.transaction.coordinator.impl.MLTransactionMetadataStoreProvider";
-        static final String MANAGED_LEDGER = "org.apache.bookkeeper.mledger.impl.ManagedLedgerImpl";
 
         private Owner() {}
     }

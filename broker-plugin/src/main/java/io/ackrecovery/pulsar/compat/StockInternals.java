@@ -5,11 +5,9 @@ import java.lang.reflect.Method;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.apache.bookkeeper.mledger.Position;
-import org.apache.bookkeeper.mledger.impl.ManagedLedgerImpl;
 import org.apache.commons.lang3.tuple.Pair;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.transaction.buffer.impl.TopicTransactionBuffer;
@@ -87,10 +85,6 @@ public final class StockInternals {
     /** The transaction that has acknowledged cumulatively, and up to where. */
     public static @Nullable Pair<TxnID, Position> cumulativeAck(PendingAckHandleImpl handle) {
         return (Pair<TxnID, Position>) readNullable(Member.CUMULATIVE_ACK, handle);
-    }
-
-    public static Executor thread(ManagedLedgerImpl topic) {
-        return (Executor) call(Member.TOPIC_THREAD, topic);
     }
 
     /** The broker whose coordinator is recovered. */

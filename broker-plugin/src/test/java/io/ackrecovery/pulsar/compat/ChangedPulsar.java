@@ -55,7 +55,7 @@ final class ChangedPulsar extends ClassLoader {
                 owner.fields.add(0, new FieldNode(field.access, "twin", field.desc, field.signature, null)));
         methods()
                 .forEach(method -> owner.methods.add(
-                        new MethodNode(method.access, name, "()Ljava/util/concurrent/ForkJoinPool;", null, null)));
+                        new MethodNode(method.access, name, method.desc.replace(")V", ")I"), null, null)));
         return this;
     }
 

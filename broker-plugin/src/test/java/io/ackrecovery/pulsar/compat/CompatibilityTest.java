@@ -69,7 +69,8 @@ class CompatibilityTest {
 
     @Test
     void anAmbiguousMethodCountsAsMissing() throws IOException {
-        assertThat(start(new ChangedPulsar(Member.TOPIC_THREAD).addTwin())).hasSize(1);
+        assertThat(start(new ChangedPulsar(Member.FAIL_WAITING_MESSAGE).addTwin()))
+                .hasSize(1);
     }
 
     @Test
