@@ -93,6 +93,8 @@ class SeekRepairIT {
         DirectSubscription orders = new DirectSubscription(broker, "repair-" + state, COMPACTED + RECENT, 1);
         ManagedCursor cursor = orders.subscription().getCursor();
         orders.commit(orders.acknowledgeEach(COMPACTED, COMPACTED + RECENT));
+        // A change of the cursor's metadata would race with the creation of its ledger.
+        Pause.until(() -> cursor.getStats().getPersistLedgerSucceed() > 1);
         switch (state) {
             case "terminated" -> await(broker.loaded(orders.topic()).terminate());
             case "truncated" -> await(broker.loaded(orders.topic()).truncate());
@@ -103,7 +105,6 @@ class SeekRepairIT {
                         .setReplicatedSubscriptionStatus(orders.topic(), TransactionClient.SUBSCRIPTION, true);
             default -> await(cursor.putCursorProperty("owner", "billing"));
         }
-        Pause.until(() -> cursor.getStats().getPersistLedgerSucceed() > 1);
         CursorLedgers.awaitPersisted(cursor);
         Position logEnd = logEnd(orders.topic());
 
