@@ -54,8 +54,12 @@ final class ChangedPulsar extends ClassLoader {
         fields().forEach(field ->
                 owner.fields.add(0, new FieldNode(field.access, "twin", field.desc, field.signature, null)));
         methods()
-                .forEach(method -> owner.methods.add(
-                        new MethodNode(method.access, name, method.desc.replace(")V", ")I"), null, null)));
+                .forEach(method -> owner.methods.add(new MethodNode(
+                        method.access,
+                        name,
+                        method.desc.replace("CompletableFuture;", "CompletableFuture$MinimalStage;"),
+                        null,
+                        null)));
         return this;
     }
 

@@ -69,8 +69,7 @@ class CompatibilityTest {
 
     @Test
     void anAmbiguousMethodCountsAsMissing() throws IOException {
-        assertThat(start(new ChangedPulsar(Member.FAIL_WAITING_MESSAGE).addTwin()))
-                .hasSize(1);
+        assertThat(start(new ChangedPulsar(Member.APPEND_TO_BUFFER).addTwin())).hasSize(1);
     }
 
     @Test
