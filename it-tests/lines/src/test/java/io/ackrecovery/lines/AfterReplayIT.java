@@ -77,6 +77,7 @@ class AfterReplayIT {
         orders.commit(orders.acknowledgeEach(0, 1));
         CursorLedgers.awaitPersisted(orders.subscription().getCursor());
         orders.commit(orders.acknowledgeEach(2_011, 2_012));
+        CursorLedgers.awaitPersisted(broker.cursorOfLog(orders.topic()));
         broker.unload(orders.topic());
 
         ManagedLedger stored = broker.broker()
@@ -91,6 +92,19 @@ class AfterReplayIT {
         stored.close();
 
         assertThat(orders.delivered()).hasSize(2_000);
+    }
+
+    /** A stock broker could not load the log again. */
+    @Test
+    void aReplayNeverTrimsTheLastEntry() throws Exception {
+        DirectSubscription orders = new DirectSubscription(broker, "mark-on-last-entry", 500, 1);
+        orders.acknowledgeEach(0, 500);
+        orders.subscription().getCursor().clearBacklog();
+
+        orders.reload();
+
+        assertThat(broker.cursorOfLog(orders.topic()).getNumberOfEntriesInBacklog(true))
+                .isEqualTo(1);
     }
 
     @Test

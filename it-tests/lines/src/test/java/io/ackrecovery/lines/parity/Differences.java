@@ -16,13 +16,16 @@ final class Differences {
             new Allowed(".* topic\\.(lastActive|\\S*Nanos): .*", "Readings of System.nanoTime."),
             new Allowed(".*ursor\\.rollover\\w+Jitter: .*", "Random numbers."),
             new Allowed(
+                    ".* stored\\.properties\\.ackRecoveryTransactions: stock null, ours true",
+                    "The mark by which the plug-in notices a lost snapshot."),
+            new Allowed(
                     ".* topic\\.subscriptions: .*transaction-buffer-sub.*",
                     "By a race in Pulsar, a topic can take the cursor of its buffer's replay for a subscription."),
             new Allowed(
                     ".* coordinator\\.timeoutTracker\\.priorityQueue\\.array\\.segments: .*",
                     "The layout of a heap, which Pulsar fills in the order of a hash table."),
             new Allowed(
-                    ".* (log)?[cC]ursor\\.(managedCursorInfo|reusable|lastMarkDeleteEntry\\.(callback|ctx)).*",
+                    ".* (log)?[cC]ursor\\.(managedCursorInfo|cursorLedgerStat|reusable|lastMarkDeleteEntry\\.(callback|ctx)).*",
                     "What is left of a cursor's last write. It depends on how Pulsar's threads have grouped the writes."),
             new Allowed(
                     ".* (logCursor\\.(entriesRead(Count|Size)|readPosition)|store\\.currentLoadPosition): .*",
