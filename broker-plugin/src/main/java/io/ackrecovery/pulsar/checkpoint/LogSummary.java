@@ -15,12 +15,14 @@ import io.ackrecovery.store.record.PendingAckRecordFormat;
 import io.ackrecovery.store.record.TopicPosition;
 import io.ackrecovery.store.record.TxnId;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Turns the entries of a log into those of its checkpoint. A replay of the checkpoint has the effect of a replay of the
@@ -41,21 +43,24 @@ final class LogSummary {
      *
      * @param logEnd commits after this entry came after the seek
      * @param remaining returns what the seek has left of an earlier acknowledgement
+     * @param heldBy see {@link CommitsAfterSeek#heldBy}
      */
     record SeekFilter(
             LogPosition logEnd,
             Function<PendingAckRecord, Optional<PendingAckRecord>> remaining,
-            CommitsAfterSeek commits) {
-        static final SeekFilter NONE = new SeekFilter(LogPosition.EARLIEST, Optional::of, new CommitsAfterSeek());
+            Function<TxnId, Optional<List<AckedPosition>>> heldBy) {
+        static final SeekFilter NONE = new SeekFilter(LogPosition.EARLIEST, Optional::of, id -> Optional.empty());
     }
 
     private final TopicPosition durable;
     private final TopicPosition topicEnd;
     private final SeekFilter seek;
-    private final CheckpointEntries checkpoint;
+    private final CheckpointSections checkpoint;
     private final ConflictGroups groups = new ConflictGroups();
     private final Set<TxnId> openCumulative = new LinkedHashSet<>();
     private final ReplayHazards hazards = new ReplayHazards();
+    /** Commits after the seek for which it was not known what the handle held. */
+    private final Set<TxnId> unknownCommits = new HashSet<>();
 
     private long records;
     private long grownBytes;
@@ -70,11 +75,12 @@ final class LogSummary {
         this.durable = durable;
         this.topicEnd = topicEnd;
         this.seek = seek;
-        this.checkpoint = new CheckpointEntries(maxEntryBytes);
+        this.checkpoint = new CheckpointSections(maxEntryBytes);
     }
 
-    /** Takes the next entry of the log. */
-    void add(LogEntry entry) throws MalformedRecord {
+    /** Takes the next entry of the log, with the {@linkplain LogStorage#trimMarks marks} from after its read. */
+    void add(LogEntry entry, Set<LogPosition> marks) throws MalformedRecord {
+        checkpoint.onEntry(entry.position(), records, marks);
         grownBytes += ENTRY_HEADER_BYTES + entry.payload().length;
         for (PendingAckRecord record : PendingAckRecordFormat.decode(entry.payload())) {
             add(entry.position(), new Numbered(records++, record));
@@ -87,13 +93,7 @@ final class LogSummary {
     private void add(LogPosition at, Numbered next) {
         TxnId id = next.record().txnId();
         if (next.record() instanceof Commit commit) {
-            boolean isBeforeSeek = !at.isAfter(seek.logEnd());
-            end(id, transaction -> {
-                if (!isBeforeSeek && commit.ackType() == AckType.INDIVIDUAL) {
-                    seek.commits().heldBy(id).ifPresent(held -> hasUndone |= transaction.keepHeld(held));
-                }
-                transaction.commit(next, commit.ackType(), ack -> onCommitted(isBeforeSeek, ack));
-            });
+            end(id, transaction -> commit(transaction, next, commit.ackType(), !at.isAfter(seek.logEnd())));
             if (commit.ackType() == AckType.CUMULATIVE) {
                 // Only the holder can commit, so the acknowledgements of all others were refused.
                 List.copyOf(openCumulative).forEach(refused -> end(refused, transaction -> {}));
@@ -107,6 +107,28 @@ final class LogSummary {
                 hasUnrepeatable |= openCumulative.size() > 1;
             }
         }
+    }
+
+    private void commit(LoggedTransaction transaction, Numbered commit, AckType type, boolean isBeforeSeek) {
+        Optional<List<AckedPosition>> held = seek.heldBy().apply(transaction.id());
+        if (!isBeforeSeek && type == AckType.INDIVIDUAL && !seek.equals(SeekFilter.NONE)) {
+            held.ifPresentOrElse(
+                    positions -> hasUndone |= transaction.keepHeld(positions),
+                    () -> unknownCommits.add(transaction.id()));
+        }
+        // A seek can come after a commit is in the log, and before the handle applies it.
+        Predicate<PendingAckRecord> isAppliedLater =
+                held.map(AckSets::coveredBy).orElse(ack -> false);
+        transaction.commit(commit, type, ack -> onCommitted(isBeforeSeek && !isAppliedLater.test(ack), ack));
+    }
+
+    /**
+     * Whether a commit was added before the handle had processed it, so that its refused acknowledgements were kept.
+     * Other unknown commits are from an interrupted repair, and have none. Call this like {@link #dropRefused}.
+     */
+    boolean wasAheadOf(HeldAcks held) {
+        return unknownCommits.stream()
+                .anyMatch(id -> held.contains(id) || seek.heldBy().apply(id).isPresent());
     }
 
     /** Returns what the seek has left of the acknowledgement. */
@@ -167,20 +189,27 @@ final class LogSummary {
             return;
         }
         List<LoggedTransaction> kept = withoutAborted(group);
-        List<PendingAckRecord> all = inLogOrder(kept);
+        List<Numbered> all = inLogOrder(kept);
         if (!isIndependent(kept, all)) {
             repeat(all);
             return;
         }
-        List<List<AckedPosition>> acks = all.stream()
-                .filter(IndividualAck.class::isInstance)
-                .map(AckSets::positionsOf)
-                .toList();
-        if (acks.stream().flatMap(List::stream).allMatch(this::canShareCommit)) {
-            acks.forEach(checkpoint::addCommitted);
+        List<Numbered> acks = all.stream().filter(Numbered::isAck).toList();
+        if (acks.stream().map(Numbered::positions).flatMap(List::stream).allMatch(this::canShareCommit)) {
+            acks.forEach(ack -> checkpoint.of(ack.number()).addCommitted(ack.positions()));
         } else {
-            checkpoint.addTransaction(acks);
+            sectionOf(acks)
+                    .addTransaction(acks.stream().map(Numbered::positions).toList());
         }
+    }
+
+    /** Records that stay together are needed as long as the last of their acknowledgements. */
+    private CheckpointEntries sectionOf(List<Numbered> all) {
+        return checkpoint.of(all.stream()
+                .filter(Numbered::isAck)
+                .mapToLong(Numbered::number)
+                .max()
+                .orElseGet(() -> all.get(0).number()));
     }
 
     /** Without batch-index acknowledgement, the cursor takes a batch only if one commit has all of its parts. */
@@ -191,7 +220,7 @@ final class LogSummary {
     private void writeOpen(List<LoggedTransaction> group) {
         group.stream().flatMap(LoggedTransaction::pending).forEach(hazards::open);
         List<LoggedTransaction> kept = withoutAborted(group);
-        List<PendingAckRecord> all = inLogOrder(kept);
+        List<Numbered> all = inLogOrder(kept);
         if (!isIndependent(kept, all)) {
             repeat(all);
         } else if (!CheckpointEntries.isOwn(kept.get(0).id())) {
@@ -200,24 +229,27 @@ final class LogSummary {
         }
     }
 
-    private void repeat(List<PendingAckRecord> all) {
-        all.forEach(hazards::written);
-        checkpoint.add(all);
+    private void repeat(List<Numbered> all) {
+        if (!all.isEmpty()) {
+            List<PendingAckRecord> together = all.stream().map(Numbered::record).toList();
+            together.forEach(hazards::written);
+            sectionOf(all).add(together);
+        }
     }
 
-    private static boolean isIndependent(List<LoggedTransaction> group, List<PendingAckRecord> records) {
+    private static boolean isIndependent(List<LoggedTransaction> group, List<Numbered> records) {
         return group.size() <= 1
                 && records.stream()
+                        .map(Numbered::record)
                         .noneMatch(record -> record instanceof CumulativeAck
                                 || record instanceof Abort
                                 || ReplayHazards.isCumulativeEnd(record));
     }
 
-    private static List<PendingAckRecord> inLogOrder(List<LoggedTransaction> group) {
+    private static List<Numbered> inLogOrder(List<LoggedTransaction> group) {
         return group.stream()
                 .flatMap(LoggedTransaction::records)
                 .sorted(Comparator.comparingLong(Numbered::number))
-                .map(Numbered::record)
                 .toList();
     }
 
@@ -237,6 +269,11 @@ final class LogSummary {
         return hazards.mustWait() || isUnrepeatable() && !hasUndone
                 ? Optional.empty()
                 : Optional.of(checkpoint.finish());
+    }
+
+    /** See {@link CheckpointSections#entriesUpTo}. */
+    int entriesUpTo(LogPosition mark) {
+        return checkpoint.entriesUpTo(mark);
     }
 
     /**

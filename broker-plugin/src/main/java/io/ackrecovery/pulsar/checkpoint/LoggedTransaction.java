@@ -16,14 +16,21 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.commons.lang3.ObjectUtils;
 
 /** The records of one transaction that a {@link LogSummary} has read and not yet written. Not thread-safe. */
 final class LoggedTransaction {
     /** @param number the order in the log */
-    record Numbered(long number, PendingAckRecord record) {}
+    record Numbered(long number, PendingAckRecord record) {
+        boolean isAck() {
+            return record instanceof IndividualAck || record instanceof CumulativeAck;
+        }
+
+        List<AckedPosition> positions() {
+            return AckSets.positionsOf(record);
+        }
+    }
 
     private final TxnId id;
     private final List<Numbered> records = new ArrayList<>(2);
@@ -138,13 +145,10 @@ final class LoggedTransaction {
      * @return whether there were others
      */
     boolean keepHeld(List<AckedPosition> positions) {
-        Map<TopicPosition, AckedPosition> held =
-                positions.stream().collect(Collectors.toMap(AckedPosition::position, Function.identity()));
-        Predicate<AckedPosition> isHeld = position -> Optional.ofNullable(held.get(position.position()))
-                .filter(all -> AckSets.covers(all, position))
-                .isPresent();
-        boolean hadOthers = pending.removeIf(next -> next.record() instanceof IndividualAck ack
-                && !ack.positions().stream().allMatch(isHeld));
+        Map<TopicPosition, AckedPosition> held = AckSets.byEntry(positions);
+        Predicate<PendingAckRecord> isHeld = AckSets.coveredBy(positions);
+        boolean hadOthers =
+                pending.removeIf(next -> next.record() instanceof IndividualAck && !isHeld.test(next.record()));
         Map<TopicPosition, AckedPosition> kept = new HashMap<>();
         for (Numbered ack : take(AckType.INDIVIDUAL)) {
             List<AckedPosition> rest = new ArrayList<>();
