@@ -36,6 +36,7 @@ final class GuardedBuffer extends SupervisedTransactionBuffer {
     @Override
     public CompletableFuture<Position> appendBufferToTxn(TxnID txn, long sequenceId, ByteBuf message) {
         CompletableFuture<Position> stored = super.appendBufferToTxn(txn, sequenceId, message);
+        ignoredAbort.ifPresent(guard -> guard.onAppend(txn, stored));
         lateMessage.ifPresent(guard -> stored.thenRun(() -> guard.onStored(txn)));
         return stored;
     }
@@ -45,6 +46,6 @@ final class GuardedBuffer extends SupervisedTransactionBuffer {
         Supplier<CompletableFuture<Void>> stock = () -> super.abort(txn, lowWaterMark);
         Supplier<CompletableFuture<Void>> remembered =
                 () -> lateMessage.map(guard -> guard.abort(txn, stock)).orElseGet(stock);
-        return ignoredAbort.map(guard -> guard.abort(remembered)).orElseGet(remembered);
+        return ignoredAbort.map(guard -> guard.abort(txn, remembered)).orElseGet(remembered);
     }
 }

@@ -1,11 +1,14 @@
 package io.ackrecovery.pulsar.guard;
 
+import static io.ackrecovery.pulsar.guard.FakeSubscription.FIRST;
+import static io.ackrecovery.pulsar.guard.FakeSubscription.SECOND;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.apache.pulsar.broker.service.BrokerServiceException.ServiceUnitNotReadyException;
 import org.apache.pulsar.broker.transaction.buffer.impl.TopicTransactionBuffer;
 import org.junit.jupiter.api.BeforeEach;
@@ -25,12 +28,16 @@ class IgnoredAbortTest {
     void succeedsInAReadyBuffer() {
         when(buffer.checkIfReady()).thenReturn(true);
 
-        assertThat(guard.abort(() -> completedFuture(null))).isCompleted();
+        assertThat(guard.abort(FIRST, () -> completedFuture(null))).isCompleted();
     }
 
     @Test
-    void failsDuringTheFirstSnapshot() {
-        assertThat(guard.abort(() -> completedFuture(null)))
+    void failsDuringTheFirstSnapshotOnlyIfAMessageWaits() {
+        when(buffer.checkIfFirstSnapshotting()).thenReturn(true);
+        guard.onAppend(FIRST, new CompletableFuture<>());
+
+        assertThat(guard.abort(SECOND, () -> completedFuture(null))).isCompleted();
+        assertThat(guard.abort(FIRST, () -> completedFuture(null)))
                 .failsWithin(Duration.ZERO)
                 .withThrowableThat()
                 .withCauseInstanceOf(ServiceUnitNotReadyException.class);
@@ -41,7 +48,7 @@ class IgnoredAbortTest {
         when(buffer.checkIfReady()).thenReturn(true);
         when(buffer.checkIfClosed()).thenReturn(true);
 
-        assertThat(guard.abort(() -> completedFuture(null)))
+        assertThat(guard.abort(FIRST, () -> completedFuture(null)))
                 .failsWithin(Duration.ZERO)
                 .withThrowableThat()
                 .withCauseInstanceOf(ServiceUnitNotReadyException.class);
