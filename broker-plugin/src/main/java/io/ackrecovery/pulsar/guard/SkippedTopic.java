@@ -23,13 +23,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A coordinator treats a topic whose bundle is being unloaded as deleted, and skips its end-transaction request. The
- * topic later aborts the transaction, although it was committed. This sends the requests again if an owner has changed.
+ * topic later aborts the transaction, although it was committed. This sends a request again if its owner has changed.
  */
 public final class SkippedTopic {
 
     private final PulsarService broker;
     private final TransactionMetadataStore coordinator;
-    /** By transaction and topic: the owner before the requests were sent, or null if there was none. */
+    /** By transaction and topic: the owner before the requests were sent; none once the topic may have moved. */
     private final Map<TxnID, CompletableFuture<Map<String, NamespaceEphemeralData>>> ending = new ConcurrentHashMap<>();
 
     public SkippedTopic(PulsarService broker, TransactionMetadataStore coordinator) {
@@ -47,25 +47,23 @@ public final class SkippedTopic {
      * of them after a second.
      */
     public CompletableFuture<Void> confirm(TxnID id, boolean commit) {
-        // Null after a restart of the coordinator, and after a confirmation has failed.
-        CompletableFuture<Map<String, NamespaceEphemeralData>> earlier = ending.remove(id);
+        // Missing after a restart of the coordinator.
+        CompletableFuture<Map<String, NamespaceEphemeralData>> earlier =
+                ending.getOrDefault(id, CompletableFuture.completedFuture(Map.of()));
         return coordinator
                 .getTxnMeta(id)
-                .thenCompose(transaction -> earlier == null
-                        ? sendAgain(transaction, commit)
-                        : earlier.thenCombine(owners(transaction), this::isUnchanged)
-                                .thenCompose(unchanged -> unchanged
-                                        ? CompletableFuture.completedFuture(null)
-                                        : sendAgain(transaction, commit)));
+                .thenCompose(transaction -> earlier.thenCombine(owners(transaction), this::keepUnchanged)
+                        .thenCompose(unchanged -> {
+                            ending.replace(id, earlier, CompletableFuture.completedFuture(unchanged));
+                            return sendAgain(transaction, commit, unchanged.keySet());
+                        }))
+                .thenRun(() -> ending.remove(id));
     }
 
-    private boolean isUnchanged(Map<String, NamespaceEphemeralData> before, Map<String, NamespaceEphemeralData> now) {
-        for (Map.Entry<String, NamespaceEphemeralData> owner : now.entrySet()) {
-            if (!isSameOwnership(before.get(owner.getKey()), owner.getValue())) {
-                return false;
-            }
-        }
-        return true;
+    private Map<String, NamespaceEphemeralData> keepUnchanged(
+            Map<String, NamespaceEphemeralData> before, Map<String, NamespaceEphemeralData> now) {
+        now.entrySet().removeIf(owner -> !isSameOwnership(before.get(owner.getKey()), owner.getValue()));
+        return now;
     }
 
     /**
@@ -81,7 +79,7 @@ public final class SkippedTopic {
                         : now == before);
     }
 
-    private CompletableFuture<Void> sendAgain(TxnMeta transaction, boolean commit) {
+    private CompletableFuture<Void> sendAgain(TxnMeta transaction, boolean commit, Set<String> reached) {
         TransactionBufferClient client = broker.getTransactionBufferClient();
         long most = transaction.id().getMostSigBits();
         long least = transaction.id().getLeastSigBits();
@@ -89,6 +87,9 @@ public final class SkippedTopic {
         long lowWaterMark = -1;
         List<CompletableFuture<Void>> requests = new ArrayList<>();
         for (String topic : transaction.producedPartitions()) {
+            if (reached.contains(topic)) {
+                continue;
+            }
             requests.add(deliveredOrDeleted(
                     topic,
                     commit
@@ -97,6 +98,9 @@ public final class SkippedTopic {
         }
         for (TransactionSubscription acked : transaction.ackedPartitions()) {
             String topic = acked.getTopic();
+            if (reached.contains(topic)) {
+                continue;
+            }
             String name = acked.getSubscription();
             requests.add(deliveredOrDeleted(
                     topic,

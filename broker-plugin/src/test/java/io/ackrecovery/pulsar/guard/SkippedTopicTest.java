@@ -56,6 +56,17 @@ class SkippedTopicTest {
     }
 
     @Test
+    void aTopicThatHasMovedMustAnswerEvenIfItsOwnerLooksAsBefore() {
+        var before = broker.getNamespaceService().getOwnerAsync(null);
+        acquireBundle();
+        assertThat(confirm(null, true)).isCompletedExceptionally();
+
+        when(broker.getNamespaceService().getOwnerAsync(any())).thenReturn(before);
+
+        assertThat(confirm(null, true)).isCompletedExceptionally();
+    }
+
+    @Test
     void doesNotWaitForADeletedTopic() {
         acquireBundle();
 
