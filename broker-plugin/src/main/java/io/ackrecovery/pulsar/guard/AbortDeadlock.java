@@ -1,10 +1,6 @@
 package io.ackrecovery.pulsar.guard;
 
-import io.ackrecovery.log.bookkeeper.Stages;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
-import org.apache.pulsar.broker.service.Dispatcher;
-import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.api.proto.CommandAck.AckType;
 
@@ -20,26 +16,9 @@ final class AbortDeadlock extends AppendGuard {
 
     @Override
     public CompletableFuture<Void> abort(TxnID txn, AckType type) {
-        return type == AckType.Cumulative ? next.abort(txn, type) : handleLast(next.abort(txn, type));
-    }
-
-    /** The locks must surround the handle's callback rather than the completion, which may come before it is added. */
-    private CompletableFuture<Void> handleLast(CompletableFuture<Void> appended) {
-        PersistentSubscription owner = subscription.owner();
-        CompletableFuture<Void> answer = new CompletableFuture<>() {
-            @Override
-            public CompletableFuture<Void> thenAccept(Consumer<? super Void> callback) {
-                return super.thenAccept(none -> {
-                    synchronized (owner) {
-                        Dispatcher dispatcher = owner.getDispatcher();
-                        synchronized (dispatcher == null ? owner : dispatcher) {
-                            callback.accept(null);
-                        }
-                    }
-                });
-            }
-        };
-        Stages.forward(appended, answer);
-        return answer;
+        CompletableFuture<Void> appended = next.abort(txn, type);
+        return type == AckType.Cumulative
+                ? appended
+                : SurroundedAnswer.of(appended, subscription::withDispatcherLocked);
     }
 }

@@ -39,9 +39,13 @@ abstract class AppendGuard implements Appends {
         return next.abort(txn, type);
     }
 
-    /** Coordinators repeat a request that fails in this way. */
     static CompletableFuture<Void> repeatRequest() {
-        return CompletableFuture.failedFuture(new ServiceUnitNotReadyException(
-                "A cumulative acknowledgement is being written, committed or aborted: repeat the request"));
+        return CompletableFuture.failedFuture(notReady());
+    }
+
+    /** Coordinators repeat a request that fails in this way, after a second. */
+    static ServiceUnitNotReadyException notReady() {
+        return new ServiceUnitNotReadyException(
+                "A cumulative acknowledgement is being written, committed or aborted: repeat the request");
     }
 }

@@ -1,18 +1,29 @@
 package io.ackrecovery.pulsar.guard;
 
+import io.ackrecovery.pulsar.compat.Compatibility;
+import io.ackrecovery.pulsar.compat.Feature;
 import io.ackrecovery.pulsar.compat.StockInternals;
 import io.ackrecovery.pulsar.logs.Cursors;
 import io.ackrecovery.supervisor.policy.Ticker;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.commons.lang3.tuple.Pair;
 import org.apache.pulsar.broker.PulsarService;
+import org.apache.pulsar.broker.service.Dispatcher;
+import org.apache.pulsar.broker.service.persistent.PersistentDispatcherSingleActiveConsumer;
 import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
 import org.apache.pulsar.broker.transaction.buffer.impl.RecentAborts;
+import org.apache.pulsar.broker.transaction.pendingack.impl.MLPendingAckReplyCallBack;
 import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl;
+import org.apache.pulsar.broker.transaction.pendingack.proto.PendingAckMetadataEntry;
+import org.apache.pulsar.broker.transaction.pendingack.proto.PendingAckOp;
 import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.common.api.proto.CommandAck.AckType;
 import org.apache.pulsar.common.api.proto.TxnAction;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +38,9 @@ public record GuardedSubscription(
 
     /** A low-water mark that ends no other transaction. */
     static final long KEEP_OTHERS = Long.MIN_VALUE;
+
+    private static final boolean CAN_READ_INDIVIDUAL_ACKS =
+            Compatibility.ofBroker().supports(Feature.CHECKPOINTS);
 
     /**
      * Puts the active guards in front of the log. The last one here sees a request first.
@@ -72,6 +86,48 @@ public record GuardedSubscription(
     boolean isBehindCursor(Position cumulative) {
         ManagedCursor cursor = owner().getCursor();
         return Cursors.markDeleteOf(cursor, cumulative).compareTo(cursor.getMarkDeletedPosition()) < 0;
+    }
+
+    /** Whether the handle has individual acknowledgements of a transaction. True if they cannot be read. */
+    boolean mayHold(TxnID txn) {
+        synchronized (handle) {
+            return !CAN_READ_INDIVIDUAL_ACKS
+                    || StockInternals.individualAcks(handle).containsKey(txn);
+        }
+    }
+
+    /** Whether a redelivery of any message sends all unacknowledged ones again. Locks the subscription. */
+    boolean redeliversAll() {
+        return owner.getDispatcher() instanceof PersistentDispatcherSingleActiveConsumer;
+    }
+
+    /** Locks the subscription and then its dispatcher. The handle may be locked only after these two. */
+    void withDispatcherLocked(Runnable action) {
+        PersistentSubscription locked = owner();
+        synchronized (locked) {
+            Dispatcher dispatcher = locked.getDispatcher();
+            synchronized (dispatcher == null ? locked : dispatcher) {
+                action.run();
+            }
+        }
+    }
+
+    /** Runs a task on the handle's thread. */
+    void schedule(Duration delay, Runnable task) {
+        CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, thread)
+                .execute(task);
+    }
+
+    /** Releases the individual acknowledgements of a transaction as a replay does: no write and no redelivery. */
+    void forget(TxnID txn) {
+        synchronized (handle) {
+            new MLPendingAckReplyCallBack(handle)
+                    .handleMetadataEntry(new PendingAckMetadataEntry()
+                            .setTxnidMostBits(txn.getMostSigBits())
+                            .setTxnidLeastBits(txn.getLeastSigBits())
+                            .setAckType(AckType.Individual)
+                            .setPendingAckOp(PendingAckOp.ABORT));
+        }
     }
 
     /** Releases what a transaction holds, after the handle's current task. */

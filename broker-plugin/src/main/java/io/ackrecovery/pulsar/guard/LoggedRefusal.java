@@ -1,5 +1,7 @@
 package io.ackrecovery.pulsar.guard;
 
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.pulsar.client.api.transaction.TxnID;
@@ -15,6 +17,9 @@ final class LoggedRefusal extends AppendGuard {
     /** The last holder whose end was requested. It may be gone at any moment. Belongs to the handle's thread. */
     private @Nullable TxnID ending;
 
+    /** Counts the cumulative aborts in progress, whose transactions may still become the holder. Same thread. */
+    private final Map<TxnID, Integer> aborting = new HashMap<>();
+
     LoggedRefusal(Appends next, GuardedSubscription subscription) {
         super(next, subscription);
     }
@@ -23,7 +28,7 @@ final class LoggedRefusal extends AppendGuard {
     public CompletableFuture<Void> cumulativeAck(TxnID txn, Position position) {
         TxnID holder = subscription.holder();
         boolean isRefused = position.compareTo(subscription.owner().getCursor().getMarkDeletedPosition()) <= 0
-                || (holder != null && !holder.equals(txn) && !holder.equals(ending));
+                || (holder != null && !holder.equals(txn) && !holder.equals(ending) && !aborting.containsKey(holder));
         return isRefused ? CompletableFuture.completedFuture(null) : next.cumulativeAck(txn, position);
     }
 
@@ -36,7 +41,18 @@ final class LoggedRefusal extends AppendGuard {
     @Override
     public CompletableFuture<Void> abort(TxnID txn, AckType type) {
         onEnd(txn);
-        return next.abort(txn, type);
+        CompletableFuture<Void> appended = next.abort(txn, type);
+        if (type == AckType.Cumulative) {
+            aborting.merge(txn, 1, Integer::sum);
+            appended.whenCompleteAsync((none, failure) -> afterAbort(txn), subscription.thread());
+        }
+        return appended;
+    }
+
+    /** The handle's callback may not have run yet. */
+    private void afterAbort(TxnID txn) {
+        onEnd(txn);
+        aborting.computeIfPresent(txn, (same, count) -> count == 1 ? null : count - 1);
     }
 
     private void onEnd(TxnID txn) {

@@ -3,12 +3,13 @@ package io.ackrecovery.pulsar.guard;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.supervisor.policy.Ticker;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
+import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import org.apache.bookkeeper.mledger.Position;
+import org.apache.commons.lang3.ObjectUtils;
 import org.apache.commons.lang3.tuple.Pair;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.api.proto.CommandAck.AckType;
@@ -17,11 +18,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * Coordinators repeat requests, so a cumulative acknowledgement may be ended twice at the same time. The handle then
  * commits or forgets that of the next transaction, or throws an exception after which the coordinator gives up. This
- * lets one end pass at a time.
+ * lets one end of the holder pass at a time. The aborts of other transactions neither wait nor make it wait.
  */
 final class RepeatedEnd extends AppendGuard {
 
-    private static final long RETRY_MILLIS = 100;
+    /** Pulsar has no event for a stored mark-delete position. A check follows after half of the time so far. */
+    private static final Duration MIN_PAUSE = Duration.ofMillis(1);
+
+    private static final Duration MAX_PAUSE = Duration.ofMillis(100);
+
+    /** Further acknowledgements go to the handle, which refuses them. */
+    private static final int MAX_WAITING = 10_000;
 
     private final Duration markDeleteTimeout;
     private final Ticker ticker;
@@ -32,6 +39,9 @@ final class RepeatedEnd extends AppendGuard {
 
     private volatile long committedAt;
 
+    /** The cumulative acknowledgements that the handle would refuse now. Belongs to the handle's thread. */
+    private final Queue<Runnable> waiting = new ArrayDeque<>();
+
     RepeatedEnd(Appends next, GuardedSubscription subscription, Duration markDeleteTimeout, Ticker ticker) {
         super(next, subscription);
         this.markDeleteTimeout = markDeleteTimeout;
@@ -40,13 +50,27 @@ final class RepeatedEnd extends AppendGuard {
 
     @Override
     public CompletableFuture<Void> cumulativeAck(TxnID txn, Position position) {
-        if (!isStoringMarkDelete()) {
+        if (waiting.isEmpty() ? !isStoringMarkDelete() : waiting.size() >= MAX_WAITING) {
             return next.cumulativeAck(txn, position);
         }
-        // The handle would refuse this one.
-        Executor later = CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS, subscription.thread());
-        return CompletableFuture.supplyAsync(() -> cumulativeAck(txn, position), later)
-                .thenCompose(Function.identity());
+        CompletableFuture<Void> answer = new CompletableFuture<>();
+        waiting.add(() -> Stages.forward(Stages.call(() -> next.cumulativeAck(txn, position)), answer));
+        if (waiting.size() == 1) {
+            subscription.schedule(MIN_PAUSE, this::resumeWaiting);
+        }
+        return answer;
+    }
+
+    /** In their order, because the handle refuses an acknowledgement that a later one has overtaken. */
+    private void resumeWaiting() {
+        if (isStoringMarkDelete()) {
+            Duration half = Duration.ofNanos((ticker.nanos() - committedAt) / 2);
+            subscription.schedule(ObjectUtils.min(ObjectUtils.max(half, MIN_PAUSE), MAX_PAUSE), this::resumeWaiting);
+            return;
+        }
+        while (!waiting.isEmpty()) {
+            waiting.remove().run();
+        }
     }
 
     /** The handle has chosen the type without a lock, so the holder may have changed since. */
@@ -65,7 +89,19 @@ final class RepeatedEnd extends AppendGuard {
         if (type != AckType.Cumulative) {
             return next.abort(txn, type);
         }
-        return endOnce(() -> subscription.holder() == null ? repeatRequest() : next.abort(txn, type));
+        Supplier<CompletableFuture<Void>> abort =
+                () -> subscription.holder() == null ? repeatRequest() : next.abort(txn, type);
+        return SurroundedAnswer.of(
+                txn.equals(subscription.holder()) ? endOnce(abort) : abort.get(), RepeatedEnd::applyAbort);
+    }
+
+    /** The handle throws if the holder has ended meanwhile. It takes no lock, so an earlier check could miss that. */
+    private static void applyAbort(Runnable callback) {
+        try {
+            callback.run();
+        } catch (NullPointerException noHolder) {
+            throw new CompletionException(notReady());
+        }
     }
 
     /** The cursor refuses a position behind its own at once: see {@link CommitBehindCursor}. */

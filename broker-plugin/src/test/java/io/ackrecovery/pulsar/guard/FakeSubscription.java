@@ -1,10 +1,16 @@
 package io.ackrecovery.pulsar.guard;
 
 import static org.mockito.Mockito.any;
+import static org.mockito.Mockito.doAnswer;
+import static org.mockito.Mockito.doCallRealMethod;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.bookkeeper.mledger.ManagedCursor;
@@ -29,6 +35,8 @@ final class FakeSubscription implements Appends {
     final ManagedCursor cursor = mock();
     final List<String> written = new CopyOnWriteArrayList<>();
     final CompletableFuture<Void> stored = new CompletableFuture<>();
+    final Queue<Runnable> timers = new ArrayDeque<>();
+    final List<Duration> pauses = new ArrayList<>();
     volatile Pair<TxnID, Position> held;
 
     FakeSubscription() {
@@ -40,6 +48,13 @@ final class FakeSubscription implements Appends {
         when(guarded.cumulativeAck()).thenAnswer(call -> held);
         when(guarded.isBehindCursor(any())).thenCallRealMethod();
         when(guarded.holder()).thenCallRealMethod();
+        doCallRealMethod().when(guarded).withDispatcherLocked(any());
+        doAnswer(call -> {
+                    pauses.add(call.getArgument(0));
+                    return timers.add(call.getArgument(1));
+                })
+                .when(guarded)
+                .schedule(any(), any());
     }
 
     static Position entry(long id) {

@@ -4,8 +4,11 @@ import static io.ackrecovery.pulsar.guard.FakeSubscription.FIRST;
 import static io.ackrecovery.pulsar.guard.FakeSubscription.SECOND;
 import static io.ackrecovery.pulsar.guard.FakeSubscription.entry;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.Mockito.never;
+import static org.mockito.Mockito.times;
 import static org.mockito.Mockito.verify;
+import static org.mockito.Mockito.when;
 
 import java.time.Duration;
 import java.util.List;
@@ -20,6 +23,7 @@ class LateAckTest {
 
     @Test
     void anAcknowledgementAfterItsAbortIsReleasedAndNotWritten() {
+        when(log.guarded.mayHold(any())).thenReturn(true);
         log.stored.complete(null);
         guard.abort(FIRST, AckType.Individual);
 
@@ -36,9 +40,49 @@ class LateAckTest {
         guard.cumulativeAck(FIRST, entry(7));
         guard.abort(FIRST, AckType.Individual);
         verify(log.guarded, never()).abortAgain(FIRST);
+        log.hold(FIRST, 7);
 
         log.stored.complete(null);
 
+        verify(log.guarded).abortAgain(FIRST);
+    }
+
+    @Test
+    void theAbortsOfOneTransactionHavePausesThatDoubleAndEnd() {
+        when(log.guarded.mayHold(FIRST)).thenReturn(true);
+        guard.abort(FIRST, AckType.Individual);
+
+        for (int i = 0; i < 10; i++) {
+            guard.individualAck(FIRST, List.of());
+        }
+        log.timers.remove().run();
+        log.timers.remove().run();
+
+        verify(log.guarded, times(2)).abortAgain(FIRST);
+        assertThat(log.pauses).containsExactly(Duration.ofSeconds(1), Duration.ofSeconds(2));
+    }
+
+    @Test
+    void aRefusedAcknowledgementCausesNoAbort() {
+        log.hold(SECOND, 7);
+        guard.abort(FIRST, AckType.Cumulative);
+
+        guard.cumulativeAck(FIRST, entry(9));
+        guard.individualAck(FIRST, List.of());
+
+        verify(log.guarded, never()).abortAgain(FIRST);
+    }
+
+    @Test
+    void messagesThatTheDispatcherMayHaveSkippedAreNotReleasedWithoutARedelivery() {
+        when(log.guarded.redeliversAll()).thenReturn(true);
+        when(log.guarded.mayHold(FIRST)).thenReturn(true);
+        log.stored.complete(null);
+        guard.abort(FIRST, AckType.Individual);
+
+        guard.individualAck(FIRST, List.of()).thenAccept(none -> {});
+
+        verify(log.guarded, never()).forget(FIRST);
         verify(log.guarded).abortAgain(FIRST);
     }
 

@@ -24,6 +24,18 @@ class LoggedRefusalTest {
     }
 
     @Test
+    void writesWhileAnAbortIsOnItsWayToTheNewHolder() {
+        guard.abort(FIRST, AckType.Cumulative);
+        log.hold(FIRST, 7);
+
+        guard.cumulativeAck(SECOND, entry(9));
+        log.stored.complete(null);
+        guard.cumulativeAck(SECOND, entry(10));
+
+        assertThat(log.written).containsExactly("abort 1", "ack 2", "ack 2");
+    }
+
+    @Test
     void writesWhileTheHolderIsEnding() {
         log.hold(FIRST, 7);
         guard.commit(FIRST, AckType.Cumulative);

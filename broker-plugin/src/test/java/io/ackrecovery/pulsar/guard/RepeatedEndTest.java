@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pulsar.broker.service.BrokerServiceException.ServiceUnitNotReadyException;
+import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.api.proto.CommandAck.AckType;
 import org.junit.jupiter.api.Test;
 
@@ -52,7 +53,8 @@ class RepeatedEndTest {
         assertThat(log.written).containsExactly("commit 1");
 
         nanos.set(10);
-        assertThat(next).succeedsWithin(Duration.ofMinutes(1));
+        log.timers.remove().run();
+        assertThat(next).isCompleted();
         assertThat(guard.commit(FIRST, AckType.Cumulative)).isCompleted();
     }
 
@@ -62,6 +64,34 @@ class RepeatedEndTest {
         log.stored.complete(null);
         guard.commit(FIRST, AckType.Cumulative);
 
-        assertThat(guard.abort(SECOND, AckType.Cumulative)).isCompleted();
+        assertThat(guard.cumulativeAck(SECOND, entry(9))).isCompleted();
+    }
+
+    @Test
+    void waitingAcknowledgementsShareATimerAndKeepTheirOrder() {
+        log.hold(FIRST, 7);
+        log.stored.complete(null);
+        guard.commit(FIRST, AckType.Cumulative);
+        guard.cumulativeAck(SECOND, entry(8));
+        guard.cumulativeAck(SECOND, entry(9));
+        log.timers.remove().run();
+        log.held = null;
+        guard.cumulativeAck(new TxnID(0, 3), entry(10));
+
+        log.timers.remove().run();
+
+        assertThat(log.written).containsExactly("commit 1", "ack 2", "ack 2", "ack 3");
+        assertThat(log.timers).isEmpty();
+    }
+
+    @Test
+    void theHolderAndOtherTransactionsDoNotWaitForEachOther() {
+        log.hold(FIRST, 7);
+
+        guard.abort(SECOND, AckType.Cumulative);
+        guard.commit(FIRST, AckType.Cumulative);
+        guard.abort(SECOND, AckType.Cumulative);
+
+        assertThat(log.written).containsExactly("abort 2", "commit 1", "abort 2");
     }
 }
