@@ -26,10 +26,7 @@ final class Broker {
 
     static final String NAMESPACE = "public/default";
 
-    /** With these settings, an idle log is due for a checkpoint after {@link #ENTRIES_FOR_CHECKPOINT} entries. */
-    private static final Map<String, String> EARLY_CHECKPOINTS =
-            Map.of("ackRecoveryCheckpointMinEntries", "100", "ackRecoveryCheckpointInterval", "100ms");
-
+    /** In the rounds with checkpoints for the size, an idle log is due for one after so many entries. */
     static final int ENTRIES_FOR_CHECKPOINT = 5;
 
     /** These warn at each start or kill. A logger keeps its level only while it is referenced. */
@@ -67,8 +64,9 @@ final class Broker {
         conf.setKeepAliveIntervalSeconds(0);
         // A commit that the coordinator repeats because the machine is busy would be a step that no seed has.
         conf.setTransactionBufferClientOperationTimeoutInMills(Wait.LIMIT.toMillis());
+        // Nor may a busy machine prevent the repair of a seek.
+        conf.getProperties().setProperty("ackRecoveryCheckpointMaxHold", "1s");
         FieldParser.update(settings, conf);
-        conf.getProperties().putAll(EARLY_CHECKPOINTS);
         conf.getProperties().putAll(settings);
     }
 

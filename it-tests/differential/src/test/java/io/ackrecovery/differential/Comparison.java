@@ -17,7 +17,17 @@ import java.util.stream.IntStream;
 /** The answers of both brokers to a sequence. A list ends early after {@link Failed}. */
 record Comparison(Sequence sequence, List<Answer> stock, List<Answer> ours) implements Outcome<Sequence> {
 
-    private record Finding(int index, Deviation deviation, Set<Defect> causes, Messages cancelling) {}
+    /**
+     * @param causes the defects that account for the deviation on a stock broker
+     * @param excuses those that account for it despite the plug-in's corrections
+     */
+    private record Finding(
+            int index,
+            Deviation deviation,
+            Set<Defect> causes,
+            Set<Defect> excuses,
+            Messages cancelling,
+            boolean endsAlteredHolder) {}
 
     @Override
     public Verdict verdict() {
@@ -30,7 +40,10 @@ record Comparison(Sequence sequence, List<Answer> stock, List<Answer> ours) impl
             if (finding.causes().isEmpty()) {
                 return new Failure(Kind.UNNAMED_DEFECT, finding.index(), finding.deviation(), Set.of());
             }
-            defects.addAll(finding.causes());
+            if (finding.excuses().isEmpty()) {
+                return new Failure(Kind.UNCORRECTED_DEFECT, finding.index(), finding.deviation(), finding.causes());
+            }
+            defects.addAll(finding.excuses());
         }
         if (!defects.isEmpty()) {
             return new KnownDefects(defects);
@@ -38,19 +51,28 @@ record Comparison(Sequence sequence, List<Answer> stock, List<Answer> ours) impl
         return ofStock.isEmpty() ? new BothRight() : new OnlyStockWrong();
     }
 
+    @Override
+    public Comparison withStockAsOurs() {
+        return new Comparison(sequence, stock, stock);
+    }
+
     private List<Finding> findings(List<Answer> answers) {
         Model model = new Model(sequence.topic(), sequence.settings());
-        Exposure exposure = new Exposure(sequence, model);
+        Exposure exposure = new Exposure(sequence, model, Corrections.NONE);
+        Exposure corrected = new Exposure(sequence, model, Corrections.ofPlugin(sequence.settings()));
         List<Operation> operations = sequence.operations();
         List<Finding> findings = new ArrayList<>();
         for (int i = 0; i < answers.size(); i++) {
             exposure.apply(operations.get(i), answers.get(i));
+            corrected.apply(operations.get(i), answers.get(i));
             for (Deviation deviation : model.check(operations.get(i), answers.get(i))) {
                 findings.add(new Finding(
                         i,
                         deviation,
                         exposure.explain(operations.get(i), answers.get(i), deviation),
-                        exposure.cancelling(deviation.symptom())));
+                        corrected.explain(operations.get(i), answers.get(i), deviation),
+                        exposure.cancelling(deviation.symptom()),
+                        exposure.hasEndedAlteredHolder()));
             }
             model.apply(operations.get(i), answers.get(i));
         }
@@ -75,7 +97,8 @@ record Comparison(Sequence sequence, List<Answer> stock, List<Answer> ours) impl
                         other.index() == finding.index() && other.deviation().equals(finding.deviation()))) {
             return false;
         }
-        if (isOffsetInBacklog(finding, ofStock)) {
+        if (isOffsetInBacklog(finding, ofStock)
+                || finding.endsAlteredHolder() && finding.causes().contains(Defect.COMMIT_BEHIND_CURSOR_FAILS)) {
             return false;
         }
         Messages wrong = Messages.union(ofStock.stream()

@@ -46,9 +46,72 @@ class ComparisonTest {
     }
 
     @Test
-    void namesTheDefectIfBothAreWrong() {
-        assertThat(verdict(UNDONE_COMMIT, allBut(1), allBut(1)))
-                .isEqualTo(new KnownDefects(Set.of(Defect.REPLAY_UNDOES_SEEK)));
+    void anUndoneSeekIsExcusedOnlyIfItsRepairIsOffOrCannotApply() {
+        Sequence killed = sequence(ACK, COMMIT, SEEK, new Kill(Cursor.CURRENT), new Receive());
+        Sequence hidden = sequence(
+                new TxnAck(1, Messages.of(1, 2)), COMMIT, SEEK, new Ack(Messages.of(2)), new Unload(), new Receive());
+
+        assertFails(ofBoth(UNDONE_COMMIT, allBut(1)), Kind.UNCORRECTED_DEFECT);
+        assertThat(List.of(
+                        ofBoth(with(Settings.REPLAY_ONLY, UNDONE_COMMIT), allBut(1)),
+                        ofBoth(killed, allBut(1)),
+                        ofBoth(hidden, allBut(1, 2))))
+                .containsOnly(new KnownDefects(Set.of(Defect.REPLAY_UNDOES_SEEK)));
+    }
+
+    @Test
+    void aWidenedAcknowledgementIsExcusedOnlyAfterTheReturnToStock() {
+        Function<Operation, Verdict> after = reload -> ofBoth(
+                with(Settings.REPLAY_ONLY, sequence(new TxnAckUpTo(1, 3), COMMIT, reload, new Receive())),
+                new Delivered(Messages.NONE));
+
+        assertFails(after.apply(new Unload()), Kind.UNCORRECTED_DEFECT);
+        assertThat(after.apply(new Operation.ReturnToStock())).isInstanceOf(KnownDefects.class);
+    }
+
+    @Test
+    void aDroppedOpenListIsExcusedOnlyWithoutItsCheckpoint() {
+        Sequence overtaken =
+                sequence(new TxnAck(1, Messages.of(1, 2)), new Ack(Messages.of(1)), new Unload(), new Receive());
+
+        assertFails(ofBoth(with(Settings.OPEN_ACKS, overtaken), allBut(1)), Kind.UNCORRECTED_DEFECT);
+        assertThat(ofBoth(overtaken, allBut(1))).isInstanceOf(KnownDefects.class);
+    }
+
+    @Test
+    void aLoggedRefusalIsExcusedOnlyWithoutItsGuard() {
+        Sequence refused = sequence(
+                new TxnAckUpTo(1, 0), new TxnAckUpTo(2, 2), COMMIT, new Operation.ReturnToStock(), new Receive());
+        List<Answer> answers = List.of(Answer.DONE, Answer.REFUSED, Answer.DONE, Answer.DONE, allBut(0, 1, 2));
+
+        assertFails(new Comparison(refused, answers, answers).verdict(), Kind.UNCORRECTED_DEFECT);
+        assertThat(new Comparison(with(Settings.REPLAY_ONLY, refused), answers, answers).verdict())
+                .isInstanceOf(KnownDefects.class);
+    }
+
+    @Test
+    void aCommitBehindTheCursorIsExcusedOnlyWithoutItsGuard() {
+        Answer failed = new Failed("MarkDeletingMarkedPosition");
+        Operation clear = new Operation.ClearBacklog(0);
+        Sequence passed = sequence(new TxnAckUpTo(1, 0), clear, COMMIT);
+        Sequence lostByStock = sequence(new TxnAckUpTo(1, 0), new End(2, Ending.ABORT), new Unload(), clear, COMMIT);
+
+        assertFails(ofBoth(passed, failed), Kind.UNCORRECTED_DEFECT);
+        assertThat(ofBoth(with(Settings.REPLAY_ONLY, passed), failed)).isInstanceOf(KnownDefects.class);
+        assertFails(verdict(with(Settings.REPLAY_ONLY, passed), Answer.DONE, failed), Kind.WORSE_THAN_STOCK);
+        assertFails(verdict(lostByStock, Answer.DONE, failed), Kind.UNCORRECTED_DEFECT);
+        assertThat(verdict(with(Settings.REPLAY_ONLY, lostByStock), Answer.DONE, failed))
+                .isInstanceOf(KnownDefects.class);
+    }
+
+    @Test
+    void aCommitThatStockLosesExcusesOnlyASeekWithoutARepair() {
+        Sequence lost =
+                sequence(new TxnAckUpTo(1, 0), new End(2, Ending.ABORT), COMMIT, SEEK, new Unload(), new Receive());
+
+        assertFails(verdict(lost, allBut(), allBut(0)), Kind.UNCORRECTED_DEFECT);
+        assertThat(verdict(with(Settings.REPLAY_ONLY, lost), allBut(), allBut(0)))
+                .isInstanceOf(KnownDefects.class);
     }
 
     @Test
@@ -201,6 +264,15 @@ class ComparisonTest {
 
     private static Verdict verdict(Sequence sequence, Answer stock, Answer ours) {
         return endingWith(sequence, stock, ours).verdict();
+    }
+
+    private static Verdict ofBoth(Sequence sequence, Answer last) {
+        return verdict(sequence, last, last);
+    }
+
+    private static Sequence with(String setting, Sequence sequence) {
+        Settings settings = new Settings(Map.of(Settings.BATCH_INDEXES, "true", setting, "true"));
+        return new Sequence(0, settings, TOPIC, sequence.type(), true, sequence.steps());
     }
 
     private static void assertFails(Verdict verdict, Kind kind) {

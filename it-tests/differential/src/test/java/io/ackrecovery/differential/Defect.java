@@ -50,6 +50,11 @@ enum Defect {
         return name().startsWith("REPLAY_");
     }
 
+    /** Whether the plug-in's replay never has it, with any settings. */
+    boolean isOnlyInStockReplay() {
+        return this == REPLAY_WIDENS_CUMULATIVE_ACK || this == REPLAY_ABORTS_OTHER_TRANSACTION;
+    }
+
     boolean causes(Symptom symptom) {
         return symptoms.contains(symptom);
     }

@@ -18,25 +18,30 @@ import org.junit.jupiter.api.Test;
 class DifferentialIT {
 
     @Test
-    void thePluginIsNotWorseThanStock() {
-        // Three rounds: the defaults, and batch-index acknowledgement off and on.
+    void thePluginPassesAndTheAnswersOfStockWouldFail() {
+        // Three rounds: the defaults, all checkpoints without batch indexes, and replay only with them.
         Options options = Options.parse("--seed", "0", "--sequences", "150", "--shrink", "0");
 
         Summary summary = new DifferentialRun(options, System.out).run();
 
         assertThat(summary.failures()).isEmpty();
         assertThat(summary.provoked()).isPositive();
+        assertThat(summary.demanded())
+                .contains(
+                        Defect.REPLAY_UNDOES_SEEK,
+                        Defect.REPLAY_ACCEPTS_REFUSED_ACK,
+                        Defect.REPLAY_WIDENS_CUMULATIVE_ACK);
     }
 
     @Test
     @Tag("long")
-    void replayOnlyIsNotWorseThanStock() {
+    void failsIfCorrectionsAreOffThatTheSeedsHaveOn() {
         Options options = Options.parse(
-                "--seed", "600000", "--sequences", "50", "--settings", "ackRecoveryBrokerReplayOnly=true");
+                "--seed", "0", "--sequences", "50", "--shrink", "0", "--settings", Settings.REPLAY_ONLY + "=true");
 
         Summary summary = new DifferentialRun(options, System.out).run();
 
-        assertThat(summary.failures()).isEmpty();
+        assertThat(summary.failures()).isNotEmpty().allMatch(failure -> failure.contains("UNCORRECTED_DEFECT"));
         assertThat(summary.provoked()).isZero();
     }
 

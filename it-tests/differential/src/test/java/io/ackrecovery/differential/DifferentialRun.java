@@ -13,7 +13,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -31,8 +33,9 @@ public final class DifferentialRun {
     /**
      * @param provoked see {@link Subject#provoked}
      * @param failures each with its steps and its command
+     * @param demanded the defects for which the run would fail if the plug-in had given the answers of stock
      */
-    record Summary(long provoked, List<String> failures) {}
+    record Summary(long provoked, List<String> failures, Set<Enum<?>> demanded) {}
 
     private record Round<S extends Steps<S>>(List<Outcome<S>> comparisons, long provoked) {}
 
@@ -41,6 +44,7 @@ public final class DifferentialRun {
     private final List<Verdict> verdicts = new ArrayList<>();
     private final List<String> failures = new ArrayList<>();
     private final Map<Enum<?>, List<Long>> seedsByDefect = new TreeMap<>();
+    private final Set<Enum<?>> demanded = new TreeSet<>();
     private long provoked;
 
     DifferentialRun(Options options, PrintStream out) {
@@ -78,7 +82,7 @@ public final class DifferentialRun {
             from = to;
         }
         printTotals();
-        return new Summary(provoked, List.copyOf(failures));
+        return new Summary(provoked, List.copyOf(failures), Set.copyOf(demanded));
     }
 
     private <S extends Steps<S>> void runRound(Subject<S, ?> subject, long from, long to) {
@@ -134,6 +138,10 @@ public final class DifferentialRun {
         Verdict verdict = comparison.verdict();
         long seed = comparison.sequence().seed();
         verdicts.add(verdict);
+        if (comparison.withStockAsOurs().verdict() instanceof Failure control
+                && control.kind() == Kind.UNCORRECTED_DEFECT) {
+            demanded.addAll(control.resembles());
+        }
         if (verdict instanceof KnownDefects known) {
             known.defects()
                     .forEach(defect -> seedsByDefect
@@ -157,9 +165,10 @@ public final class DifferentialRun {
     private void printTotals() {
         seedsByDefect.forEach(
                 (defect, seeds) -> out.printf("%5d %s, first with seed %d%n", seeds.size(), defect, seeds.get(0)));
+        out.println("The answers of stock would fail for " + demanded);
         out.printf(
                 "Pulsar %s: %d sequences, %d %s; %d right on both, %d wrong only on stock, "
-                        + "%d with named defects, %d with unnamed defects, %d worse than stock%n",
+                        + "%d with named defects, %d uncorrected, %d with unnamed defects, %d worse than stock%n",
                 PulsarVersion.getVersion(),
                 verdicts.size(),
                 provoked,
@@ -167,6 +176,7 @@ public final class DifferentialRun {
                 count(BothRight.class::isInstance),
                 count(OnlyStockWrong.class::isInstance),
                 count(KnownDefects.class::isInstance),
+                count(verdict -> verdict instanceof Failure failure && failure.kind() == Kind.UNCORRECTED_DEFECT),
                 count(verdict -> verdict instanceof Failure failure && failure.kind() == Kind.UNNAMED_DEFECT),
                 count(verdict -> verdict instanceof Failure failure && failure.kind() == Kind.WORSE_THAN_STOCK));
     }

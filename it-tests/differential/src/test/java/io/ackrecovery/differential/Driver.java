@@ -40,6 +40,7 @@ final class Driver implements Side.Player {
     private static final Duration CHECKPOINT_WAIT = Duration.ofMillis(800);
 
     private final Topic topic;
+    private final Settings settings;
     private final String name;
     private final List<Operation> operations;
     private final List<Partition> partitions = new ArrayList<>();
@@ -50,6 +51,7 @@ final class Driver implements Side.Player {
     /** @param name of a topic that does not exist yet */
     Driver(Sequence sequence, String name) {
         this.topic = sequence.topic();
+        this.settings = sequence.settings();
         this.name = name;
         this.operations = sequence.operations();
         for (Messages messages : topic.partitions()) {
@@ -206,7 +208,7 @@ final class Driver implements Side.Player {
             for (int i = 0; i < Broker.ENTRIES_FOR_CHECKPOINT; i++) {
                 end(join(broker.begin(), partition), Ending.COMMIT);
             }
-            if (broker.hasPlugin() && end.isPresent()) {
+            if (broker.hasPlugin() && !settings.replayOnly() && end.isPresent()) {
                 Wait.atMost(CHECKPOINT_WAIT, () -> internals.isLogTrimmedBeyond(end.get()));
             }
         }

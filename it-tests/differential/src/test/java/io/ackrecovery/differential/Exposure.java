@@ -25,7 +25,10 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Follows a sequence and notes for each {@link Defect} the messages that have met its conditions. */
+/**
+ * Follows a sequence and notes for each {@link Defect} the messages that have met its conditions, except where one of
+ * the given {@link Corrections} applies.
+ */
 final class Exposure {
 
     /** An accepted acknowledgement in a transaction. */
@@ -34,6 +37,7 @@ final class Exposure {
     private final Sequence sequence;
     private final Topic topic;
     private final Model model;
+    private final SeekRepair seekRepair;
     private final Map<Defect, Messages> exposed = new EnumMap<>(Defect.class);
     private final Map<Defect, Messages> atNextLoad = new EnumMap<>(Defect.class);
     private final List<Request> open = new ArrayList<>();
@@ -42,26 +46,35 @@ final class Exposure {
     /** Whether the cursor may have lost the reason for a refusal. */
     private boolean movedBack;
 
+    /** Those of the current broker. */
+    private Corrections corrections;
+
     private boolean hasReturnedToStock;
+    private boolean hasEndedAlteredHolder;
     private int commitsBeforeReturn;
     private Messages refusedBeforeReturn = Messages.NONE;
     private Messages refusedAfterReturn = Messages.NONE;
+    private Messages heldAfterRefusal = Messages.NONE;
     private Messages contested = Messages.NONE;
     private Messages ordinary = Messages.NONE;
     private Messages partsInHandle = Messages.NONE;
     private Messages clearedBySeek = Messages.NONE;
+
+    /** The refused cumulative acknowledgements that are in the log. */
     private Messages refusedCumulatively = Messages.NONE;
 
-    Exposure(Sequence sequence, Model model) {
+    Exposure(Sequence sequence, Model model, Corrections corrections) {
         this.sequence = sequence;
         this.topic = sequence.topic();
         this.model = model;
+        this.corrections = corrections;
+        seekRepair = new SeekRepair(topic, model);
     }
 
     /** The defects that together account for the whole deviation, or none. */
     Set<Defect> explain(Operation operation, Answer answer, Deviation deviation) {
         if (operation instanceof End && answer instanceof Failed failed && failed.isBehindCursor()) {
-            return Set.of(Defect.COMMIT_BEHIND_CURSOR_FAILS);
+            return corrections.guards() ? Set.of() : Set.of(Defect.COMMIT_BEHIND_CURSOR_FAILS);
         }
         Set<Defect> causes = EnumSet.noneOf(Defect.class);
         Messages explained = Messages.NONE;
@@ -87,8 +100,26 @@ final class Exposure {
         return toAny(defect -> !defect.involvesLog() && defect.causes(symptom))
                 .within(toAny(defect -> defect.involvesLog() && !defect.causes(symptom)))
                 .plus(contested)
-                .plus(symptom == WITHHELD ? repeatedAfterReturn().plus(abortedAfterReturn()) : Messages.NONE)
+                .plus(
+                        symptom == WITHHELD
+                                ? repeatedAfterReturn()
+                                        .plus(abortedAfterReturn())
+                                        .plus(lostBeforeSeek())
+                                : Messages.NONE)
                 .plus(symptom == Symptom.FORGOTTEN ? widenedAfterReturn().plus(droppedUnderRefusal()) : Messages.NONE);
+    }
+
+    /** Stock's replay leaves a seek alone, only because it loses the cumulative commit that would undo it. */
+    private Messages lostBeforeSeek() {
+        return to(Defect.REPLAY_ABORTS_OTHER_TRANSACTION).plus(heldAfterRefusal).within(to(Defect.REPLAY_UNDOES_SEEK));
+    }
+
+    /**
+     * Whether stock's replay may have lost or widened a cumulative acknowledgement of the transaction that has just
+     * ended. Its commit then cannot fail behind the cursor.
+     */
+    boolean hasEndedAlteredHolder() {
+        return hasEndedAlteredHolder;
     }
 
     /**
@@ -133,6 +164,7 @@ final class Exposure {
 
     /** Call this before the model applies the operation. */
     void apply(Operation operation, Answer answer) {
+        seekRepair.apply(operation, answer);
         Messages acknowledged = model.ordinaryAcks(operation, answer);
         ordinary = ordinary.plus(acknowledged);
         afterLoad(Defect.LOAD_FORGETS_BATCH_INDEXES, topic.parts(acknowledged));
@@ -178,15 +210,20 @@ final class Exposure {
     private void onCumulativeAck(TxnAckUpTo ack, Answer answer) {
         Messages covered = topic.upTo(ack.message());
         if (answer instanceof Refused) {
+            if (corrections.guards()) {
+                return;
+            }
             refusedCumulatively = refusedCumulatively.plus(covered);
             if (hasReturnedToStock) {
                 refusedAfterReturn = refusedAfterReturn.plus(topic.wholeEntries(covered));
             } else {
                 refusedBeforeReturn = refusedBeforeReturn.plus(covered);
             }
-            afterLoad(Defect.REPLAY_ACCEPTS_REFUSED_ACK, topic.wholeEntries(covered));
         } else {
             open.add(new Request(ack.transaction(), covered, true));
+            if (covered.intersects(refusedCumulatively)) {
+                heldAfterRefusal = heldAfterRefusal.plus(covered);
+            }
             afterLoad(
                     Defect.REPLAY_WIDENS_CUMULATIVE_ACK,
                     topic.wholeEntries(covered).minus(covered));
@@ -200,6 +237,10 @@ final class Exposure {
                 .filter(request -> request.transaction() == end.transaction())
                 .toList();
         open.removeAll(ended);
+        Messages altered = toAny(Defect::isOnlyInStockReplay).plus(to(Defect.REPLAY_DROPS_RECORD));
+        hasEndedAlteredHolder = ended.stream()
+                .anyMatch(request -> request.cumulative()
+                        && topic.entryOf(request.messages().last()).intersects(altered));
         for (Request request : ended) {
             if (!request.cumulative()
                     && heldCumulatively.intersects(
@@ -249,14 +290,28 @@ final class Exposure {
 
     private void onSeek(Messages back) {
         movedBack = true;
-        afterLoad(Defect.REPLAY_UNDOES_SEEK, back.within(messagesOf(committed.stream())));
+        Messages undone = back.within(messagesOf(committed.stream()));
+        if (corrections.seekRepair()) {
+            seekRepair.onSeek(undone, toAny(defect -> defect.causes(Symptom.FORGOTTEN)));
+        } else {
+            afterLoad(Defect.REPLAY_UNDOES_SEEK, undone);
+        }
         now(Defect.SEEK_KEEPS_BATCH_PARTS, back.within(partsInHandle));
         clearedBySeek = clearedBySeek.plus(back.within(model.possiblyAcknowledged()));
     }
 
     private void onReload(Reload reload) {
-        atNextLoad.forEach(this::now);
-        hasReturnedToStock |= reload instanceof Operation.ReturnToStock;
+        boolean repeatsOpenAcks = corrections.openAcks() && !(reload instanceof Kill);
+        now(Defect.REPLAY_UNDOES_SEEK, seekRepair.onReload(reload, to(Defect.CUMULATIVE_ACK_HIDES_END)));
+        if (reload instanceof Operation.ReturnToStock) {
+            hasReturnedToStock = true;
+            corrections = Corrections.NONE;
+        }
+        atNextLoad.forEach((defect, messages) -> {
+            if (!(corrections.replay() && defect.isOnlyInStockReplay())) {
+                now(defect, messages);
+            }
+        });
         contested = contested.plus(displacedAfterReturn());
         if (reload instanceof Kill kill && kill.cursor() == Cursor.AS_WRITTEN) {
             now(Defect.SEEK_STORES_OLD_ACKS, clearedBySeek);
@@ -267,13 +322,34 @@ final class Exposure {
         if (movedBack) {
             contested = contested.plus(overlappingRefusals());
         }
-        Stream.concat(
-                        open.stream().filter(this::meetsOtherAck),
-                        committed.stream()
-                                .filter(request -> partlyStored
-                                        || !topic.parts(request.messages()).isEmpty())
-                                .filter(request -> meetsOtherAck(request) || isList(request)))
+        if (!recognisesRefusals()) {
+            now(Defect.REPLAY_ACCEPTS_REFUSED_ACK, topic.wholeEntries(refusedCumulatively));
+        }
+        open.stream()
+                .filter(this::meetsOtherAck)
+                .map(request -> request.messages().minus(repeatsOpenAcks ? writtenAgain(request) : Messages.NONE))
+                .forEach(dropped -> now(Defect.REPLAY_DROPS_RECORD, dropped));
+        committed.stream()
+                .filter(request ->
+                        partlyStored || !topic.parts(request.messages()).isEmpty())
+                .filter(request -> meetsOtherAck(request) || isList(request))
                 .forEach(request -> now(Defect.REPLAY_DROPS_RECORD, request.messages()));
+    }
+
+    /** The plug-in's replay knows the holder for certain if only cumulative commits have moved the cursor. */
+    private boolean recognisesRefusals() {
+        return corrections.replay()
+                && !movedBack
+                && ordinary.isEmpty()
+                && committed.stream().allMatch(Request::cumulative);
+    }
+
+    /** The whole entries of an open list that the plug-in saves, if only ordinary acknowledgements have met the list. */
+    private Messages writtenAgain(Request request) {
+        Messages rest = request.messages().minus(ordinary);
+        return request.cumulative() || topic.wholeEntries(request.messages()).intersects(rivalsOf(request))
+                ? Messages.NONE
+                : rest.minus(topic.parts(rest));
     }
 
     /**
@@ -297,19 +373,21 @@ final class Exposure {
                 .filter(request -> !request.cumulative() && request.messages().intersects(overlapping))));
     }
 
-    @SuppressWarnings("ReferenceEquality") // A repeated request is equal, and counts as another one.
     private boolean meetsOtherAck(Request request) {
         if (request.cumulative()) {
-            return request.messages().intersects(refusedCumulatively)
+            return !recognisesRefusals() && request.messages().intersects(refusedCumulatively)
                     || open.contains(request)
                             && model.possiblyAcknowledged()
-                                    .plus(widenedCommits())
+                                    .plus(corrections.replay() ? Messages.NONE : widenedCommits())
                                     .containsAll(request.messages());
         }
-        Messages others =
-                messagesOf(Stream.concat(open.stream(), committed.stream()).filter(other -> other != request));
-        Messages withheld = toAny(defect -> defect.causes(WITHHELD));
-        return request.messages().intersects(ordinary.plus(others).plus(withheld));
+        return request.messages().intersects(ordinary.plus(rivalsOf(request)));
+    }
+
+    @SuppressWarnings("ReferenceEquality") // A repeated request is equal, and counts as another one.
+    private Messages rivalsOf(Request request) {
+        return messagesOf(Stream.concat(open.stream(), committed.stream()).filter(other -> other != request))
+                .plus(toAny(defect -> defect.causes(WITHHELD)));
     }
 
     private boolean isList(Request request) {

@@ -22,6 +22,13 @@ class GeneratorTest {
     }
 
     @Test
+    void beginsWithTheDefaultsTheOptionalCheckpointsAndReplayOnly() {
+        assertThat(Settings.ofRound(0)).isEqualTo(Settings.DEFAULTS);
+        assertThat(Settings.ofRound(1).repeatsOpenAcks()).isTrue();
+        assertThat(Settings.ofRound(2).replayOnly()).isTrue();
+    }
+
+    @Test
     void usesEveryOperation() {
         Set<Class<?>> used = new HashSet<>();
         sequences.forEach(sequence -> sequence.operations().forEach(operation -> used.add(operation.getClass())));

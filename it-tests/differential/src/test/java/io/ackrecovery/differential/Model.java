@@ -79,6 +79,11 @@ final class Model {
         return Messages.union(cumulative.values().stream());
     }
 
+    /** The committed messages that a cursor can store. */
+    Messages committedInCursor() {
+        return committed.within(settings.batchIndexes() ? acknowledged() : deleted());
+    }
+
     private Messages acknowledged() {
         return committed.plus(ordinary).minus(unspecified);
     }

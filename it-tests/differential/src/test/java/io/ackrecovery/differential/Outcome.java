@@ -7,6 +7,9 @@ interface Outcome<S extends Steps<S>> {
 
     Verdict verdict();
 
+    /** The outcome of a plug-in that corrects nothing. */
+    Outcome<S> withStockAsOurs();
+
     /** The steps up to the failure, if there is one, with the answers. */
     String describe();
 }

@@ -13,14 +13,39 @@ record Settings(Map<String, String> lines) {
     static final String BATCH_INDEXES = "acknowledgmentAtBatchIndexLevelEnabled";
     static final String MAX_RANGES = "managedLedgerMaxUnackedRangesToPersist";
 
+    static final String REPLAY_ONLY = "ackRecoveryBrokerReplayOnly";
+    static final String OPEN_ACKS = "ackRecoveryCheckpointOpenAcks";
+    private static final String CHECKPOINT_INTERVAL = "ackRecoveryCheckpointInterval";
     private static final String CURSOR_WRITE_RATE = "managedLedgerDefaultMarkDeleteRateLimit";
     private static final boolean BATCH_INDEXES_BY_DEFAULT =
             new ServiceConfiguration().isAcknowledgmentAtBatchIndexLevelEnabled();
 
-    /** Any three rounds in a row have the defaults, batch-index acknowledgement off, and on. */
+    /** Twelve rounds in a row have each combination. The first has the defaults of both Pulsar and the plug-in. */
     static Settings ofRound(long round) {
+        Map<String, String> lines = new TreeMap<>(ofPulsar(round));
+        lines.putAll(ofPlugin(round));
+        return new Settings(lines);
+    }
+
+    private static Map<String, String> ofPlugin(long round) {
+        return switch ((int) (round % 4)) {
+            case 0 -> Map.of();
+            case 1 ->
+                Map.ofEntries(
+                        Map.entry(OPEN_ACKS, "true"),
+                        Map.entry("ackRecoveryCheckpointForSize", "true"),
+                        Map.entry("ackRecoveryCheckpointMinEntries", "100"),
+                        Map.entry(CHECKPOINT_INTERVAL, "100ms"));
+            case 2 -> Map.of(REPLAY_ONLY, "true");
+            // The default features, with the repair of a seek among the steps that follow it.
+            default -> Map.of(CHECKPOINT_INTERVAL, "100ms");
+        };
+    }
+
+    /** Any three rounds in a row have the defaults, batch-index acknowledgement off, and on. */
+    private static Map<String, String> ofPulsar(long round) {
         if (round % 3 == 0) {
-            return DEFAULTS;
+            return Map.of();
         }
         SplittableRandom random = new SplittableRandom(round);
         Map<String, String> lines = new TreeMap<>();
@@ -40,7 +65,16 @@ record Settings(Map<String, String> lines) {
             lines.put("managedLedgerMaxEntriesPerLedger", "10");
             lines.put("managedLedgerMinLedgerRolloverTimeMinutes", "0");
         }
-        return new Settings(lines);
+        return lines;
+    }
+
+    /** Whether the guards and the repair of seeks are off. */
+    boolean replayOnly() {
+        return lines.containsKey(REPLAY_ONLY);
+    }
+
+    boolean repeatsOpenAcks() {
+        return lines.containsKey(OPEN_ACKS);
     }
 
     boolean batchIndexes() {

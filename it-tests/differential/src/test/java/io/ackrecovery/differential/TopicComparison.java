@@ -39,6 +39,9 @@ record TopicComparison(TopicSequence sequence, List<TopicAnswer> stock, List<Top
                 if (causes.isEmpty()) {
                     return new Failure(Kind.UNNAMED_DEFECT, i, deviation, causes);
                 }
+                if (guardsBuffers() && !ourModel.escapesGuard(deviation)) {
+                    return new Failure(Kind.UNCORRECTED_DEFECT, i, deviation, causes);
+                }
                 defects.addAll(causes);
             }
         }
@@ -46,6 +49,15 @@ record TopicComparison(TopicSequence sequence, List<TopicAnswer> stock, List<Top
             return new KnownDefects(defects);
         }
         return stockWrong ? new OnlyStockWrong() : new BothRight();
+    }
+
+    @Override
+    public TopicComparison withStockAsOurs() {
+        return new TopicComparison(sequence, stock, stock);
+    }
+
+    private boolean guardsBuffers() {
+        return !sequence.settings().replayOnly() && !sequence.settings().lines().containsKey(Topics.BUFFERS);
     }
 
     private static boolean covers(Deviation ofStock, Deviation deviation) {

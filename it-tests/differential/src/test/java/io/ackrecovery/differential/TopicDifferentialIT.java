@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
 class TopicDifferentialIT {
 
     @Test
-    void thePluginIsNotWorseThanStock() {
+    void thePluginPassesAndTheAnswersOfStockWouldFail() {
         // Parts of two rounds: all providers with batched writes, and only buffers with segmented snapshots.
         Options options = Options.parse("--subject", "topics", "--seed", "30", "--sequences", "40", "--shrink", "0");
 
@@ -22,5 +22,6 @@ class TopicDifferentialIT {
 
         assertThat(summary.failures()).isEmpty();
         assertThat(summary.provoked()).isPositive();
+        assertThat(summary.demanded()).contains(TopicDefect.LATE_MESSAGE_BLOCKS_TOPIC);
     }
 }

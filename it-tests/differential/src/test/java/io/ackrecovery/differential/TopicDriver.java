@@ -199,7 +199,9 @@ final class TopicDriver implements Side.Player {
                     () -> topic.topic().getProducers().isEmpty());
             try (WireProducer producer = new WireProducer(port())) {
                 producer.attach(name.toString());
-                return pipeline.send(producer, topic);
+                TopicAnswer sent = pipeline.send(producer, topic);
+                topic.awaitMarkers();
+                return sent;
             }
         });
         lastSent = pipeline.confirmed();

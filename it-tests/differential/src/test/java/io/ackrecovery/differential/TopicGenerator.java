@@ -60,6 +60,9 @@ final class TopicGenerator {
 
     private List<TopicOperation> generate() {
         chooseFeatures();
+        if (lateMessages && oneIn(2)) {
+            beginWithALateMessage();
+        }
         send();
         int length = random.nextInt(10, 26);
         while (operations.size() < length) {
@@ -84,6 +87,18 @@ final class TopicGenerator {
         }
         operations.addAll(List.of(new Receive(false), new ListTransactions()));
         return operations;
+    }
+
+    /** Random steps rarely show this: only an abort before the first transactional message leaves no marker. */
+    private void beginWithALateMessage() {
+        int late = transactions++;
+        aborted.add(late);
+        operations.add(new End(late, Ending.TIMEOUT));
+        if (oneIn(4)) {
+            operations.add(new Unload(Log.TOPIC));
+        }
+        operations.add(new Send(List.of(new Message(messages++, late), new Message(messages++, Message.ORDINARY))));
+        operations.add(new Receive(false));
     }
 
     private void chooseFeatures() {

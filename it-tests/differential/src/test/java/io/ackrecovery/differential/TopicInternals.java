@@ -4,6 +4,7 @@ import io.ackrecovery.it.support.Interception;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.apache.bookkeeper.mledger.ManagedCursor;
@@ -12,6 +13,7 @@ import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.bookkeeper.mledger.PositionFactory;
 import org.apache.bookkeeper.mledger.impl.ManagedCursorImpl;
+import org.apache.bookkeeper.mledger.impl.ManagedLedgerImpl;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
 import org.apache.pulsar.broker.transaction.buffer.AbortedTxnProcessor;
 import org.apache.pulsar.broker.transaction.buffer.impl.TopicTransactionBuffer;
@@ -71,6 +73,19 @@ record TopicInternals(PersistentTopic topic) {
                 return idle.availablePermits() > 0;
             }
         });
+    }
+
+    /** The receipt of a late message comes before the marker with which the plug-in repeats the abort. */
+    void awaitMarkers() throws Exception {
+        ManagedLedgerImpl log = (ManagedLedgerImpl) topic.getManagedLedger();
+        // Each Pulsar line has another return type.
+        Executor thread =
+                (Executor) ManagedLedgerImpl.class.getMethod("getExecutor").invoke(log);
+        // The callback that has sent the receipt may still be running.
+        Wait.get(CompletableFuture.runAsync(() -> {}, thread));
+        Wait.until(
+                "the markers are stored",
+                () -> Wait.get(CompletableFuture.supplyAsync(log::getPendingAddEntriesCount, thread)) == 0);
     }
 
     /** Does what the buffer's timer does. Pulsar declines while it writes a segment. */

@@ -9,9 +9,14 @@ import io.ackrecovery.differential.TopicAnswer.Unfinished;
 import io.ackrecovery.differential.TopicOperation.Begin;
 import io.ackrecovery.differential.TopicOperation.Decide;
 import io.ackrecovery.differential.TopicOperation.End;
+import io.ackrecovery.differential.TopicOperation.Kill;
+import io.ackrecovery.differential.TopicOperation.Log;
+import io.ackrecovery.differential.TopicOperation.LoseRetainedLedger;
 import io.ackrecovery.differential.TopicOperation.Message;
+import io.ackrecovery.differential.TopicOperation.Outage;
 import io.ackrecovery.differential.TopicOperation.Receive;
 import io.ackrecovery.differential.TopicOperation.Send;
+import io.ackrecovery.differential.TopicOperation.Unload;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -32,6 +37,13 @@ final class TopicModel {
     private final Set<Integer> open = new HashSet<>();
     private final Set<Integer> aborted = new HashSet<>();
     private final Set<Integer> abortedWithoutMarker = new HashSet<>();
+
+    /** Of these, the ones that were followed by a load before their first message. Only memory had their abort. */
+    private final Set<Integer> forgottenAborts = new HashSet<>();
+
+    /** Whether the last outage of the topic may last, and cause further loads. */
+    private boolean isDisturbed;
+
     private boolean hadTransactionalMessage;
     private Messages repeated = Messages.NONE;
     private Messages acknowledged = Messages.NONE;
@@ -42,6 +54,7 @@ final class TopicModel {
 
     /** Advances by one step, and returns what is wrong with its answer. */
     List<Deviation> apply(TopicOperation operation, TopicAnswer answer) {
+        followLoads(operation);
         if (answer instanceof Failed) {
             return List.of(Deviation.UNANSWERED);
         } else if (answer instanceof Sent sent) {
@@ -67,12 +80,32 @@ final class TopicModel {
 
     /** The defects that account for each message of a deviation in the last step. */
     Set<TopicDefect> explain(Deviation deviation) {
+        return isBlockedBy(abortedWithoutMarker, deviation) ? Set.of(TopicDefect.LATE_MESSAGE_BLOCKS_TOPIC) : Set.of();
+    }
+
+    /** Whether late messages of which the guard cannot know account for a deviation in the last step. */
+    boolean escapesGuard(Deviation deviation) {
+        return isBlockedBy(forgottenAborts, deviation);
+    }
+
+    private boolean isBlockedBy(Set<Integer> transactions, Deviation deviation) {
         Messages blocked = numbers(stored.stream()
-                .dropWhile(message -> !abortedWithoutMarker.contains(message.transaction()))
+                .dropWhile(message -> !transactions.contains(message.transaction()))
                 .map(Message::number));
-        return deviation.symptom() == Symptom.WITHHELD && deviation.followsFrom(blocked)
-                ? Set.of(TopicDefect.LATE_MESSAGE_BLOCKS_TOPIC)
-                : Set.of();
+        return deviation.symptom() == Symptom.WITHHELD && deviation.followsFrom(blocked);
+    }
+
+    private void followLoads(TopicOperation operation) {
+        isDisturbed |= operation instanceof Outage outage && outage.log() == Log.TOPIC;
+        boolean unloads = operation instanceof Kill
+                || operation instanceof LoseRetainedLedger
+                || operation.equals(new Unload(Log.TOPIC));
+        if (isDisturbed || unloads) {
+            abortedWithoutMarker.stream()
+                    .filter(late -> stored.stream().noneMatch(message -> message.transaction() == late))
+                    .forEach(forgottenAborts::add);
+        }
+        isDisturbed &= !(unloads || operation instanceof Receive);
     }
 
     private void end(int transaction, boolean commit) {

@@ -26,7 +26,10 @@ final class Topics implements Subject<TopicSequence, TopicDriver> {
 
     private static final ServiceConfiguration STOCK = new ServiceConfiguration();
 
-    /** Six rounds in a row combine each kind of snapshot with all providers, only buffers, and only coordinators. */
+    /**
+     * Six rounds in a row combine each kind of snapshot with all providers, only buffers, and only coordinators. Every
+     * fifth has no guards.
+     */
     static Settings ofRound(long round) {
         SplittableRandom random = new SplittableRandom(round);
         Map<String, String> lines = new TreeMap<>();
@@ -41,6 +44,9 @@ final class Topics implements Subject<TopicSequence, TopicDriver> {
         } else if (random.nextInt(4) > 0) {
             // Not if both sides have Pulsar's coordinator: which transactions it opens again depends on timing.
             lines.put(BATCHED, "true");
+        }
+        if (round % 5 == 3) {
+            lines.put(Settings.REPLAY_ONLY, "true");
         }
         if (round % 2 == 1) {
             lines.put(SEGMENTED, "true");

@@ -13,7 +13,7 @@ sealed interface Verdict {
 
     /**
      * @param index of the operation in the sequence
-     * @param resembles the defects that would account for the deviation if the stock broker had it too
+     * @param resembles the defects that would account for the deviation on a stock broker
      */
     record Failure(Kind kind, int index, Deviation deviation, Set<? extends Enum<?>> resembles) implements Verdict {
 
@@ -26,6 +26,8 @@ sealed interface Verdict {
 
     enum Kind {
         WORSE_THAN_STOCK,
+        /** A defect of Pulsar that the plug-in must correct here. */
+        UNCORRECTED_DEFECT,
         UNNAMED_DEFECT
     }
 }
