@@ -84,9 +84,11 @@ final class CumulativeAcks {
         if (committed != null && !isAfter(record, committed)) {
             return; // Was refused.
         }
-        if (position(record.getPendingAckMetadataAt(0)).compareTo(markDelete.get()) <= 0) {
+        if (isPassed(record)) {
             if (accepted == null) {
                 passed.add(transaction);
+                // An earlier one beyond the cursor was refused: otherwise this transaction would be the holder.
+                open.computeIfPresent(transaction, (same, earlier) -> isPassed(earlier) ? earlier : null);
             }
         } else if (accepted == null || isInDoubt && !transaction.equals(accepted)) {
             isInDoubt = false;
@@ -104,6 +106,10 @@ final class CumulativeAcks {
         if (accepted != null) {
             handle.accept(open.get(accepted));
         }
+    }
+
+    private boolean isPassed(PendingAckMetadataEntry record) {
+        return position(record.getPendingAckMetadataAt(0)).compareTo(markDelete.get()) <= 0;
     }
 
     private static boolean isAfter(PendingAckMetadataEntry one, PendingAckMetadataEntry other) {

@@ -160,6 +160,18 @@ class CumulativeAcksTest {
         assertThat(handled).containsExactly("ACK 3 15");
     }
 
+    @Test
+    void anAcknowledgementThatTheCursorHasPassedReplacesARefusedOne() {
+        markDelete = PositionFactory.create(1, 4);
+        replay(PendingAckOp.ACK, 1, 6);
+        replay(PendingAckOp.ACK, 2, 14);
+        replay(PendingAckOp.ABORT, 1, 0);
+        replay(PendingAckOp.ACK, 2, 4);
+        replay(PendingAckOp.COMMIT, 2, 0);
+
+        assertThat(handled).containsExactly("ACK 2 4", "COMMIT 2");
+    }
+
     private void replay(PendingAckOp op, long transaction, long entry) {
         replay(record(op, transaction, entry));
     }

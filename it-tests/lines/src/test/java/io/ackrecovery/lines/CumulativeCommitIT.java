@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
 import io.ackrecovery.it.support.BrokerCluster;
+import io.ackrecovery.it.support.DirectSubscription;
 import io.ackrecovery.it.support.Interception;
 import io.ackrecovery.it.support.LogLines;
 import io.ackrecovery.it.support.Pause;
@@ -30,6 +31,7 @@ import org.apache.pulsar.client.api.SubscriptionType;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.api.proto.TxnAction;
+import org.apache.pulsar.transaction.common.exception.TransactionConflictException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -126,6 +128,29 @@ class CumulativeCommitIT {
             }
             return Interception.proceed(cursor, method, arguments);
         };
+    }
+
+    /** The cursor has passed the accepted acknowledgement, but not the one that a stock broker has refused and logged. */
+    @Test
+    void aTransactionThatAcknowledgesLessAfterARefusal(BrokerCluster cluster) throws Exception {
+        try (RunningBroker ours = cluster.run(BrokerCluster.OURS, BrokerCluster::keepMessages)) {
+            DirectSubscription orders = ours.withStockStores(() -> {
+                DirectSubscription stock = new DirectSubscription(ours, "less-after-refusal", 6, 1);
+                TxnID holder = stock.begin();
+                TxnID second = stock.begin();
+                DirectSubscription.await(stock.requestUpTo(holder, 2));
+                assertThatThrownBy(() -> DirectSubscription.await(stock.requestUpTo(second, 4)))
+                        .hasCauseInstanceOf(TransactionConflictException.class);
+                stock.abort(holder);
+                DirectSubscription.await(stock.requestUpTo(second, 1));
+                stock.commit(second);
+                return stock;
+            });
+
+            orders.reload();
+
+            assertThat(orders.delivered()).containsExactly(2, 3, 4, 5);
+        }
     }
 
     /** A log of a stock broker can contain such an acknowledgement. */
