@@ -54,6 +54,7 @@ final class Exposure {
     private int commitsBeforeReturn;
     private Messages refusedBeforeReturn = Messages.NONE;
     private Messages refusedAfterReturn = Messages.NONE;
+    private Messages refusedByCursor = Messages.NONE;
     private Messages heldAfterRefusal = Messages.NONE;
     private Messages contested = Messages.NONE;
     private Messages ordinary = Messages.NONE;
@@ -214,6 +215,9 @@ final class Exposure {
                 return;
             }
             refusedCumulatively = refusedCumulatively.plus(covered);
+            if (sequence.settings().replayOnly() && model.possiblyAcknowledged().containsAll(covered)) {
+                refusedByCursor = refusedByCursor.plus(covered);
+            }
             if (hasReturnedToStock) {
                 refusedAfterReturn = refusedAfterReturn.plus(topic.wholeEntries(covered));
             } else {
@@ -320,7 +324,7 @@ final class Exposure {
                 || reload instanceof Kill kill && kill.cursor() != Cursor.CURRENT;
         movedBack |= partlyStored;
         if (movedBack) {
-            contested = contested.plus(overlappingRefusals());
+            contested = contested.plus(overlappingRefusals()).plus(displacedByRefusal());
         }
         if (!recognisesRefusals()) {
             now(Defect.REPLAY_ACCEPTS_REFUSED_ACK, topic.wholeEntries(refusedCumulatively));
@@ -362,6 +366,15 @@ final class Exposure {
                 topic.partitions().stream().map(refusedAfterReturn::within).filter(onlyInReference::intersects));
         return accepted.plus(messagesOf(open.stream()
                 .filter(request -> request.cumulative() && request.messages().intersects(accepted))));
+    }
+
+    /**
+     * Without its guard, a cumulative acknowledgement behind the cursor is logged. Once the cursor has moved back, both
+     * replays take it for the holder. That of stock recovers by accident, at the abort of any transaction.
+     */
+    private Messages displacedByRefusal() {
+        return refusedByCursor.plus(messagesOf(open.stream()
+                .filter(request -> request.cumulative() && request.messages().intersects(refusedByCursor))));
     }
 
     /** Includes the accepted acknowledgements that these can displace. */
