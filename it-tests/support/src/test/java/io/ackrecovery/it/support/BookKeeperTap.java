@@ -39,6 +39,7 @@ public final class BookKeeperTap {
     private final Queue<String> created = new ConcurrentLinkedQueue<>();
     private final Queue<String> createdForEntries = new ConcurrentLinkedQueue<>();
     private final AtomicInteger failedReads = new AtomicInteger();
+    private final AtomicInteger failedProbes = new AtomicInteger();
     private final Map<Long, AtomicInteger> readsToFail = new ConcurrentHashMap<>();
     private final Map<Long, AtomicInteger> addsToFail = new ConcurrentHashMap<>();
     private final Map<String, AtomicInteger> creationsToFail = new ConcurrentHashMap<>();
@@ -103,6 +104,11 @@ public final class BookKeeperTap {
     /** Number of failed reads: all batch reads, and single reads of a ledger's first entry. */
     public int failedReads() {
         return failedReads.get();
+    }
+
+    /** Number of probes for the return of a bookie that got no response. */
+    public int failedProbes() {
+        return failedProbes.get();
     }
 
     /** Lets the next reads of this ledger fail as if its bookie were unavailable. */
@@ -181,7 +187,9 @@ public final class BookKeeperTap {
         }
         Class<?> answers = method.getParameterTypes()[request.callback()];
         boolean add = method.getName().equals("addEntry");
-        if (method.getName().equals("batchReadEntries") || !add && arguments[request.entry()].equals(0L)) {
+        if (method.getName().equals("readEntry") && arguments[1].equals(Long.MAX_VALUE)) {
+            arguments[request.callback()] = Interception.wrap(answers, arguments[request.callback()], this::countProbe);
+        } else if (method.getName().equals("batchReadEntries") || !add && arguments[request.entry()].equals(0L)) {
             arguments[request.callback()] =
                     Interception.wrap(answers, arguments[request.callback()], this::countFailure);
         }
@@ -224,6 +232,13 @@ public final class BookKeeperTap {
     private Object countFailure(Object callback, Method method, Object[] answer) throws Throwable {
         if (answer != null && answer.length > 0 && !answer[0].equals(BKException.Code.OK)) {
             failedReads.incrementAndGet();
+        }
+        return Interception.proceed(callback, method, answer);
+    }
+
+    private Object countProbe(Object callback, Method method, Object[] answer) throws Throwable {
+        if (answer != null && !answer[0].equals(BKException.Code.NoSuchLedgerExistsException)) {
+            failedProbes.incrementAndGet();
         }
         return Interception.proceed(callback, method, answer);
     }

@@ -2,10 +2,7 @@ package io.ackrecovery.it.support;
 
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.embedded.EmbeddedBookKeeper;
-import io.netty.channel.Channel;
-import io.netty.channel.group.ChannelGroup;
 import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;
@@ -18,8 +15,6 @@ import java.util.concurrent.TimeUnit;
 import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.bookkeeper.common.component.LifecycleComponentStack;
 import org.apache.bookkeeper.proto.BookieProtocol;
-import org.apache.bookkeeper.proto.BookieRequestHandler;
-import org.apache.bookkeeper.proto.BookieServer;
 import org.apache.bookkeeper.server.service.BookieService;
 
 /**
@@ -56,24 +51,8 @@ public final class BookieTap {
                     (LifecycleComponentStack) Interception.field(bookie.getClass(), "running", bookie);
             for (int i = 0; running != null && i < running.getNumComponents(); i++) {
                 if (running.getComponent(i) instanceof BookieService service) {
-                    wrap(Interception.field(BookieServer.class, "nettyServer", service.getServer()));
+                    BookieLink.intercept(service.getServer(), this::onCall);
                 }
-            }
-        }
-    }
-
-    /** Applies to existing and new connections. */
-    private void wrap(Object server) throws ReflectiveOperationException {
-        if (Proxy.isProxyClass(Interception.field(server.getClass(), "requestProcessor", server)
-                .getClass())) {
-            return;
-        }
-        Interception.wrapField(server.getClass(), "requestProcessor", server, this::onCall);
-        Object wrapped = Interception.field(server.getClass(), "requestProcessor", server);
-        for (Channel channel : (ChannelGroup) Interception.field(server.getClass(), "allChannels", server)) {
-            BookieRequestHandler handler = channel.pipeline().get(BookieRequestHandler.class);
-            if (handler != null) {
-                Interception.setField(BookieRequestHandler.class, "requestProcessor", handler, wrapped);
             }
         }
     }

@@ -40,6 +40,7 @@ public final class BrokerCluster implements AutoCloseable {
 
     private final LocalBookkeeperEnsemble ensemble;
     private boolean prepared;
+    private int coordinators = 1;
 
     /** Starts one bookie. */
     public BrokerCluster() throws Exception {
@@ -129,6 +130,15 @@ public final class BrokerCluster implements AutoCloseable {
         return run(provider, conf -> {});
     }
 
+    /** Has an effect only before the first broker starts. */
+    void setCoordinators(int count) {
+        coordinators = count;
+    }
+
+    int zooKeeperPort() {
+        return ensemble.getZookeeperPort();
+    }
+
     public String metadataUrl() {
         return "zk:127.0.0.1:" + ensemble.getZookeeperPort();
     }
@@ -213,7 +223,7 @@ public final class BrokerCluster implements AutoCloseable {
         return conf;
     }
 
-    private static void prepare(PulsarService broker) throws Exception {
+    private void prepare(PulsarService broker) throws Exception {
         PulsarAdmin admin = broker.getAdminClient();
         admin.clusters()
                 .createCluster(
@@ -235,7 +245,7 @@ public final class BrokerCluster implements AutoCloseable {
                 .getNamespaceResources()
                 .getPartitionedTopicResources()
                 .createPartitionedTopic(
-                        SystemTopicNames.TRANSACTION_COORDINATOR_ASSIGN, new PartitionedTopicMetadata(1));
+                        SystemTopicNames.TRANSACTION_COORDINATOR_ASSIGN, new PartitionedTopicMetadata(coordinators));
     }
 
     @Override

@@ -14,20 +14,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.apache.pulsar.broker.PulsarServerException;
-import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.ServiceConfiguration;
-import org.apache.pulsar.broker.namespace.NamespaceService;
 import org.apache.pulsar.client.api.PulsarClientException;
-import org.apache.pulsar.common.naming.NamespaceBundle;
-import org.apache.pulsar.common.naming.NamespaceName;
 
 /** Brokers in this JVM that share a metadata store and form a cluster. Each broker owns one namespace until it stops. Blocking. */
 public final class ClusterBrokers implements AutoCloseable {
 
-    private static final long TIMEOUT_SECONDS = 30;
     private static final Map<String, String> SHORT_INTERVALS = Map.ofEntries(
             Map.entry("supervisor.backoff.min", "100ms"),
             Map.entry("supervisor.backoff.max", "1s"),
@@ -56,21 +49,9 @@ public final class ClusterBrokers implements AutoCloseable {
     public RunningBroker start(Map<String, String> settings) throws Exception {
         RunningBroker broker = cluster.run(BrokerCluster.OURS, conf -> apply(conf, settings));
         brokers.add(broker);
-        own(broker.broker(), "public/own-" + (brokers.size() - 1));
+        broker.own("public/own-" + (brokers.size() - 1));
         broker.client().subscribe(topic(brokers.size() - 1, "first")).close();
         return broker;
-    }
-
-    /** Acquires the namespace. Otherwise the leader of the brokers would assign its topics. */
-    private static void own(PulsarService broker, String namespace) throws Exception {
-        broker.getAdminClient().namespaces().createNamespace(namespace, Set.of("it"));
-        NamespaceService namespaces = broker.getNamespaceService();
-        for (NamespaceBundle bundle : namespaces
-                .getNamespaceBundleFactory()
-                .getBundles(NamespaceName.get(namespace))
-                .getBundles()) {
-            namespaces.getOwnershipCache().tryAcquiringOwnership(bundle).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        }
     }
 
     private static void apply(ServiceConfiguration conf, Map<String, String> settings) {

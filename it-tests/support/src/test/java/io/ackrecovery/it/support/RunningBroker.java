@@ -3,6 +3,7 @@ package io.ackrecovery.it.support;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.apache.bookkeeper.mledger.ManagedCursor;
@@ -15,6 +16,7 @@ import org.apache.pulsar.broker.transaction.pendingack.TransactionPendingAckStor
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.PulsarClientException;
 import org.apache.pulsar.common.naming.NamespaceBundle;
+import org.apache.pulsar.common.naming.NamespaceName;
 import org.apache.pulsar.common.naming.TopicName;
 import org.apache.pulsar.common.policies.data.ManagedLedgerInternalStats.LedgerInfo;
 
@@ -127,6 +129,18 @@ public final class RunningBroker implements AutoCloseable {
         long lost = ledgers.get(ledgers.size() / 2);
         broker.getBookKeeperClient().deleteLedger(lost);
         return lost;
+    }
+
+    /** Creates and acquires the namespace. Otherwise the leader of the brokers would assign its topics. */
+    void own(String namespace) throws Exception {
+        broker.getAdminClient().namespaces().createNamespace(namespace, Set.of("it"));
+        NamespaceService namespaces = broker.getNamespaceService();
+        for (NamespaceBundle bundle : namespaces
+                .getNamespaceBundleFactory()
+                .getBundles(NamespaceName.get(namespace))
+                .getBundles()) {
+            namespaces.getOwnershipCache().tryAcquiringOwnership(bundle).get(30, TimeUnit.SECONDS);
+        }
     }
 
     /** A bundle is not active while it is being unloaded. */

@@ -1,0 +1,73 @@
+package io.ackrecovery.it.support;
+
+import io.netty.channel.Channel;
+import io.netty.channel.group.ChannelGroup;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.apache.bookkeeper.processor.RequestProcessor;
+import org.apache.bookkeeper.proto.BookieRequestHandler;
+import org.apache.bookkeeper.proto.BookieServer;
+
+/** The network in front of one bookie in this JVM. The bookie stays registered whatever happens here. Thread-safe. */
+final class BookieLink {
+    private final Duration latency;
+    private volatile CompletableFuture<Void> passable = CompletableFuture.completedFuture(null);
+    private volatile boolean cut;
+
+    BookieLink(Duration latency) {
+        this.latency = latency;
+    }
+
+    /** To be repeated after each start of the bookie. */
+    void attach(BookieServer bookie) throws ReflectiveOperationException {
+        intercept(bookie, this::onCall);
+    }
+
+    /** Applies to existing and new connections. Has no effect if the bookie's requests are already intercepted. */
+    static void intercept(BookieServer bookie, Interception.Around around) throws ReflectiveOperationException {
+        Object server = Interception.field(BookieServer.class, "nettyServer", bookie);
+        if (Proxy.isProxyClass(Interception.field(server.getClass(), "requestProcessor", server)
+                .getClass())) {
+            return;
+        }
+        Interception.wrapField(server.getClass(), "requestProcessor", server, around);
+        Object wrapped = Interception.field(server.getClass(), "requestProcessor", server);
+        for (Channel channel : (ChannelGroup) Interception.field(server.getClass(), "allChannels", server)) {
+            BookieRequestHandler handler = channel.pipeline().get(BookieRequestHandler.class);
+            if (handler != null) {
+                Interception.setField(BookieRequestHandler.class, "requestProcessor", handler, wrapped);
+            }
+        }
+    }
+
+    void hang() {
+        passable = new CompletableFuture<>();
+    }
+
+    void cut() {
+        cut = true;
+    }
+
+    void heal() {
+        cut = false;
+        passable.complete(null);
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // The client notices a request that is not answered.
+    private Object onCall(Object real, Method method, Object[] arguments) throws Throwable {
+        if (!method.getName().equals("processRequest")) {
+            return Interception.proceed(real, method, arguments);
+        }
+        BookieRequestHandler connection = (BookieRequestHandler) arguments[1];
+        if (cut) {
+            connection.ctx().close();
+        }
+        // Also after a cut: the bookie releases the request's buffer, and its response is lost.
+        Runnable process = () -> ((RequestProcessor) real).processRequest(arguments[0], connection);
+        passable.thenRun(() -> connection.ctx().executor().schedule(process, latency.toNanos(), TimeUnit.NANOSECONDS));
+        return null;
+    }
+}

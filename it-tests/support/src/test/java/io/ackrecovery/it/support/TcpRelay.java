@@ -1,0 +1,109 @@
+package io.ackrecovery.it.support;
+
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+
+/** A port on the loopback address that passes each connection to the next of some other local ports. */
+final class TcpRelay implements AutoCloseable {
+    private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
+
+    private final ServerSocket server = new ServerSocket(0, 100, LOOPBACK);
+    private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
+    private final ThreadFactory threads = new DefaultThreadFactory("tcp-relay", true);
+    private final List<Integer> targets;
+    private final Duration latency;
+
+    /** Delays each response by {@code latency}, without limiting the throughput. */
+    TcpRelay(List<Integer> targets, Duration latency) throws IOException {
+        this.targets = targets;
+        this.latency = latency;
+        threads.newThread(this::accept).start();
+    }
+
+    String address() {
+        return LOOPBACK.getHostAddress() + ":" + server.getLocalPort();
+    }
+
+    private void accept() {
+        for (int turn = 0; !server.isClosed(); turn++) {
+            try {
+                connect(server.accept(), targets.get(turn % targets.size()));
+            } catch (IOException closed) {
+                return;
+            }
+        }
+    }
+
+    private void connect(Socket client, int port) {
+        sockets.add(client);
+        try {
+            Socket target = new Socket(LOOPBACK, port);
+            sockets.add(target);
+            threads.newThread(() -> copy(client, target, Duration.ZERO)).start();
+            threads.newThread(() -> copy(target, client, latency)).start();
+        } catch (IOException refused) {
+            drop(client);
+        }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // The tasks handle their failures.
+    private void copy(Socket from, Socket to, Duration delay) {
+        ScheduledExecutorService writer = Executors.newSingleThreadScheduledExecutor(threads);
+        byte[] buffer = new byte[65_536];
+        try {
+            to.setTcpNoDelay(true);
+            InputStream in = from.getInputStream();
+            for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
+                byte[] bytes = Arrays.copyOf(buffer, count);
+                writer.schedule(() -> write(to, bytes), delay.toNanos(), TimeUnit.NANOSECONDS);
+            }
+        } catch (IOException closed) {
+            drop(from);
+        } finally {
+            writer.schedule(() -> drop(to), delay.toNanos(), TimeUnit.NANOSECONDS);
+            writer.shutdown();
+        }
+    }
+
+    private void write(Socket to, byte[] bytes) {
+        try {
+            to.getOutputStream().write(bytes);
+        } catch (IOException closed) {
+            drop(to);
+        }
+    }
+
+    private void drop(Socket socket) {
+        sockets.remove(socket);
+        try {
+            socket.close();
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    /** Closes the current connections. New ones are accepted. */
+    void dropConnections() {
+        List.copyOf(sockets).forEach(this::drop);
+    }
+
+    @Override
+    public void close() throws IOException {
+        server.close();
+        dropConnections();
+    }
+}
