@@ -256,7 +256,7 @@ final class BufferLoadRequest implements LoadRequest {
 
     private final class OpenTopic implements OpenLog {
         private final LogParts parts;
-        private boolean wasQueued;
+        private boolean wakesAtStart;
 
         OpenTopic(LogParts parts) {
             this.parts = parts;
@@ -277,6 +277,11 @@ final class BufferLoadRequest implements LoadRequest {
             if (reading.isDone() && !start.isDone()) {
                 follow(recovery.readSnapshot());
             }
+            if (!wakesAtStart && !start.isDone()) {
+                // The read of the snapshot can outlast this attempt.
+                wakesAtStart = true;
+                start.thenRun(() -> supervision.endBackoff(log));
+            }
             if (recovery.isSnapshotQueued()) {
                 return releasePermit();
             }
@@ -288,10 +293,6 @@ final class BufferLoadRequest implements LoadRequest {
 
         /** Otherwise the topics of one namespace could hold all retry permits, only to wait for each other. */
         private CompletionStage<PendingAckLog> releasePermit() {
-            if (!wasQueued) {
-                wasQueued = true;
-                start.thenRun(() -> supervision.endBackoff(log));
-            }
             return CompletableFuture.failedStage(new LogUnavailable(
                     "cannot read the snapshot of topic " + topic.getName() + " before those of other topics", null));
         }
