@@ -9,6 +9,7 @@ final class AttemptGate {
     private final String id;
     private final SupervisorSetup<?> setup;
     private RecoveryPhase phase;
+    private long failedAt;
     private long retryAt;
 
     AttemptGate(String id, SupervisorSetup<?> setup) {
@@ -53,6 +54,19 @@ final class AttemptGate {
     }
 
     void backOff(Duration delay, int failedAttempt) {
+        failedAt = setup.ticker().nanos();
+        startBackoff(delay, failedAttempt);
+    }
+
+    /** Lets the current backoff last at most this long in total. Also ends the wait for a probe in an outage. */
+    void shortenBackoff(Duration total, int failedAttempt) {
+        long now = setup.ticker().nanos();
+        long left = Math.min(retryAt - now, failedAt + total.toNanos() - now);
+        release();
+        startBackoff(Duration.ofNanos(Math.max(0, left)), failedAttempt);
+    }
+
+    private void startBackoff(Duration delay, int failedAttempt) {
         retryAt = setup.ticker().nanos() + delay.toNanos();
         enter(RecoveryPhase.BACKING_OFF);
         setup.timers().startSingleTimer(id, new BackoffPassed(id, failedAttempt), delay);

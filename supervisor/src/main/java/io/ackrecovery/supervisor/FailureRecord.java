@@ -12,6 +12,11 @@ final class FailureRecord {
 
     void add(Throwable cause, boolean progressed, boolean canBeSkipped) {
         history = history.after(cause, progressed);
+        addUncounted(cause, canBeSkipped);
+    }
+
+    /** Neither lengthens the backoff nor uses up the restart budget. */
+    void addUncounted(Throwable cause, boolean canBeSkipped) {
         lastCause = Causes.text(cause);
         skippable = canBeSkipped;
     }

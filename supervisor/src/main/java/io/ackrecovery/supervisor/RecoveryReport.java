@@ -5,6 +5,7 @@ import io.ackrecovery.supervisor.status.Progress;
 import io.ackrecovery.supervisor.status.RecoveryPhase;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 
 /** Reports from the actor of one recovery to its supervisor. */
 public sealed interface RecoveryReport {
@@ -43,9 +44,22 @@ public sealed interface RecoveryReport {
      * @param progressed whether this attempt got further than all earlier ones
      * @param skippable whether the recovery can continue without the data it failed to read
      * @param approved whether skipping exactly this data was approved earlier; it is then skipped immediately
+     * @param storage the servers whose return may let a retry succeed, such as the bookies of a ledger; empty if unknown
      */
-    record Failed(String id, int attempt, Throwable cause, boolean progressed, boolean skippable, boolean approved)
+    record Failed(
+            String id,
+            int attempt,
+            Throwable cause,
+            boolean progressed,
+            boolean skippable,
+            boolean approved,
+            Set<String> storage)
             implements RecoveryReport {
+        /** Creates a report of a failure that does not name its storage. */
+        public Failed(
+                String id, int attempt, Throwable cause, boolean progressed, boolean skippable, boolean approved) {
+            this(id, attempt, cause, progressed, skippable, approved, Set.of());
+        }
 
         /** Creates a report of a failure whose skip was not approved earlier. */
         public Failed(String id, int attempt, Throwable cause, boolean progressed, boolean skippable) {
@@ -53,6 +67,7 @@ public sealed interface RecoveryReport {
         }
 
         public Failed {
+            storage = Set.copyOf(storage);
             cause = cause != null
                     ? cause
                     : new IllegalStateException("the recovery reported a failure without a cause");

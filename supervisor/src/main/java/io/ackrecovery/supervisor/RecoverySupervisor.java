@@ -17,6 +17,7 @@ import io.ackrecovery.supervisor.status.RecoveryStatus;
 import io.ackrecovery.supervisor.status.SupervisorStatus;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -80,12 +81,14 @@ public final class RecoverySupervisor {
                     new OutageBreaker(settings.outage(), settings.maxRetryPermits(), settings.maxRecoveries());
             RetryProbes probes = new RetryProbes(timers, settings.outage().probeInterval());
             OutageWatch outage = new OutageWatch(breaker, permits, guarded, probes, ticker);
+            WakeUps wakeUps = new WakeUps(timers, settings.pacing().backoff(), ticker);
             RecoveryChildren<R> children = new RecoveryChildren<>(context, factory);
             timers.startTimerWithFixedDelay(new HousekeepingDue(), settings.housekeepingInterval());
             return new SupervisorBehavior<>(
                     context,
                     new SupervisorSetup<>(
-                            children, timers, permits, outage, phases, policy, settings, guarded, ticker, random));
+                            children, timers, permits, outage, wakeUps, phases, policy, settings, guarded, ticker,
+                            random));
         }));
     }
 
@@ -163,6 +166,19 @@ public final class RecoverySupervisor {
         }
     }
 
+    /**
+     * Storage that was unavailable answers again. Ends the backoff of recoveries whose transient failure has named that
+     * storage, or none. They still need permits, and repetitions of this message take effect after growing pauses.
+     *
+     * @param storage names as in {@link RecoveryReport.Failed#storage}, of which at least one is back; empty for storage
+     *     that all recoveries need, such as the metadata store
+     */
+    public record StorageReturned(Set<String> storage) implements Command {
+        public StorageReturned {
+            storage = Set.copyOf(storage);
+        }
+    }
+
     /** Retries now: ends a backoff, or restarts a stopped recovery. */
     public record Retry(String id, ActorRef<CommandReply> replyTo) implements Command {
         public Retry {
@@ -228,6 +244,8 @@ public final class RecoverySupervisor {
     record BackoffPassed(String id, int attempt) implements Command {}
 
     public record ProbesDue() implements Command {}
+
+    record WakeUpDue(WakeUps.Evidence evidence) implements Command {}
 
     record CloseOverdue(String id) implements Command {}
 

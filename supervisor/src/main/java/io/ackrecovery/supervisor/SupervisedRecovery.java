@@ -44,6 +44,10 @@ public final class SupervisedRecovery<R> implements TrackedRecovery<R> {
     /** Whether an attempt stalled and its log has not responded since. */
     private boolean unresponsive;
 
+    /** How many more attempts may begin early, because there is evidence that the storage is back. */
+    private int earlyAttempts;
+
+    private boolean beganEarly;
     private boolean opened;
 
     private long beganAt;
@@ -73,6 +77,8 @@ public final class SupervisedRecovery<R> implements TrackedRecovery<R> {
 
     void beginAttempt() {
         attempt++;
+        beganEarly = earlyAttempts > 0;
+        earlyAttempts = Math.max(0, earlyAttempts - 1);
         attemptBeganAt = setup.ticker().nanos();
         gapsBefore = replayed.gaps().size();
         gate.enter(RecoveryPhase.OPENING);
@@ -97,9 +103,24 @@ public final class SupervisedRecovery<R> implements TrackedRecovery<R> {
     void backoffPassed(int failedAttempt) {
         if (gate.isIn(RecoveryPhase.BACKING_OFF)
                 && failedAttempt == attempt
-                && setup.outage().mayRetry(id, failures.history().failuresWithoutProgress())) {
+                && (earlyAttempts > 0
+                        || setup.outage().mayRetry(id, failures.history().failuresWithoutProgress()))) {
             awaitPermit(false);
         }
+    }
+
+    /** The storage of the last failure is back. An attempt that is running may have missed that. */
+    void wake() {
+        earlyAttempts = WakeUps.EARLY_ATTEMPTS;
+        setup.observer().woken(id);
+        if (gate.isIn(RecoveryPhase.BACKING_OFF)) {
+            gate.shortenBackoff(WakeUps.EARLY_BACKOFF, attempt);
+        }
+    }
+
+    private void stopAwaitingStorage() {
+        earlyAttempts = 0;
+        setup.wakeUps().remove(id);
     }
 
     void endBackoff() {
@@ -160,6 +181,7 @@ public final class SupervisedRecovery<R> implements TrackedRecovery<R> {
         gate.release();
         failed = true;
         failures.add(cause, false, false);
+        stopAwaitingStorage();
         if (!restarts) {
             obey(new Verdict.Stop(), cause);
             return;
@@ -244,6 +266,7 @@ public final class SupervisedRecovery<R> implements TrackedRecovery<R> {
     private void onProgressed(Progress now) {
         setup.permits().responded(id);
         if (replayed.isBehind(now)) {
+            setup.wakeUps().progressed(id);
             setup.outage().succeeded(id, isRetry());
             onAnswered();
         }
@@ -263,12 +286,19 @@ public final class SupervisedRecovery<R> implements TrackedRecovery<R> {
         gate.release();
         failed = true;
         boolean progressed = report.progressed() || replayed.gaps().size() > gapsBefore;
-        failures.add(report.cause(), progressed, report.skippable());
         boolean isTransient = setup.policy().ruleFor(report.cause()).kind() == Rule.Kind.RESTART;
+        if (isTransient && beganEarly && !progressed) {
+            failures.addUncounted(report.cause(), report.skippable());
+        } else {
+            failures.add(report.cause(), progressed, report.skippable());
+        }
         // If an approved skip is not possible, a transient failure is retried; a permanent one stops the recovery.
         boolean skipApproved = report.approved() && !(isTransient && reasonNotToSkip(progressed) != null);
         if (isTransient && !skipApproved) {
             setup.outage().failed(id);
+            setup.wakeUps().failed(id, report.storage());
+        } else {
+            stopAwaitingStorage();
         }
         Verdict verdict = decide(report.cause(), skipApproved);
         String rejection = verdict instanceof Verdict.Skip ? reasonNotToSkip(progressed) : null;
@@ -289,7 +319,11 @@ public final class SupervisedRecovery<R> implements TrackedRecovery<R> {
         boolean maySkip = failures.isSkippable() && skipAllowed;
         Pacing pacing = setup.settings().pacing();
         double random = setup.random().nextDouble();
-        return setup.policy().decide(cause, failures.history(), maySkip, pacing, random);
+        Verdict verdict = setup.policy().decide(cause, failures.history(), maySkip, pacing, random);
+        boolean shortens = earlyAttempts > 0
+                && verdict instanceof Verdict.Restart restart
+                && restart.after().compareTo(WakeUps.EARLY_BACKOFF) > 0;
+        return shortens ? new Verdict.Restart(WakeUps.EARLY_BACKOFF) : verdict;
     }
 
     /** Giving up an attempt is not a failure: there is no backoff, and it does not count towards an outage. */
@@ -371,6 +405,7 @@ public final class SupervisedRecovery<R> implements TrackedRecovery<R> {
     }
 
     private void end(Outcome outcome) {
+        stopAwaitingStorage();
         setup.observer()
                 .ended(id, outcome, attempt, Duration.ofNanos(setup.ticker().nanos() - beganAt));
         if (replyTo != null) {
@@ -390,6 +425,10 @@ public final class SupervisedRecovery<R> implements TrackedRecovery<R> {
 
     private void awaitPermit(boolean withoutLoss) {
         skipLoss = withoutLoss;
+        if (withoutLoss) {
+            // Progress behind a gap is no evidence that the storage is back.
+            stopAwaitingStorage();
+        }
         int waiting = failures.history().failuresWithoutProgress() + (unresponsive ? 1 : 0);
         gate.awaitPermit(isRetry(), urgent ? PermitQueue.URGENT : waiting);
     }

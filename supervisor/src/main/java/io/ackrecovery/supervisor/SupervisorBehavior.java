@@ -23,7 +23,9 @@ import io.ackrecovery.supervisor.RecoverySupervisor.Reported;
 import io.ackrecovery.supervisor.RecoverySupervisor.Retry;
 import io.ackrecovery.supervisor.RecoverySupervisor.Skip;
 import io.ackrecovery.supervisor.RecoverySupervisor.Status;
+import io.ackrecovery.supervisor.RecoverySupervisor.StorageReturned;
 import io.ackrecovery.supervisor.RecoverySupervisor.TellUse;
+import io.ackrecovery.supervisor.RecoverySupervisor.WakeUpDue;
 import io.ackrecovery.supervisor.status.Outcome;
 import io.ackrecovery.supervisor.status.RecoveryPhase;
 import java.util.ArrayList;
@@ -72,6 +74,8 @@ final class SupervisorBehavior<R> extends AbstractBehavior<Command> {
                 .onMessage(Reported.class, this::onReported)
                 .onMessage(BackoffPassed.class, this::onBackoffPassed)
                 .onMessage(ProbesDue.class, this::onProbesDue)
+                .onMessage(StorageReturned.class, this::onStorageReturned)
+                .onMessage(WakeUpDue.class, this::onWakeUpDue)
                 .onMessage(CloseOverdue.class, this::onCloseOverdue)
                 .onMessage(HousekeepingDue.class, this::onHousekeepingDue)
                 .onSignal(Terminated.class, this::onTerminated)
@@ -227,6 +231,20 @@ final class SupervisorBehavior<R> extends AbstractBehavior<Command> {
         return toSupervised(message.id(), supervised -> supervised.backoffPassed(message.attempt()));
     }
 
+    private Behavior<Command> onStorageReturned(StorageReturned message) {
+        setup.wakeUps().schedule(new WakeUps.Evidence(message.storage(), false));
+        return this;
+    }
+
+    private Behavior<Command> onWakeUpDue(WakeUpDue due) {
+        List<String> ids = setup.wakeUps().take(due.evidence());
+        ids.forEach(id -> toSupervised(id, SupervisedRecovery::wake));
+        if (!ids.isEmpty() && !due.evidence().fromRetry()) {
+            setup.observer().storageReturned();
+        }
+        return this;
+    }
+
     private Behavior<Command> onProbesDue(ProbesDue message) {
         setup.outage().takeProbes().forEach(id -> toSupervised(id, SupervisedRecovery::probe));
         return this;
@@ -250,6 +268,7 @@ final class SupervisorBehavior<R> extends AbstractBehavior<Command> {
     private Behavior<Command> onHousekeepingDue(HousekeepingDue tick) {
         recoveries.forEachSupervised(SupervisedRecovery::housekeep);
         setup.outage().forgetOld();
+        setup.wakeUps().forgetOld();
         return this;
     }
 

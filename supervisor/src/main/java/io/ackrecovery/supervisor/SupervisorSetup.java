@@ -16,6 +16,7 @@ record SupervisorSetup<R>(
         TimerScheduler<Command> timers,
         Permits permits,
         OutageWatch outage,
+        WakeUps wakeUps,
         PhaseCounts phases,
         FailurePolicy policy,
         SupervisorSettings settings,

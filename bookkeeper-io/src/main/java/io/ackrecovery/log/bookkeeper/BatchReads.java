@@ -30,7 +30,7 @@ public final class BatchReads implements AutoCloseable {
      * A ledger that does not exist. The response to a probe of an existing ledger would contain buffers, and the client
      * would leak one of them.
      */
-    private static final long NO_LEDGER = Long.MAX_VALUE;
+    static final long NO_LEDGER = Long.MAX_VALUE;
 
     private final ReadSettings settings;
     private final Supplier<? extends CompletionStage<BookKeeper>> connect;

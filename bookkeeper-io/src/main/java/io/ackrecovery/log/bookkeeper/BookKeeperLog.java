@@ -8,6 +8,7 @@ import io.ackrecovery.log.LogException;
 import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.LogRefused;
+import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Ledger;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Offloaded;
@@ -193,6 +194,14 @@ abstract class BookKeeperLog implements PendingAckLog {
         return Stages.classified(
                         reader.read(start.entryId(), count, limits.bytes()),
                         FailureContext.reading(name(), rest, requested).offloaded(offloaded))
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        failure instanceof LogUnavailable unavailable && !offloaded
+                                ? new LogUnavailable(
+                                        unavailable.getMessage(),
+                                        unavailable.gap(),
+                                        reader.bookies(start.entryId(), last.entryId()),
+                                        unavailable.getCause())
+                                : failure))
                 .thenApply(entries -> {
                     LogPosition lastRead = entries.get(entries.size() - 1).position();
                     List<LogEntry> needed = entries.stream()

@@ -20,6 +20,10 @@ import org.apache.bookkeeper.proto.BookkeeperInternalCallbacks.ReadEntryCallback
 final class Bookies {
 
     private static final int MAX_PARALLEL = 16;
+    private static final Set<Integer> NO_RESPONSE = Set.of(
+            BKException.Code.BookieHandleNotAvailableException,
+            BKException.Code.TimeoutException,
+            BKException.Code.ClientClosedException);
 
     /** Whether a bookie has an entry. */
     enum Copy {
@@ -31,7 +35,7 @@ final class Bookies {
 
     private Bookies() {}
 
-    private static RegistrationClient registrations(BookKeeper client) {
+    static RegistrationClient registrations(BookKeeper client) {
         return client.getMetadataClientDriver().getRegistrationClient();
     }
 
@@ -65,6 +69,18 @@ final class Bookies {
         return read(client, bookie, entry)
                 .thenApply(bytes -> Copy.EXISTS)
                 .exceptionally(failure -> FailureClassifier.isLoss(failure) ? Copy.MISSING : Copy.UNKNOWN);
+    }
+
+    /**
+     * Whether the bookie responds to the read of a ledger that does not exist. An error is a response too: repeating it
+     * would make the client quarantine the bookie. Runs on a thread of the client, because connecting resolves a name.
+     */
+    static CompletableFuture<Boolean> responds(BookKeeper client, BookieId bookie) {
+        return CompletableFuture.completedFuture(new LogPosition(BatchReads.NO_LEDGER, 0))
+                .thenComposeAsync(entry -> read(client, bookie, entry), client.getMainWorkerPool())
+                .handle((bytes, failure) -> failure == null
+                        || FailureClassifier.unwrap(failure) instanceof BKException error
+                                && !NO_RESPONSE.contains(error.getCode()));
     }
 
     /** The running bookies, writable or read-only. */

@@ -6,14 +6,17 @@ import io.netty.buffer.ByteBuf;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
 import org.apache.bookkeeper.client.api.LedgerEntries;
 import org.apache.bookkeeper.client.api.LedgerEntry;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.bookkeeper.client.api.ReadHandle;
+import org.apache.bookkeeper.net.BookieId;
 
 /**
  * Reads one ledger, in batches if its handle supports them, otherwise entry by entry. Copies the payloads and releases
@@ -59,6 +62,18 @@ final class LedgerReader {
      */
     private static boolean isStriped(LedgerMetadata metadata) {
         return metadata != null && metadata.getEnsembleSize() != metadata.getWriteQuorumSize();
+    }
+
+    /** The ids of the bookies in the ensembles of these entries; empty if the handle has no metadata. */
+    Set<String> bookies(long first, long last) {
+        LedgerMetadata metadata = handle.getLedgerMetadata();
+        Long start = metadata == null ? null : metadata.getAllEnsembles().floorKey(first);
+        return start == null
+                ? Set.of()
+                : metadata.getAllEnsembles().subMap(start, true, last, true).values().stream()
+                        .flatMap(List::stream)
+                        .map(BookieId::toString)
+                        .collect(Collectors.toSet());
     }
 
     /** The number of entries to request; at least 1. */

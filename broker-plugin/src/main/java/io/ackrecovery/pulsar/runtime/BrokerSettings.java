@@ -43,6 +43,7 @@ public record BrokerSettings(
         CheckpointSettings checkpoints,
         HangingSettings hanging,
         Duration watchInterval,
+        Duration bookieProbeInterval,
         GuardSettings guards,
         boolean replayOnly,
         boolean keepIdleLogsClosed) {
@@ -96,6 +97,7 @@ public record BrokerSettings(
                 mayCheckpoint ? checkpoints : checkpoints.disabled(),
                 SettingsBinder.read(config, HangingSettings.class),
                 plugin.watchInterval,
+                plugin.bookieProbeInterval,
                 new GuardSettings(
                         plugin.replayOnly ? Set.of() : guards, plugin.markDeleteTimeout, plugin.conflictCheckInterval),
                 plugin.replayOnly,
@@ -105,6 +107,7 @@ public record BrokerSettings(
     @Section("ack-recovery.broker")
     private record PluginSettings(
             @Bounds(min = "10ms", max = "1m") Duration watchInterval,
+            @Bounds(min = "100ms", max = "1h") Duration bookieProbeInterval,
             @Bounds(min = "1s", max = "1h") Duration markDeleteTimeout,
             @Bounds(min = "100ms", max = "1h") Duration conflictCheckInterval,
             boolean keepIdleLogsClosed,
@@ -115,6 +118,7 @@ public record BrokerSettings(
             SettingsBinder.check(
                     PluginSettings.class,
                     watchInterval,
+                    bookieProbeInterval,
                     markDeleteTimeout,
                     conflictCheckInterval,
                     keepIdleLogsClosed,

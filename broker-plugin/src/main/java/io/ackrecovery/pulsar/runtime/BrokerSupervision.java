@@ -12,8 +12,8 @@ import io.ackrecovery.pulsar.logs.LoadRequest;
 import io.ackrecovery.pulsar.pendingack.FoundLogs;
 import io.ackrecovery.pulsar.pendingack.LogClaims;
 import io.ackrecovery.store.RecoverySettings;
-import io.ackrecovery.supervisor.Recoveries;
 import io.ackrecovery.supervisor.RecoverySupervisor.Command;
+import io.ackrecovery.supervisor.RecoverySupervisor.EndBackoff;
 import io.ackrecovery.supervisor.policy.Causes;
 import io.ackrecovery.supervisor.policy.Ticker;
 import io.ackrecovery.supervisor.status.RecoveryObserver;
@@ -59,8 +59,9 @@ public final class BrokerSupervision {
         RecoveryMetrics telemetry =
                 RecoveryMetrics.create(broker.getOpenTelemetry().getMeter(), LogOwners::kind);
         PrometheusText prometheus = new PrometheusText();
+        StorageWatch storage = new StorageWatch(broker);
         RecoveryObserver observer = RecoveryObserver.all(
-                telemetry, RecoveryMetrics.create(prometheus.meter(), LogOwners::kind), admin.observer());
+                telemetry, RecoveryMetrics.create(prometheus.meter(), LogOwners::kind), admin.observer(), storage);
         BrokerActors actors = BrokerActors.start(settings, broker, observer);
         system = actors.system();
         logs = actors.logs();
@@ -78,6 +79,9 @@ public final class BrokerSupervision {
                 admin.history(),
                 meters);
         watch(settings.checkpoints().interval(), checkpoints::check);
+        storage.start(system);
+        watch(settings.bookieProbeInterval(), storage::tick);
+        system.getWhenTerminated().thenRun(storage::close);
 
         system.getWhenTerminated().thenRun(telemetry::close).thenRun(prometheus::close);
         system.getWhenTerminated().thenRun(() -> {
@@ -151,8 +155,7 @@ public final class BrokerSupervision {
 
     /** Has no effect while an attempt is running. */
     public void endBackoff(String log) {
-        Recoveries.of(system, system.scheduler(), settings.admin().answerTimeout())
-                .retry(log);
+        system.tell(new EndBackoff(log));
     }
 
     private void failUnanswered() {

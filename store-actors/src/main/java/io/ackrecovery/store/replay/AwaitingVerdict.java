@@ -2,7 +2,9 @@ package io.ackrecovery.store.replay;
 
 import io.ackrecovery.log.LogClosed;
 import io.ackrecovery.log.LogFenced;
+import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.supervisor.RecoveryReport;
+import java.util.Set;
 import org.apache.pekko.actor.typed.Behavior;
 
 /**
@@ -21,8 +23,9 @@ final class AwaitingVerdict extends AwaitingPermit {
         if (cause instanceof LogFenced || cause instanceof LogClosed) {
             replay.slot().close();
         }
+        Set<String> bookies = cause instanceof LogUnavailable unavailable ? unavailable.bookies() : Set.of();
         setup.report(new RecoveryReport.Failed(
-                setup.id(), attempt, cause, replay.progressed(), replay.canSkip(), replay.isApproved()));
+                setup.id(), attempt, cause, replay.progressed(), replay.canSkip(), replay.isApproved(), bookies));
         return new AwaitingVerdict(setup, replay, attempt);
     }
 

@@ -226,7 +226,7 @@ final class Replay {
         }
         skippable = ledger;
         String what = "ledger " + next.ledgerId() + " stays unavailable: ";
-        return new LogUnavailable(what + failure.getMessage(), rest, failure.getCause());
+        return new LogUnavailable(what + failure.getMessage(), rest, failure.bookies(), failure.getCause());
     }
 
     /** Skips the loss at which the last attempt failed and records the gap. */

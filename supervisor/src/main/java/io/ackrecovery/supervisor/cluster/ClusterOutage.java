@@ -5,7 +5,8 @@ import io.ackrecovery.supervisor.status.OutageState;
 /**
  * Detects an outage that affects the whole cluster, and limits retries while it lasts. Closed: all retry permits are leased. Open: one
  * retry at a time probes whether the outage is over. Half open: the number of permits doubles after each step in which retries succeeded;
- * after too many failures in a step, the state is open again.
+ * after too many failures in a step, the state is open again. When storage returns, the state is half open with half of
+ * the permits.
  */
 final class ClusterOutage {
     private final ClusterOutageSettings settings;
@@ -15,6 +16,7 @@ final class ClusterOutage {
     private int permits;
     private long since;
     private boolean draining;
+    private boolean returned;
     private long failures;
     private long successes;
 
@@ -57,7 +59,20 @@ final class ClusterOutage {
         }
     }
 
+    /** A node has seen storage return that its recoveries wait for. */
+    void storageReturned() {
+        returned = true;
+    }
+
     void update(Snapshot snapshot, long now) {
+        int half = (maxAttempts + 1) / 2;
+        returned &= permits < half;
+        // The wait for one step limits what the reports of many nodes about a flapping bookie can cause.
+        if (returned && now - since >= settings.step().toNanos()) {
+            returned = false;
+            widen(OutageState.HALF_OPEN, half, now);
+            return;
+        }
         switch (state) {
             case CLOSED -> {
                 boolean outage = snapshot.failing() >= settings.minRecoveries()

@@ -112,6 +112,9 @@ final class GovernorAccounts {
             outage.addResults(
                     report.outcomes().failures() - before.outcomes().failures(),
                     report.outcomes().successes() - before.outcomes().successes());
+            if (report.outcomes().returns() > before.outcomes().returns()) {
+                outage.storageReturned();
+            }
         }
     }
 

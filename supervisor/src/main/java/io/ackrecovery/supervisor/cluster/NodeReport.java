@@ -1,5 +1,6 @@
 package io.ackrecovery.supervisor.cluster;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ackrecovery.supervisor.permit.PermitUse;
 import java.util.List;
 
@@ -42,8 +43,18 @@ record NodeReport(
      * @param heardOf recoveries with any result within the window
      * @param failures retries that failed and are retried again, since the supervisor started
      * @param successes retries that made progress, since the supervisor started
+     * @param returns how often awaited storage has returned, since the supervisor started; 0 from an older node
      */
-    record Outcomes(int failing, int heardOf, long failures, long successes) {
+    record Outcomes(
+            int failing,
+            int heardOf,
+            long failures,
+            long successes,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) long returns) {
         static final Outcomes NONE = new Outcomes(0, 0, 0, 0);
+
+        Outcomes(int failing, int heardOf, long failures, long successes) {
+            this(failing, heardOf, failures, successes, 0);
+        }
     }
 }

@@ -29,6 +29,7 @@ public final class OutcomeGauge implements RecoveryObserver {
     private int failing;
     private long failures;
     private long successes;
+    private long returns;
 
     private record Event(boolean failed, long at) {}
 
@@ -78,9 +79,14 @@ public final class OutcomeGauge implements RecoveryObserver {
         retrying.remove(id);
     }
 
+    @Override
+    public synchronized void storageReturned() {
+        returns++;
+    }
+
     synchronized NodeReport.Outcomes read() {
         evict();
-        return new NodeReport.Outcomes(failing, events.size(), failures, successes);
+        return new NodeReport.Outcomes(failing, events.size(), failures, successes, returns);
     }
 
     /** Counts once per attempt. */

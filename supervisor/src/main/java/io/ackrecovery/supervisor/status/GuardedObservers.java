@@ -32,6 +32,16 @@ record GuardedObservers(List<RecoveryObserver> observers) implements RecoveryObs
     }
 
     @Override
+    public void woken(String id) {
+        forEach(observer -> observer.woken(id));
+    }
+
+    @Override
+    public void storageReturned() {
+        forEach(RecoveryObserver::storageReturned);
+    }
+
+    @Override
     public void progressed(String id, Progress before, Progress now) {
         forEach(observer -> observer.progressed(id, before, now));
     }

@@ -26,6 +26,12 @@ public interface RecoveryObserver {
     /** The log of a stalled attempt has responded. The recovery no longer uses the retry permits. */
     default void revived(String id, int attempt) {}
 
+    /** There is evidence that the storage of a failed recovery is back, so its next two attempts begin early. */
+    default void woken(String id) {}
+
+    /** The supervisor has received a message that storage is back, and has woken at least one recovery. */
+    default void storageReturned() {}
+
     /**
      * A recovery made progress. Retry and Skip resume from the last position, so no entry is counted twice within one Recover.
      *

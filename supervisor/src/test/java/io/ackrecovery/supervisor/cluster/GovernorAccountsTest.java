@@ -78,6 +78,26 @@ class GovernorAccountsTest {
     }
 
     @Test
+    void returningStorageLeasesHalfOfTheRetryPermitsAtMostOncePerStep() {
+        governor.expireAllLeases();
+        failAll();
+        governor.round();
+        governor.report("a", 0, 1000, new NodeReport.Outcomes(100, 100, 1000, 0, 1));
+        governor.round();
+        assertThat(governor.accounts.outage()).isEqualTo(OutageState.OPEN);
+
+        governor.advance(governor.settings.outage().step());
+        assertThat(governor.round(PermitKind.RETRIES).values().stream()
+                        .mapToInt(i -> i)
+                        .sum())
+                .isEqualTo(25);
+
+        governor.report("a", 0, 1000, new NodeReport.Outcomes(100, 100, 1010, 0, 2));
+        governor.round();
+        assertThat(governor.accounts.outage()).isEqualTo(OutageState.OPEN);
+    }
+
+    @Test
     void outageEndsWhenThereAreNoRetriesAndOthersSucceed() {
         governor.expireAllLeases();
         failAll();

@@ -15,7 +15,8 @@ import java.util.Set;
 
 /**
  * I1 in an outage: the supervisor detects the outage. Until a retry makes progress, failed recoveries retry one at a time, not
- * counting stalled attempts, and at most one recovery per {@code probe-interval} proceeds from its backoff to a retry.
+ * counting stalled attempts, and at most one recovery per {@code probe-interval} proceeds from its backoff to a retry. Those
+ * that were woken need not wait for their turn.
  */
 final class Outages implements Trace.Watcher {
 
@@ -32,6 +33,7 @@ final class Outages implements Trace.Watcher {
         final Map<Integer, Long> probing = new HashMap<>();
 
         final Set<Integer> backingOff = new HashSet<>();
+        final Map<Integer, Integer> earlyAttempts = new HashMap<>();
         boolean outage;
         boolean retrySucceeded;
         long since;
@@ -85,7 +87,10 @@ final class Outages implements Trace.Watcher {
             state.lastProbe = event.at() - settings.probeInterval().toNanos();
         } else if (event instanceof Event.OutageEnded) {
             state.outage = false;
+        } else if (event instanceof Event.Woken) {
+            state.earlyAttempts.put(event.log(), Paced.EARLY_ATTEMPTS);
         } else if (event instanceof Event.AttemptBegan) {
+            state.earlyAttempts.computeIfPresent(event.log(), (same, left) -> left > 1 ? left - 1 : null);
             onBegan(event, state);
         }
     }
@@ -110,6 +115,7 @@ final class Outages implements Trace.Watcher {
             state.backingOff.add(entered.log());
         } else if (state.backingOff.remove(entered.log())
                 && entered.phase() == RecoveryPhase.AWAITING_PERMIT
+                && !state.earlyAttempts.containsKey(entered.log())
                 && state.isBreakerOpen(entered)) {
             if (entered.at() - state.lastProbe < settings.probeInterval().toNanos()) {
                 world.trace().broken("I1", "log-" + entered.log() + " retries in an outage before its turn");

@@ -8,6 +8,8 @@ import io.ackrecovery.simulation.world.World;
 import io.ackrecovery.supervisor.SupervisorSettings;
 import io.ackrecovery.supervisor.policy.AttemptGivenUp;
 import io.ackrecovery.supervisor.policy.Backoff;
+import io.ackrecovery.supervisor.policy.FailurePolicy;
+import io.ackrecovery.supervisor.policy.Rule;
 import io.ackrecovery.supervisor.policy.Verdict;
 import io.ackrecovery.supervisor.status.RecoveryPhase;
 import java.time.Duration;
@@ -16,8 +18,14 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** I1: after a failed read, a log is not read before its backoff has passed and it holds a permit, and backoffs match the settings. */
+/**
+ * I1: after a failed read, a log is not read before its backoff has passed and it holds a permit, and backoffs match
+ * the settings. A wake-up shortens the backoff before the next two attempts.
+ */
 public final class Paced extends LogWatcher<Paced.State> {
+
+    static final int EARLY_ATTEMPTS = 2;
+    private static final Duration EARLY_BACKOFF = Duration.ofMillis(250);
 
     static final class State {
         boolean attempting;
@@ -27,6 +35,9 @@ public final class Paced extends LogWatcher<Paced.State> {
         int lastRead;
         int lastReadAttempt;
         long notBefore;
+        long failedAt;
+        int earlyAttempts;
+        boolean beganEarly;
         boolean commanded;
         LogPosition furthest = LogPosition.EARLIEST;
         LogPosition applying = LogPosition.EARLIEST;
@@ -36,6 +47,7 @@ public final class Paced extends LogWatcher<Paced.State> {
 
     private final World world;
     private final Backoff backoff;
+    private final FailurePolicy policy;
     private final SupervisorSettings settings;
     private final Map<Integer, Permits> permits = new HashMap<>();
 
@@ -55,6 +67,7 @@ public final class Paced extends LogWatcher<Paced.State> {
     Paced(World world) {
         super(State::new);
         this.world = world;
+        this.policy = world.scenario().policy().failurePolicy();
         this.settings = world.settings().supervisor();
         this.backoff = settings.pacing().backoff();
     }
@@ -69,6 +82,9 @@ public final class Paced extends LogWatcher<Paced.State> {
             onBegan(began, state);
         } else if (event instanceof Event.Stalled) {
             onStalled(event, state);
+        } else if (event instanceof Event.Woken) {
+            state.earlyAttempts = EARLY_ATTEMPTS;
+            state.notBefore = Math.min(state.notBefore, state.failedAt + EARLY_BACKOFF.toNanos());
         } else if (event instanceof Event.Revived) {
             state.failed = false;
         } else if (event instanceof Event.AttemptFailed failed) {
@@ -81,8 +97,10 @@ public final class Paced extends LogWatcher<Paced.State> {
         } else if (event instanceof Event.Applied applied && applied.failure() == null) {
             onApplied(state);
         } else if (event instanceof Event.GapSkipped) {
+            state.earlyAttempts = 0;
             state.progressed = true;
         } else if (event instanceof Event.Ended) {
+            state.earlyAttempts = 0;
             end(event, state);
         } else if (event instanceof Event.PhaseEntered entered && entered.phase() == RecoveryPhase.CLOSING) {
             end(event, state);
@@ -139,6 +157,8 @@ public final class Paced extends LogWatcher<Paced.State> {
             held.first().add(began.log());
             atMost(settings.maxPermits(), held.first(), "attempts");
         }
+        state.beganEarly = state.earlyAttempts > 0;
+        state.earlyAttempts = Math.max(0, state.earlyAttempts - 1);
         state.attempting = true;
         state.attempt = began.attempt();
         state.readFailed = false;
@@ -167,9 +187,16 @@ public final class Paced extends LogWatcher<Paced.State> {
             return;
         }
         state.failed = true;
-        state.withoutProgress = state.progressed ? 1 : state.withoutProgress + 1;
+        state.failedAt = failed.at();
+        boolean isTransient = policy.ruleFor(failed.cause()).kind() == Rule.Kind.RESTART;
+        int counted = isTransient && state.beganEarly ? 0 : 1;
+        state.withoutProgress = state.progressed ? 1 : state.withoutProgress + counted;
+        state.earlyAttempts = isTransient ? state.earlyAttempts : 0;
         if (failed.verdict() instanceof Verdict.Restart restart) {
             state.notBefore = failed.at() + restart.after().toNanos();
+            if (state.earlyAttempts > 0 && restart.after().equals(EARLY_BACKOFF)) {
+                return;
+            }
             Duration least = backoff.delay(1, 0);
             for (int i = 1;
                     i < state.withoutProgress && least.compareTo(backoff.max().dividedBy(2)) < 0;

@@ -3,9 +3,12 @@ package io.ackrecovery.simulation.world;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.memory.InMemoryLogs;
 import io.ackrecovery.simulation.Disaster;
+import io.ackrecovery.simulation.Policy;
+import io.ackrecovery.supervisor.RecoverySupervisor;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 
 /** Schedules the disasters of a scenario. */
 final class DisasterScript {
@@ -75,10 +78,13 @@ final class DisasterScript {
             SimulatedBookies.State state =
                     down.hanging() ? SimulatedBookies.State.HANGING : SimulatedBookies.State.REFUSING;
             world.bookies().set(down.first(), down.count(), state);
-            world.at(down.until(), () -> world.bookies().set(down.first(), down.count(), SimulatedBookies.State.UP));
+            world.at(down.until(), () -> end(down));
         } else if (disaster instanceof Disaster.MetadataLost lost) {
             world.network().metadataLost(true);
-            world.at(lost.until(), () -> world.network().metadataLost(false));
+            world.at(lost.until(), () -> {
+                world.network().metadataLost(false);
+                reportReturn(Set.of());
+            });
         } else if (disaster instanceof Disaster.Slowness slowness) {
             world.network().slowDown(slowness.factor());
             world.at(slowness.until(), () -> world.network().slowDown(1));
@@ -91,6 +97,20 @@ final class DisasterScript {
             world.logs().fence(world.log(fenced.log()).name());
         } else if (disaster instanceof Disaster.NodeDies dies) {
             world.replaceNode(dies.node(), TAKEOVER);
+        }
+    }
+
+    private void end(Disaster.BookiesDown down) {
+        world.bookies().set(down.first(), down.count(), SimulatedBookies.State.UP);
+        for (int i = 0; i < down.count(); i++) {
+            reportReturn(Set.of(world.bookies().name(down.first() + i)));
+        }
+    }
+
+    /** What the plug-in does when a bookie responds again, or the metadata session returns. */
+    private void reportReturn(Set<String> storage) {
+        if (world.scenario().policy() == Policy.SUPERVISED) {
+            world.nodes().forEach(node -> node.tell(new RecoverySupervisor.StorageReturned(storage)));
         }
     }
 

@@ -82,6 +82,13 @@ public sealed interface Event {
         }
     }
 
+    record Woken(long at, int node, int log) implements Event {
+        @Override
+        public String text() {
+            return "woken, its storage is back";
+        }
+    }
+
     record GapSkipped(long at, int node, int log, Gap gap) implements Event {
         @Override
         public String text() {

@@ -10,6 +10,7 @@ import io.ackrecovery.store.replay.StoreSettings;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -154,8 +155,10 @@ final class Network implements FaultPlan {
         return deadline.toNanos() + random.nextLong(random.nextBoolean() ? JUST_LATE : LATEST);
     }
 
-    private static LogUnavailable unavailable(CallSite site) {
-        return new LogUnavailable(site.log().name() + ": timeout of " + site.call(), null);
+    private LogUnavailable unavailable(CallSite site) {
+        Set<String> storage =
+                site.call() == Call.READ ? bookies.namesOf(site.from().ledgerId()) : Set.of();
+        return new LogUnavailable(site.log().name() + ": timeout of " + site.call(), null, storage, null);
     }
 
     private Fault later(CallSite site, long delay) {

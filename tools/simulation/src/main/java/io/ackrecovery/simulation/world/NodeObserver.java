@@ -46,6 +46,11 @@ final class NodeObserver implements RecoveryObserver {
     }
 
     @Override
+    public void woken(String id) {
+        add(new Event.Woken(now(), node.number(), SimulatedLog.numberOf(id)));
+    }
+
+    @Override
     public void skipped(String id, Gap gap) {
         add(new Event.GapSkipped(now(), node.number(), SimulatedLog.numberOf(id), gap));
     }

@@ -2,7 +2,9 @@ package io.ackrecovery.simulation.world;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.stream.Collectors;
 
 /** The state of the bookies, and the ledgers on each of them. */
 final class SimulatedBookies {
@@ -58,6 +60,15 @@ final class SimulatedBookies {
     /** Whether all copies of a ledger are on these bookies. */
     boolean allOn(long ledger, int first, int count) {
         return ensemble(ledger).stream().allMatch(bookie -> bookie >= first && bookie < first + count);
+    }
+
+    /** Numbers beyond the last bookie continue with the first. */
+    String name(int bookie) {
+        return "bookie-" + bookie % bookies.length;
+    }
+
+    Set<String> namesOf(long ledger) {
+        return ensemble(ledger).stream().map(this::name).collect(Collectors.toSet());
     }
 
     private List<Integer> ensemble(long ledger) {

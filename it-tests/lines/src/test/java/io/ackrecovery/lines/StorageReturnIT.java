@@ -1,0 +1,199 @@
+package io.ackrecovery.lines;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ackrecovery.it.support.BrokerCluster;
+import io.ackrecovery.it.support.Coordinators;
+import io.ackrecovery.it.support.LogLines;
+import io.ackrecovery.it.support.ManySubscriptions;
+import io.ackrecovery.it.support.Pause;
+import io.ackrecovery.it.support.ProductionCluster;
+import io.ackrecovery.it.support.ProductionCluster.Fault;
+import io.ackrecovery.it.support.ProductionCluster.Quorums;
+import io.ackrecovery.it.support.RecoveryResource;
+import io.ackrecovery.it.support.RunningBroker;
+import io.ackrecovery.it.support.SubscriptionLogs;
+import io.ackrecovery.it.support.TransactionClient;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+import org.apache.pulsar.broker.transaction.pendingack.PendingAckHandle;
+import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl;
+import org.apache.pulsar.client.api.Consumer;
+import org.apache.pulsar.client.api.transaction.Transaction;
+import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.common.naming.SystemTopicNames;
+import org.apache.pulsar.common.naming.TopicName;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Backoffs and probe intervals are an hour long, so only evidence that the storage is back can cause a retry. */
+@Tag("long")
+@Tag("I1")
+@Timeout(value = 4, unit = TimeUnit.MINUTES)
+class StorageReturnIT {
+    private static final List<Integer> COPIES = List.of(0, 1);
+    private static final int ENTRIES = 4;
+
+    /** The failed one, and the two of a wake-up. */
+    private static final int MAX_ATTEMPTS = 3;
+
+    @AutoClose
+    private static ProductionCluster cluster;
+
+    private static RunningBroker broker;
+
+    @BeforeAll
+    static void start() throws Exception {
+        cluster = new ProductionCluster(BrokerCluster.OURS, conf -> {
+            BrokerCluster.serveApi(conf);
+            BrokerCluster.keepMessages(conf);
+            Properties settings = conf.getProperties();
+            Stream.of("BackoffMin", "BackoffMax", "OutageProbeInterval", "StalledAfter")
+                    .forEach(name -> settings.put("ackRecoverySupervisor" + name, "1h"));
+            settings.put("ackRecoveryStoreOpenTimeout", "15s");
+            settings.put("ackRecoveryClusterEnabled", "true");
+            settings.put("ackRecoveryClusterPort", "0");
+            settings.put("ackRecoveryClusterOutageProbeInterval", "1h");
+        });
+        broker = cluster.brokers().get(0);
+    }
+
+    @AfterEach
+    void heal() throws Exception {
+        cluster.heal();
+    }
+
+    /** Forty logs are an outage, for the supervisor and for the governor. */
+    @ParameterizedTest
+    @CsvSource({"STOP, 3", "CUT, 3", "STOP, 40"})
+    void subscriptionsResumeWhenOneCopyIsBack(Fault fault, int count) throws Exception {
+        String topic = namespace(fault + "-" + count) + "topic";
+        ManySubscriptions logs = cluster.writeOn(COPIES, () -> new ManySubscriptions(broker, topic, count, ENTRIES));
+        logs.unload();
+        cluster.inject(fault, COPIES);
+        Map<String, CompletableFuture<PendingAckHandle>> loading;
+        try (LogLines lines = new LogLines()) {
+            loading = logs.load();
+            loading.keySet().forEach(name -> awaitBackoff(SubscriptionLogs.name(topic, name)));
+            Pause.until(() ->
+                    count < 40 || lines.all().stream().anyMatch(line -> line.startsWith("Cluster outage detected")));
+        }
+        int probes = broker.tap().failedProbes();
+        Pause.until(() -> fault == Fault.STOP || broker.tap().failedProbes() > probes + COPIES.size());
+
+        cluster.heal(COPIES.get(0));
+
+        for (String name : loading.keySet()) {
+            assertWoken(broker, SubscriptionLogs.name(topic, name));
+            assertThat(((PendingAckHandleImpl) loading.get(name).get()).getIndividualAckPositions())
+                    .hasSize(ENTRIES);
+        }
+    }
+
+    @Test
+    void aCoordinatorResumes() throws Exception {
+        long id = 0;
+        RunningBroker owner = cluster.brokers().stream()
+                .filter(one -> Coordinators.of(one.broker()).managedLedger(id) != null)
+                .findFirst()
+                .orElseThrow();
+        Coordinators coordinators = Coordinators.of(owner.broker());
+        TxnID open = coordinators.begin(id);
+        List<Integer> copies = cluster.bookiesOf(
+                coordinators.managedLedger(id).getLastConfirmedEntry().getLedgerId());
+        coordinators.unload(id);
+        cluster.inject(Fault.STOP, copies);
+        CompletableFuture<Void> loaded = coordinators.connect(id);
+        new RecoveryResource(owner, Coordinators.log(id)).await("backing_off");
+
+        cluster.heal(copies.get(0));
+
+        assertWoken(owner, Coordinators.log(id));
+        assertThat(loaded).succeedsWithin(Pause.TIMEOUT);
+        assertThat(coordinators.unfinished(id)).contains(open.getLeastSigBits());
+    }
+
+    @Test
+    void aSubscriptionResumesWhenTheMetadataSessionIsBack() throws Exception {
+        String topic = namespace("session") + "topic";
+        ManySubscriptions logs = new ManySubscriptions(broker, topic, 1, ENTRIES);
+        logs.unload();
+        List<Long> ledgers = logs.ledgersOfLogs();
+        CompletableFuture<Void> open = CompletableFuture.completedFuture(null);
+        broker.tap()
+                .gate(
+                        ledger -> open,
+                        ledger -> ledgers.contains(ledger)
+                                ? CompletableFuture.failedFuture(new TimeoutException())
+                                : open);
+        logs.load();
+        awaitBackoff(SubscriptionLogs.name(topic, logs.first()));
+
+        broker.tap().gate(ledger -> open, ledger -> open);
+        cluster.interruptMetadata();
+
+        assertWoken(broker, SubscriptionLogs.name(topic, logs.first()));
+    }
+
+    @Test
+    void topicsDeliverWhenTheBookieOfTheSnapshotsIsBack() throws Exception {
+        String prefix = namespace("snapshots");
+        List<String> topics = List.of(prefix + "with-transactions", prefix + "first", prefix + "second");
+        cluster.writeOn(COPIES, () -> {
+            Transaction transaction = broker.client().begin();
+            broker.client().produce(topics.get(0), transaction, 0, 1);
+            TransactionClient.commit(transaction);
+            broker.unload(topics.get(0));
+            broker.unload(prefix + SystemTopicNames.TRANSACTION_BUFFER_SNAPSHOT);
+            return null;
+        });
+        cluster.inject(Fault.STOP, COPIES);
+        for (String topic : topics) {
+            broker.broker().getBrokerService().getOrCreateTopic(topic).get();
+        }
+        topics.forEach(topic -> awaitBackoff(buffer(topic)));
+
+        cluster.heal(COPIES.get(0));
+
+        try (TransactionClient client = new TransactionClient(cluster.serviceUrl(), Pause.TIMEOUT)) {
+            for (String topic : topics) {
+                // One more if both early attempts have waited for the snapshot of another topic.
+                assertThat(attempts(broker, buffer(topic))).isBetween(2, MAX_ATTEMPTS + 1);
+                try (Consumer<Integer> consumer = client.subscribe(topic)) {
+                    assertThat(client.deliveredBeforeNext(consumer)).hasSize(topic.equals(topics.get(0)) ? 1 : 0);
+                }
+            }
+        }
+    }
+
+    private static String buffer(String topic) {
+        return TopicName.get(topic).getPersistenceNamingEncoding() + "__transaction_buffer";
+    }
+
+    private static String namespace(String name) throws Exception {
+        return cluster.createNamespace(broker, name, Quorums.MIRRORED);
+    }
+
+    private static void awaitBackoff(String log) {
+        new RecoveryResource(broker, log).await("backing_off");
+    }
+
+    private static void assertWoken(RunningBroker owner, String log) {
+        assertThat(attempts(owner, log)).as(log).isBetween(2, MAX_ATTEMPTS);
+    }
+
+    private static int attempts(RunningBroker owner, String log) {
+        return new RecoveryResource(owner, log).awaitRecovered().get("attempts").asInt();
+    }
+}
