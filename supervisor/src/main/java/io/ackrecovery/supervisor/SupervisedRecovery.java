@@ -126,6 +126,9 @@ public final class SupervisedRecovery<R> implements TrackedRecovery<R> {
     void endBackoff() {
         if (gate.isIn(RecoveryPhase.BACKING_OFF)) {
             resume(false);
+        } else if (failed && gate.isAttempting()) {
+            // The report of a failure with that cause may be on its way.
+            earlyAttempts = Math.max(1, earlyAttempts);
         }
     }
 

@@ -59,6 +59,18 @@ class RecoverySupervisorWakeUpTest {
     }
 
     @Test
+    void theEndOfABackoffMayOvertakeTheFailureOfARetry() {
+        start("log");
+        supervisor.retry("log");
+        supervisor.run(new RecoverySupervisor.EndBackoff("log"));
+
+        fail("log");
+        supervisor.advance(SECOND);
+
+        assertThat(attempts("log")).containsExactly(3);
+    }
+
+    @Test
     void aWakeUpGivesTwoAttemptsThatDoNotUseUpTheBudget() {
         supervisor = SupervisorHarness.open(LONG_BACKOFF + ", restart-budget = 2");
         start("log", "a");
