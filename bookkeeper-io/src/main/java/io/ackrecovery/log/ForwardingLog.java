@@ -1,5 +1,6 @@
 package io.ackrecovery.log;
 
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -20,6 +21,11 @@ public abstract class ForwardingLog implements PendingAckLog {
     @Override
     public LogPosition first() {
         return log.first();
+    }
+
+    @Override
+    public Duration failoverTime() {
+        return log.failoverTime();
     }
 
     @Override

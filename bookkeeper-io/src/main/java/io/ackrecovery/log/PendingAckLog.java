@@ -1,5 +1,6 @@
 package io.ackrecovery.log;
 
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -73,6 +74,14 @@ public interface PendingAckLog {
      */
     default CompletionStage<Optional<String>> evidenceAgainst(LogPosition position) {
         return CompletableFuture.completedFuture(Optional.empty());
+    }
+
+    /**
+     * How long the latest read can take in all until it has asked every copy of its entries; zero if unknown, or if
+     * there is only one. A caller that gives up sooner may never reach the copy that answers. Makes no remote call.
+     */
+    default Duration failoverTime() {
+        return Duration.ZERO;
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.ackrecovery.log.bookkeeper;
 
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -8,10 +9,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.bookkeeper.client.BKException;
 import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
+import org.apache.bookkeeper.client.api.ReadHandle;
 import org.apache.bookkeeper.net.BookieId;
 import org.apache.bookkeeper.proto.BookieProtocol;
 import org.apache.bookkeeper.proto.BookkeeperInternalCallbacks.BatchedReadEntryCallback;
@@ -37,6 +40,10 @@ public final class BatchReads implements AutoCloseable {
     private final Map<BookieId, CompletableFuture<Boolean>> bookies = new ConcurrentHashMap<>();
     private CompletableFuture<BookKeeper> client;
     private boolean closed;
+    private final Optional<Failover> failover;
+
+    /** Incomplete while a slow copy is remembered, so that not every ledger has to find it again. */
+    private volatile CompletableFuture<Void> slowCopy = CompletableFuture.completedFuture(null);
 
     /**
      * @param connect creates the client for batch reads. Use this client for nothing else: a bookie older than 4.17
@@ -44,6 +51,15 @@ public final class BatchReads implements AutoCloseable {
      *     the client
      */
     public BatchReads(ReadSettings settings, Supplier<? extends CompletionStage<BookKeeper>> connect) {
+        this(settings, Optional.empty(), connect);
+    }
+
+    /** @param failover if present, the client has {@link Failover#speculativeClient}, and also repeats slow reads */
+    public BatchReads(
+            ReadSettings settings,
+            Optional<Failover> failover,
+            Supplier<? extends CompletionStage<BookKeeper>> connect) {
+        this.failover = failover;
         this.settings = settings;
         this.connect = connect;
     }
@@ -83,6 +99,46 @@ public final class BatchReads implements AutoCloseable {
                 });
     }
 
+    /** Empty for a ledger with a single copy. */
+    private Optional<Failover> failover(LedgerMetadata metadata) {
+        return failover.filter(any -> metadata != null && metadata.getWriteQuorumSize() > 1);
+    }
+
+    /** How long a read of this ledger can take until every copy was asked; zero if there is no other copy. */
+    Duration failoverTime(LedgerMetadata metadata) {
+        // Before that, the choice of the client and a batch read can time out.
+        return failover(metadata)
+                .map(times -> times.timeToAsk(metadata.getWriteQuorumSize())
+                        .plus(settings.batchTimeout().multipliedBy(2)))
+                .orElse(Duration.ZERO);
+    }
+
+    /**
+     * Empty unless the ledger is closed and replicated.
+     *
+     * @param open opens the ledger of {@code regular} with another client
+     */
+    Optional<HedgedReads> hedge(ReadHandle regular, Function<BookKeeper, CompletableFuture<ReadHandle>> open) {
+        LedgerMetadata metadata = regular.getLedgerMetadata();
+        // The metadata comes first: opening another cluster's ledger of this id would send requests to its bookies.
+        Supplier<CompletableFuture<ReadHandle>> openSame = () -> client().thenCompose(own -> own.getLedgerMetadata(
+                        regular.getId())
+                .thenCompose(found -> isSameLedger(metadata, found)
+                        ? open.apply(own)
+                        : CompletableFuture.failedFuture(new IllegalStateException("another BookKeeper cluster"))));
+        return failover(metadata)
+                .filter(any -> metadata.isClosed())
+                .map(times -> new HedgedReads(
+                        regular, openSame, times.slowAfter(), !slowCopy.isDone(), this::rememberSlowCopy));
+    }
+
+    private void rememberSlowCopy() {
+        if (slowCopy.isDone()) {
+            slowCopy = new CompletableFuture<Void>()
+                    .completeOnTimeout(null, settings.batchRecheck().toMillis(), TimeUnit.MILLISECONDS);
+        }
+    }
+
     /** Ledger ids are unique only within one BookKeeper cluster. */
     private static boolean isSameLedger(LedgerMetadata one, LedgerMetadata other) {
         return one.getAllEnsembles().equals(other.getAllEnsembles())
@@ -101,12 +157,20 @@ public final class BatchReads implements AutoCloseable {
     }
 
     private CompletableFuture<Boolean> allSupportBatches(BookKeeper batchClient, LedgerMetadata metadata) {
+        if (LedgerReader.isStriped(metadata)) {
+            return CompletableFuture.completedFuture(false);
+        }
         List<CompletableFuture<Boolean>> answers = metadata.getAllEnsembles().values().stream()
                 .flatMap(Collection::stream)
                 .distinct()
                 .map(bookie -> supportsBatches(batchClient, bookie))
                 .toList();
+        // A hanging bookie must not hold up a ledger that has another copy.
+        Duration patience = failover(metadata)
+                .map(times -> slowCopy.isDone() ? times.slowAfter() : Duration.ZERO)
+                .orElse(settings.batchTimeout());
         return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+                .completeOnTimeout(null, patience.toMillis(), TimeUnit.MILLISECONDS)
                 .thenApply(all -> answers.stream().allMatch(answer -> answer.getNow(false)));
     }
 

@@ -12,6 +12,7 @@ import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Ledger;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Offloaded;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +48,7 @@ abstract class BookKeeperLog implements PendingAckLog {
     private final Set<Long> lostCopies = ConcurrentHashMap.newKeySet();
 
     private final AtomicReference<CompletableFuture<Void>> closed = new AtomicReference<>();
+    private volatile Duration failoverTime = Duration.ZERO;
 
     BookKeeperLog(LedgerOpener opener, LedgerChain chain, LogPosition markDelete, Set<Long> abandoned) {
         this.opener = opener;
@@ -96,6 +98,11 @@ abstract class BookKeeperLog implements PendingAckLog {
     @Override
     public final LogGap restOfLedger(LogPosition from) {
         return chain.restFrom(from);
+    }
+
+    @Override
+    public final Duration failoverTime() {
+        return failoverTime;
     }
 
     @Override
@@ -161,6 +168,7 @@ abstract class BookKeeperLog implements PendingAckLog {
 
     private CompletableFuture<LogBatch> readLedger(
             Ledger ledger, Optional<Offloaded> copy, LogPosition start, Limits limits) {
+        failoverTime = Duration.ZERO;
         LogGap rest = chain.restOf(ledger, start);
         CompletableFuture<LedgerReader> reader = slot.reader(key(ledger, copy), () -> open(ledger, copy, limits));
         boolean offloaded = copy.isPresent();
@@ -185,6 +193,7 @@ abstract class BookKeeperLog implements PendingAckLog {
 
     private CompletableFuture<LogBatch> readEntries(
             LedgerReader reader, boolean offloaded, LogPosition start, LogGap rest, Limits limits) {
+        failoverTime = offloaded ? Duration.ZERO : opener.batches().failoverTime(reader.metadata());
         int count = reader.entriesPerRead(rest.entries(), limits.entries(), limits.bytes());
         LogPosition last = new LogPosition(start.ledgerId(), start.entryId() + count - 1);
         LogGap requested = new LogGap(start, chain.nextValid(last.next()), count);

@@ -71,7 +71,13 @@ record LedgerOpener(
 
     private CompletableFuture<LedgerReader> open(Ledger ledger, BookKeeper reader, ReadSettings reads) {
         return Stages.call(() -> handle(reader, config, ledger.id()))
-                .thenApply(handle -> reader(ledger, handle, reads));
+                .thenApply(handle -> reader(
+                        ledger,
+                        handle,
+                        reads,
+                        reads.batches()
+                                ? Optional.empty()
+                                : batches.hedge(handle, other -> handle(other, config, ledger.id()))));
     }
 
     private ReadSettings withoutBatches() {
@@ -125,12 +131,12 @@ record LedgerOpener(
         Map<String, String> metadata = new HashMap<>(copy.driverMetadata());
         metadata.put("ManagedLedgerName", log);
         return Stages.call(() -> config.getLedgerOffloader().readOffloaded(ledger.id(), copy.id(), metadata))
-                .thenApply(handle -> reader(ledger, handle, withoutBatches()));
+                .thenApply(handle -> reader(ledger, handle, withoutBatches(), Optional.empty()));
     }
 
-    private LedgerReader reader(Ledger ledger, ReadHandle handle, ReadSettings reads) {
+    private LedgerReader reader(Ledger ledger, ReadHandle handle, ReadSettings reads, Optional<HedgedReads> hedge) {
         long average = ledger.entries() > 0 ? (ledger.bytes() + ledger.entries() - 1) / ledger.entries() : 0;
-        return new LedgerReader(handle, average, reads, neededBytes);
+        return new LedgerReader(handle, average, reads, neededBytes, hedge);
     }
 
     /** Omits the configuration, which contains the ledger password. */

@@ -6,10 +6,12 @@ import io.netty.buffer.ByteBuf;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import org.apache.bookkeeper.client.api.LedgerEntries;
@@ -27,6 +29,7 @@ final class LedgerReader {
     private static final int MAX_SINGLE_READS = 100;
 
     private final ReadHandle handle;
+    private final Optional<HedgedReads> hedge;
     private final Duration batchTimeout;
     private final ToIntFunction<ByteBuf> neededBytes;
 
@@ -47,6 +50,17 @@ final class LedgerReader {
      * @param neededBytes how many bytes of an entry to copy
      */
     LedgerReader(ReadHandle handle, long averageBytes, ReadSettings settings, ToIntFunction<ByteBuf> neededBytes) {
+        this(handle, averageBytes, settings, neededBytes, Optional.empty());
+    }
+
+    /** @param hedge repeats slow reads of single entries */
+    LedgerReader(
+            ReadHandle handle,
+            long averageBytes,
+            ReadSettings settings,
+            ToIntFunction<ByteBuf> neededBytes,
+            Optional<HedgedReads> hedge) {
+        this.hedge = hedge;
         this.neededBytes = neededBytes;
         batchTimeout = settings.batchTimeout();
         this.handle = handle;
@@ -60,8 +74,13 @@ final class LedgerReader {
      * No bookie of a striped ledger has consecutive entries. The client would fall back to single reads and ignore the
      * size limit.
      */
-    private static boolean isStriped(LedgerMetadata metadata) {
+    static boolean isStriped(LedgerMetadata metadata) {
         return metadata != null && metadata.getEnsembleSize() != metadata.getWriteQuorumSize();
+    }
+
+    /** Null if the handle has none. */
+    LedgerMetadata metadata() {
+        return handle.getLedgerMetadata();
     }
 
     /** The ids of the bookies in the ensembles of these entries; empty if the handle has no metadata. */
@@ -98,7 +117,9 @@ final class LedgerReader {
         }
         long last = first + withoutBatch(count, maxBytes) - 1;
         if (!batches || count == 1) {
-            return copyPayloads(first, count, Stages.call(() -> handle.readAsync(first, last)));
+            Function<ReadHandle, CompletableFuture<List<LogEntry>>> read =
+                    from -> copyPayloads(first, count, Stages.call(() -> from.readAsync(first, last)));
+            return hedge.map(both -> both.read(read)).orElseGet(() -> read.apply(handle));
         }
         return copyPayloads(first, count, Stages.call(() -> handle.batchReadAsync(first, count, maxBytes)))
                 .copy() // The timeout applies to a copy, so that the buffers of a late response are still released.
@@ -148,6 +169,7 @@ final class LedgerReader {
 
     /** Safe while a read is outstanding: its buffers are still released. */
     CompletableFuture<Void> close() {
+        hedge.ifPresent(HedgedReads::close);
         return Stages.call(handle::closeAsync);
     }
 }

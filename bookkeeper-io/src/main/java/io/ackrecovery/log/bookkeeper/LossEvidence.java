@@ -6,6 +6,7 @@ import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Ledger;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.bookkeeper.client.BookKeeper;
@@ -23,6 +24,9 @@ record LossEvidence(
         org.apache.bookkeeper.client.api.BookKeeper anyClient,
         LedgerChain chain,
         Function<Ledger, CompletableFuture<Optional<Ledger>>> stillNeeded) {
+
+    /** How long a bookie may take before the others are asked for the entry itself, and how long these may take. */
+    private static final long SLOW_MILLIS = 1_000;
 
     /** An entry on exactly the same bookies as another one. */
     record Neighbour(List<BookieId> bookies, long entry) {
@@ -48,7 +52,7 @@ record LossEvidence(
         }
     }
 
-    /** Empty in case of doubt. Fails with {@link LogUnavailable} if the other entry cannot be read. */
+    /** Empty in case of doubt. Fails with {@link LogUnavailable} if neither entry can be read. */
     CompletableFuture<Optional<String>> against(LogPosition position) {
         Ledger ledger = chain.ledger(position.ledgerId());
         boolean exists = ledger != null && position.entryId() >= 0 && position.entryId() < ledger.entries();
@@ -63,8 +67,32 @@ record LossEvidence(
                 .thenCompose(metadata -> registered(client, metadata, position))
                 .exceptionally(failure -> Optional.empty())
                 .thenCompose(neighbour -> neighbour
-                        .map(found -> read(client, found, position.ledgerId()))
+                        .map(found -> unlessReadable(read(client, found, position.ledgerId()), client, found, position))
                         .orElseGet(LossEvidence::none));
+    }
+
+    /**
+     * One bookie may have returned while another fails or hangs. A failed check would then keep the replay from a
+     * readable copy, and offer its ledger for a skip.
+     */
+    private static CompletableFuture<Optional<String>> unlessReadable(
+            CompletableFuture<Optional<String>> check, BookKeeper client, Neighbour neighbour, LogPosition position) {
+        return check.handle((evidence, failure) -> failure == null)
+                .completeOnTimeout(false, SLOW_MILLIS, TimeUnit.MILLISECONDS)
+                .thenCompose(answered -> answered
+                        ? check
+                        : isReadable(client, neighbour.bookies(), position)
+                                .thenCompose(readable -> readable ? none() : check));
+    }
+
+    private static CompletableFuture<Boolean> isReadable(BookKeeper client, List<BookieId> bookies, LogPosition entry) {
+        CompletableFuture<Boolean> readable = new CompletableFuture<>();
+        Stages.forEach(
+                        bookies,
+                        bookies.size(),
+                        bookie -> Bookies.read(client, bookie, entry).thenApply(bytes -> readable.complete(true)))
+                .whenComplete((all, failure) -> readable.complete(false));
+        return readable.completeOnTimeout(false, SLOW_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private static CompletableFuture<Optional<String>> none() {

@@ -157,7 +157,7 @@ class LossEvidenceTest {
 
     /** A read through the handle succeeds, because the other bookie responds. */
     @Test
-    void failsIfOneBookieDoesNotReturnTheNeighbour() throws Exception {
+    void findsNoneIfOneBookieFailsAndAnotherReturnsTheEntry() throws Exception {
         List<LogPosition> written = logs.write(name, 1, 10);
         List<String> bookies = bookiesOf(written.get(0));
         String elsewhere = Stream.of("bookie-0", "bookie-1", "bookie-2")
@@ -168,8 +168,7 @@ class LossEvidenceTest {
         PendingAckLog log = logs.open(name);
 
         assertThat(Answers.positions(Answers.readAll(log))).isEqualTo(written);
-        assertThat(Answers.failure(log.evidenceAgainst(written.get(5)), LogUnavailable.class))
-                .hasMessageContaining(elsewhere);
+        assertThat(Answers.of(log.evidenceAgainst(written.get(5)))).isEmpty();
         Answers.of(log.close());
     }
 

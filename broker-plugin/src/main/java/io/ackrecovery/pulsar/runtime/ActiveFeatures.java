@@ -17,8 +17,7 @@ public final class ActiveFeatures implements BiFunction<ServiceConfiguration, Co
     /** Throws {@link IllegalArgumentException} with the key if a setting is invalid. */
     @Override
     public String apply(ServiceConfiguration conf, Consumer<String> warnings) {
-        return describe(
-                BrokerSettings.read(conf.getProperties(), conf.isBookkeeperUseV2WireProtocol(), warnings), conf);
+        return describe(BrokerSettings.read(conf, warnings), conf);
     }
 
     static String describe(BrokerSettings settings, ServiceConfiguration conf) {

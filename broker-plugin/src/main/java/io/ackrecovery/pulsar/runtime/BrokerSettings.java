@@ -3,6 +3,7 @@ package io.ackrecovery.pulsar.runtime;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ackrecovery.admin.AdminSettings;
+import io.ackrecovery.log.bookkeeper.Failover;
 import io.ackrecovery.pulsar.checkpoint.CheckpointSettings;
 import io.ackrecovery.pulsar.cluster.DiscoverySettings;
 import io.ackrecovery.pulsar.compat.Compatibility;
@@ -23,6 +24,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import org.apache.pulsar.broker.ServiceConfiguration;
 
 /**
  * The plug-in's settings. Properties of broker.conf that begin with {@code ackRecovery} override embedded.conf, which overrides the
@@ -44,10 +46,13 @@ public record BrokerSettings(
         HangingSettings hanging,
         Duration watchInterval,
         Duration bookieProbeInterval,
+        Failover failover,
         GuardSettings guards,
         boolean replayOnly,
         boolean keepIdleLogsClosed) {
 
+    private static final String READ_TIMEOUT = "ack-recovery.store.read-timeout";
+    private static final Duration MAX_READ_TIMEOUT = Duration.ofHours(1);
     private static final Pattern KEY = Pattern.compile("ack-recovery(\\.[a-z-]+)+");
 
     /**
@@ -61,16 +66,34 @@ public record BrokerSettings(
 
     /** @param warnings receives a line for each property that may not have the intended effect */
     static BrokerSettings read(Properties brokerConf, boolean batchReads, Consumer<String> warnings) {
+        return read(brokerConf, batchReads, Duration.ZERO, warnings);
+    }
+
+    /** Also considers the timeout of the broker's BookKeeper client. */
+    static BrokerSettings read(ServiceConfiguration conf, Consumer<String> warnings) {
+        String override = String.valueOf(conf.getProperties().get("bookkeeper_readEntryTimeoutSec"))
+                .trim();
+        long seconds =
+                override.matches("\\d{1,9}") ? Long.parseLong(override) : conf.getBookkeeperClientTimeoutInSeconds();
+        Duration clientTimeout = Duration.ofSeconds(Math.min(seconds, MAX_READ_TIMEOUT.toSeconds()));
+        return read(conf.getProperties(), conf.isBookkeeperUseV2WireProtocol(), clientTimeout, warnings);
+    }
+
+    private static BrokerSettings read(
+            Properties brokerConf, boolean batchReads, Duration clientTimeout, Consumer<String> warnings) {
         ClassLoader own = BrokerSettings.class.getClassLoader();
         Config defaults = ConfigFactory.defaultReferenceUnresolved(own);
+        boolean clientWaitsLonger = clientTimeout.compareTo(defaults.getDuration(READ_TIMEOUT)) > 0;
         Config config = CheckpointSettings.withImplied(new BrokerProperties(defaults, warnings).read(brokerConf))
                 .withFallback(
                         ConfigFactory.parseMap(batchReads ? Map.of() : Map.of("ack-recovery.log.batch-reads", false)))
                 .withFallback(ConfigFactory.parseResources(BrokerSettings.class, "embedded.conf"))
+                .withFallback(
+                        ConfigFactory.parseMap(clientWaitsLonger ? Map.of(READ_TIMEOUT, clientTimeout) : Map.of()))
                 .withFallback(defaults)
                 .resolve();
         try {
-            return create(config);
+            return create(config, clientTimeout);
         } catch (IllegalArgumentException wrong) {
             throw inBrokerConf(wrong);
         }
@@ -82,7 +105,7 @@ public record BrokerSettings(
         return new IllegalArgumentException("broker.conf: " + message, wrong);
     }
 
-    private static BrokerSettings create(Config config) {
+    private static BrokerSettings create(Config config, Duration clientTimeout) {
         PluginSettings plugin = SettingsBinder.read(config, PluginSettings.class);
         Set<Guard> guards = Guard.allExcept(plugin.disabledGuards);
         CheckpointSettings checkpoints = SettingsBinder.read(config, CheckpointSettings.class);
@@ -98,6 +121,7 @@ public record BrokerSettings(
                 SettingsBinder.read(config, HangingSettings.class),
                 plugin.watchInterval,
                 plugin.bookieProbeInterval,
+                new Failover(plugin.slowReadAfter, clientTimeout),
                 new GuardSettings(
                         plugin.replayOnly ? Set.of() : guards, plugin.markDeleteTimeout, plugin.conflictCheckInterval),
                 plugin.replayOnly,
@@ -108,6 +132,7 @@ public record BrokerSettings(
     private record PluginSettings(
             @Bounds(min = "10ms", max = "1m") Duration watchInterval,
             @Bounds(min = "100ms", max = "1h") Duration bookieProbeInterval,
+            @Bounds(min = "10ms", max = "1h") Duration slowReadAfter,
             @Bounds(min = "1s", max = "1h") Duration markDeleteTimeout,
             @Bounds(min = "100ms", max = "1h") Duration conflictCheckInterval,
             boolean keepIdleLogsClosed,
@@ -119,6 +144,7 @@ public record BrokerSettings(
                     PluginSettings.class,
                     watchInterval,
                     bookieProbeInterval,
+                    slowReadAfter,
                     markDeleteTimeout,
                     conflictCheckInterval,
                     keepIdleLogsClosed,

@@ -4,6 +4,7 @@ import io.ackrecovery.admin.PrometheusText;
 import io.ackrecovery.admin.RecoveryMetrics;
 import io.ackrecovery.admin.http.AdminServlet;
 import io.ackrecovery.log.bookkeeper.BatchReads;
+import io.ackrecovery.log.bookkeeper.Failover;
 import io.ackrecovery.pulsar.checkpoint.CheckpointSchedule;
 import io.ackrecovery.pulsar.cluster.BrokerPeers;
 import io.ackrecovery.pulsar.logs.BrokerLogs;
@@ -20,6 +21,7 @@ import io.ackrecovery.supervisor.status.RecoveryObserver;
 import io.opentelemetry.api.metrics.Meter;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -67,7 +69,10 @@ public final class BrokerSupervision {
         logs = actors.logs();
         peers = actors.peers();
         broker.addPrometheusRawMetricsProvider(new BrokerMetrics(prometheus));
-        batches = new BatchReads(settings.recovery().log(), () -> batchClient(broker));
+        batches = new BatchReads(
+                settings.recovery().log(),
+                Optional.of(settings.failover()),
+                () -> batchClient(broker, settings.failover()));
         claims = new LogClaims(broker);
         List<Meter> meters = List.of(broker.getOpenTelemetry().getMeter(), prometheus.meter());
         api = admin.servlet(settings, broker, claims, batches, system, logs, peers, clock, meters);
@@ -95,14 +100,17 @@ public final class BrokerSupervision {
     }
 
     /** Uses the broker's settings for TLS and authentication, and as few connections and threads as possible. */
-    private static CompletableFuture<BookKeeper> batchClient(PulsarService broker) {
+    private static CompletableFuture<BookKeeper> batchClient(PulsarService broker, Failover failover) {
+        Map<String, Object> properties = new HashMap<>(failover.speculativeClient());
+        properties.put("numChannelsPerBookie", 1);
+        properties.put("numWorkerThreads", 1);
         return broker.getBookKeeperClientFactory()
                 .create(
                         broker.getConfiguration(),
                         broker.getLocalMetadataStore(),
                         broker.getIoEventLoopGroup(),
                         Optional.empty(),
-                        Map.of("numChannelsPerBookie", 1, "numWorkerThreads", 1));
+                        properties);
     }
 
     public AdminServlet api() {
@@ -153,7 +161,7 @@ public final class BrokerSupervision {
         }
     }
 
-    /** Has no effect while an attempt is running. */
+    /** Never restarts a stopped recovery. */
     public void endBackoff(String log) {
         system.tell(new EndBackoff(log));
     }

@@ -74,7 +74,7 @@ public final class BrokerSupervisions {
     }
 
     public static BrokerSettings settings(ServiceConfiguration conf) {
-        return BrokerSettings.read(conf.getProperties(), conf.isBookkeeperUseV2WireProtocol());
+        return BrokerSettings.read(conf, warning -> {});
     }
 
     private static BrokerSupervision start(PulsarService broker) {
@@ -83,10 +83,7 @@ public final class BrokerSupervisions {
         }
         measure(broker);
         ServiceConfiguration conf = broker.getConfiguration();
-        BrokerSettings settings = BrokerSettings.read(
-                conf.getProperties(),
-                conf.isBookkeeperUseV2WireProtocol(),
-                warning -> LOG.warn("Check this setting: {}", warning));
+        BrokerSettings settings = BrokerSettings.read(conf, warning -> LOG.warn("Check this setting: {}", warning));
         BrokerSupervision supervision = new BrokerSupervision(settings, broker);
         supervision.watch(settings.watchInterval(), () -> {
             PulsarService.State state = broker.getState();

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.Properties;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pulsar.broker.ServiceConfiguration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,6 +27,23 @@ class BrokerSettingsTest {
 
         assertThat(settings.recovery().store().openTimeout()).isEqualTo(Duration.ofSeconds(30));
         assertThat(settings.recovery().log().batches()).isTrue();
+    }
+
+    @Test
+    void theDefaultReadTimeoutIsNotBelowThatOfTheClient() {
+        ServiceConfiguration conf = new ServiceConfiguration();
+        conf.setBookkeeperClientTimeoutInSeconds(5);
+        assertThat(readTimeout(conf)).hasSeconds(30);
+        conf.setBookkeeperClientTimeoutInSeconds(90);
+        assertThat(readTimeout(conf)).hasSeconds(90);
+        conf.getProperties().put("bookkeeper_readEntryTimeoutSec", "7200");
+        assertThat(readTimeout(conf)).hasHours(1);
+        conf.getProperties().put("ackRecoveryStoreReadTimeout", "20s");
+        assertThat(readTimeout(conf)).hasSeconds(20);
+    }
+
+    private static Duration readTimeout(ServiceConfiguration conf) {
+        return BrokerSettings.read(conf, warning -> {}).recovery().store().readTimeout();
     }
 
     /** Two settings with the same name in broker.conf would make this fail. */

@@ -24,6 +24,7 @@ final class Recovering<R> extends ReplayPhase {
     private final ReadAhead<R> reads;
     private DecodedBatch<R> applying;
     private Throwable failure;
+    private Duration readTimeout;
 
     private Recovering(Setup setup, Replay replay, int attempt, RecordHandler<R> records) {
         super(setup, replay, attempt);
@@ -66,7 +67,8 @@ final class Recovering<R> extends ReplayPhase {
 
     private void read() {
         int entries = reads.beginRead();
-        setup.startDeadline(Message.Awaited.READ, setup.settings().readTimeout());
+        readTimeout = setup.settings().readTimeout();
+        setup.startDeadline(Message.Awaited.READ, readTimeout);
         Calls.pipeTo(
                 Calls.guarded(
                         () -> log.read(reads.from(), entries, setup.settings().maxBatchBytes())),
@@ -118,10 +120,12 @@ final class Recovering<R> extends ReplayPhase {
 
     @Override
     Behavior<Message> onOverdue(Message.Awaited what) {
+        if (what == Message.Awaited.READ && reads.isReading() && extendForFailover()) {
+            return this;
+        }
         if (what == Message.Awaited.READ && endRead()) {
-            Duration timeout = setup.settings().readTimeout();
             String read = "read of log " + setup.logName() + " from " + reads.from();
-            return failOnceApplied(new LogUnavailable(read + " timed out after " + Setup.text(timeout), null));
+            return failOnceApplied(new LogUnavailable(read + " timed out after " + Setup.text(readTimeout), null));
         }
         if (what == Message.Awaited.APPLY && applying != null) {
             String late = "target did not apply entries of log " + setup.logName() + " within "
@@ -131,6 +135,17 @@ final class Recovering<R> extends ReplayPhase {
                     : onTargetFailed(new ReplayTargetFailed(late, null));
         }
         return this;
+    }
+
+    /** Otherwise each attempt could end just before the client asks the copy that answers. */
+    private boolean extendForFailover() {
+        Duration needed = log.failoverTime();
+        if (needed.compareTo(readTimeout) <= 0) {
+            return false;
+        }
+        setup.startDeadline(Message.Awaited.READ, needed.minus(readTimeout));
+        readTimeout = needed;
+        return true;
     }
 
     @Override
