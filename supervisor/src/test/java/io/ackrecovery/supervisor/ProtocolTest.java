@@ -20,6 +20,7 @@ import io.ackrecovery.supervisor.status.RecoveryStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.junit.jupiter.api.Test;
@@ -94,6 +95,8 @@ class ProtocolTest {
                         replies.getRef().narrow()),
                 new RecoverySupervisor.TellUse(replies.getRef().narrow()),
                 new RecoverySupervisor.EndBackoff("x"),
+                new RecoverySupervisor.StorageReturned(Set.of("x")),
+                new RecoverySupervisor.WakeUpDue(new WakeUps.Evidence(Set.of("x"), true)),
                 new RecoverySupervisor.PermitsDue(),
                 new RecoverySupervisor.LeaseExceeded(),
                 new RecoverySupervisor.Reported(new RecoveryReport.Failed("x", 1, null, false, false)),

@@ -70,6 +70,7 @@ class OutageIT {
             bookies.bookKeeper().stopAllBookies();
             down.complete(null);
             Pause.of(outage);
+            long returnedAt = System.nanoTime();
             bookies.bookKeeper().startAllBookies();
 
             int failedAttempts = 0;
@@ -80,7 +81,7 @@ class OutageIT {
                 assertThat(logs.failed(log, Call.READ).size()
                                 + logs.failed(log, Call.OPEN).size())
                         .isBetween(1, 12);
-                assertBackoffsWereObserved(supervisor, log);
+                assertBackoffsWereObserved(supervisor, log, returnedAt);
                 failedAttempts += supervisor.observed().failed(log).size();
             }
             long warnings = lines.at(Level.WARN).stream()
@@ -91,7 +92,8 @@ class OutageIT {
         }
     }
 
-    private static void assertBackoffsWereObserved(TestSupervisor supervisor, String log) {
+    /** Once the bookies are back, the progress of another log may end a backoff. */
+    private static void assertBackoffsWereObserved(TestSupervisor supervisor, String log, long returnedAt) {
         supervisor.observed().failed(log).forEach(failed -> {
             assertThat(failed.verdict()).isInstanceOf(Verdict.Restart.class);
             long next = supervisor.observed().began(log).stream()
@@ -100,8 +102,8 @@ class OutageIT {
                     .orElseThrow()
                     .at();
             assertThat(next - failed.at())
-                    .isGreaterThanOrEqualTo(
-                            ((Verdict.Restart) failed.verdict()).after().toNanos());
+                    .isGreaterThanOrEqualTo(Math.min(
+                            ((Verdict.Restart) failed.verdict()).after().toNanos(), returnedAt - failed.at()));
         });
     }
 

@@ -21,9 +21,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
+import org.apache.pulsar.broker.transaction.buffer.metadata.TransactionBufferSnapshot;
 import org.apache.pulsar.broker.transaction.pendingack.PendingAckHandle;
 import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl;
 import org.apache.pulsar.client.api.Consumer;
+import org.apache.pulsar.client.api.Producer;
+import org.apache.pulsar.client.api.Schema;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.naming.SystemTopicNames;
@@ -61,7 +64,7 @@ class StorageReturnIT {
             Properties settings = conf.getProperties();
             Stream.of("BackoffMin", "BackoffMax", "OutageProbeInterval", "StalledAfter")
                     .forEach(name -> settings.put("ackRecoverySupervisor" + name, "1h"));
-            settings.put("ackRecoveryStoreOpenTimeout", "15s");
+            settings.put("ackRecoveryStoreOpenTimeout", "10s");
             settings.put("ackRecoveryClusterEnabled", "true");
             settings.put("ackRecoveryClusterPort", "0");
             settings.put("ackRecoveryClusterOutageProbeInterval", "1h");
@@ -147,17 +150,44 @@ class StorageReturnIT {
     }
 
     @Test
-    void topicsDeliverWhenTheBookieOfTheSnapshotsIsBack() throws Exception {
-        String prefix = namespace("snapshots");
-        List<String> topics = List.of(prefix + "with-transactions", prefix + "first", prefix + "second");
+    void aTransactionBufferResumes() throws Exception {
+        String topic = namespace("buffer") + "topic";
+        Transaction open = broker.client().begin();
         cluster.writeOn(COPIES, () -> {
-            Transaction transaction = broker.client().begin();
-            broker.client().produce(topics.get(0), transaction, 0, 1);
-            TransactionClient.commit(transaction);
-            broker.unload(topics.get(0));
-            broker.unload(prefix + SystemTopicNames.TRANSACTION_BUFFER_SNAPSHOT);
+            broker.client().produce(topic, open, 0, 2);
             return null;
         });
+        broker.unload(topic);
+        cluster.inject(Fault.STOP, COPIES);
+        broker.broker().getBrokerService().getOrCreateTopic(topic).get();
+        awaitBackoff(buffer(topic));
+
+        cluster.heal(COPIES.get(0));
+
+        // One more if an attempt times out while Pulsar reads the snapshot.
+        assertThat(attempts(broker, buffer(topic))).isBetween(2, MAX_ATTEMPTS + 1);
+        TransactionClient.commit(open);
+        try (Consumer<Integer> consumer = broker.client().subscribe(topic)) {
+            assertThat(broker.client().deliveredBeforeNext(consumer)).containsExactly(0, 1);
+        }
+    }
+
+    @Test
+    void topicsDeliverWhenTheBookieOfTheSnapshotsIsBack() throws Exception {
+        String prefix = namespace("snapshots");
+        List<String> topics = List.of(prefix + "first", prefix + "second");
+        String snapshots = prefix + SystemTopicNames.TRANSACTION_BUFFER_SNAPSHOT;
+        // Written directly: after the load of a topic, Pulsar's reader would have the snapshots in memory.
+        cluster.writeOn(COPIES, () -> {
+            try (Producer<TransactionBufferSnapshot> producer = broker.broker()
+                    .getClient()
+                    .newProducer(Schema.AVRO(TransactionBufferSnapshot.class))
+                    .topic(snapshots)
+                    .create()) {
+                return producer.newMessage().key(prefix + "deleted").value(null).send();
+            }
+        });
+        broker.unload(snapshots);
         cluster.inject(Fault.STOP, COPIES);
         for (String topic : topics) {
             broker.broker().getBrokerService().getOrCreateTopic(topic).get();
@@ -171,7 +201,7 @@ class StorageReturnIT {
                 // One more if both early attempts have waited for the snapshot of another topic.
                 assertThat(attempts(broker, buffer(topic))).isBetween(2, MAX_ATTEMPTS + 1);
                 try (Consumer<Integer> consumer = client.subscribe(topic)) {
-                    assertThat(client.deliveredBeforeNext(consumer)).hasSize(topic.equals(topics.get(0)) ? 1 : 0);
+                    assertThat(client.deliveredBeforeNext(consumer)).isEmpty();
                 }
             }
         }

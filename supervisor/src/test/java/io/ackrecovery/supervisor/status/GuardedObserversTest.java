@@ -33,6 +33,8 @@ class GuardedObserversTest {
         all.attemptFailed("a", 1, RecoveryPhase.OPENING, new Unavailable(), new Verdict.Stop());
         all.stalled("a", 1);
         all.revived("a", 1);
+        all.woken("a");
+        all.storageReturned();
         all.skipped("a", new Gap("g", 1));
         all.ended("a", new Outcome.Closed("a"), 1, Duration.ZERO);
         all.trimBlocked("a", true);
