@@ -65,6 +65,8 @@ class StorageReturnIT {
             Stream.of("BackoffMin", "BackoffMax", "OutageProbeInterval", "StalledAfter")
                     .forEach(name -> settings.put("ackRecoverySupervisor" + name, "1h"));
             settings.put("ackRecoveryStoreOpenTimeout", "10s");
+            // Pulsar waits this long for a snapshot.
+            settings.put("brokerClient_operationTimeoutMs", "12000");
             settings.put("ackRecoveryClusterEnabled", "true");
             settings.put("ackRecoveryClusterPort", "0");
             settings.put("ackRecoveryClusterOutageProbeInterval", "1h");
@@ -151,7 +153,7 @@ class StorageReturnIT {
 
     @Test
     void aTransactionBufferResumes() throws Exception {
-        String topic = namespace("buffer") + "topic";
+        String topic = namespaceWithSnapshots("buffer") + "topic";
         Transaction open = broker.client().begin();
         cluster.writeOn(COPIES, () -> {
             broker.client().produce(topic, open, 0, 2);
@@ -174,20 +176,10 @@ class StorageReturnIT {
 
     @Test
     void topicsDeliverWhenTheBookieOfTheSnapshotsIsBack() throws Exception {
-        String prefix = namespace("snapshots");
+        String prefix = namespaceWithSnapshots("snapshots");
         List<String> topics = List.of(prefix + "first", prefix + "second");
-        String snapshots = prefix + SystemTopicNames.TRANSACTION_BUFFER_SNAPSHOT;
         // Written directly: after the load of a topic, Pulsar's reader would have the snapshots in memory.
-        cluster.writeOn(COPIES, () -> {
-            try (Producer<TransactionBufferSnapshot> producer = broker.broker()
-                    .getClient()
-                    .newProducer(Schema.AVRO(TransactionBufferSnapshot.class))
-                    .topic(snapshots)
-                    .create()) {
-                return producer.newMessage().key(prefix + "deleted").value(null).send();
-            }
-        });
-        broker.unload(snapshots);
+        writeSnapshot(prefix, COPIES);
         cluster.inject(Fault.STOP, COPIES);
         for (String topic : topics) {
             broker.broker().getBrokerService().getOrCreateTopic(topic).get();
@@ -205,6 +197,27 @@ class StorageReturnIT {
                 }
             }
         }
+    }
+
+    /** The schema of the snapshots stays readable. Without it, Pulsar closes the namespace's topics. */
+    private static String namespaceWithSnapshots(String name) throws Exception {
+        String prefix = namespace(name);
+        writeSnapshot(prefix, List.of(1, 2));
+        return prefix;
+    }
+
+    private static void writeSnapshot(String prefix, List<Integer> bookies) throws Exception {
+        String snapshots = prefix + SystemTopicNames.TRANSACTION_BUFFER_SNAPSHOT;
+        cluster.writeOn(bookies, () -> {
+            try (Producer<TransactionBufferSnapshot> producer = broker.broker()
+                    .getClient()
+                    .newProducer(Schema.AVRO(TransactionBufferSnapshot.class))
+                    .topic(snapshots)
+                    .create()) {
+                return producer.newMessage().key(prefix + "deleted").value(null).send();
+            }
+        });
+        broker.unload(snapshots);
     }
 
     private static String buffer(String topic) {
