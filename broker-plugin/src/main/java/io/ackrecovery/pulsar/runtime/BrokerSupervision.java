@@ -4,6 +4,7 @@ import io.ackrecovery.admin.PrometheusText;
 import io.ackrecovery.admin.RecoveryMetrics;
 import io.ackrecovery.admin.http.AdminServlet;
 import io.ackrecovery.log.bookkeeper.BatchReads;
+import io.ackrecovery.log.bookkeeper.Failover;
 import io.ackrecovery.pulsar.checkpoint.CheckpointSchedule;
 import io.ackrecovery.pulsar.cluster.BrokerPeers;
 import io.ackrecovery.pulsar.logs.BrokerLogs;
@@ -12,14 +13,15 @@ import io.ackrecovery.pulsar.logs.LoadRequest;
 import io.ackrecovery.pulsar.pendingack.FoundLogs;
 import io.ackrecovery.pulsar.pendingack.LogClaims;
 import io.ackrecovery.store.RecoverySettings;
-import io.ackrecovery.supervisor.Recoveries;
 import io.ackrecovery.supervisor.RecoverySupervisor.Command;
+import io.ackrecovery.supervisor.RecoverySupervisor.EndBackoff;
 import io.ackrecovery.supervisor.policy.Causes;
 import io.ackrecovery.supervisor.policy.Ticker;
 import io.ackrecovery.supervisor.status.RecoveryObserver;
 import io.opentelemetry.api.metrics.Meter;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -59,14 +61,18 @@ public final class BrokerSupervision {
         RecoveryMetrics telemetry =
                 RecoveryMetrics.create(broker.getOpenTelemetry().getMeter(), LogOwners::kind);
         PrometheusText prometheus = new PrometheusText();
+        StorageWatch storage = new StorageWatch(broker);
         RecoveryObserver observer = RecoveryObserver.all(
-                telemetry, RecoveryMetrics.create(prometheus.meter(), LogOwners::kind), admin.observer());
+                telemetry, RecoveryMetrics.create(prometheus.meter(), LogOwners::kind), admin.observer(), storage);
         BrokerActors actors = BrokerActors.start(settings, broker, observer);
         system = actors.system();
         logs = actors.logs();
         peers = actors.peers();
         broker.addPrometheusRawMetricsProvider(new BrokerMetrics(prometheus));
-        batches = new BatchReads(settings.recovery().log(), () -> batchClient(broker));
+        batches = new BatchReads(
+                settings.recovery().log(),
+                Optional.of(settings.failover()),
+                () -> batchClient(broker, settings.failover()));
         claims = new LogClaims(broker);
         List<Meter> meters = List.of(broker.getOpenTelemetry().getMeter(), prometheus.meter());
         api = admin.servlet(settings, broker, claims, batches, system, logs, peers, clock, meters);
@@ -78,6 +84,9 @@ public final class BrokerSupervision {
                 admin.history(),
                 meters);
         watch(settings.checkpoints().interval(), checkpoints::check);
+        storage.start(system);
+        watch(settings.bookieProbeInterval(), storage::tick);
+        system.getWhenTerminated().thenRun(storage::close);
 
         system.getWhenTerminated().thenRun(telemetry::close).thenRun(prometheus::close);
         system.getWhenTerminated().thenRun(() -> {
@@ -91,14 +100,17 @@ public final class BrokerSupervision {
     }
 
     /** Uses the broker's settings for TLS and authentication, and as few connections and threads as possible. */
-    private static CompletableFuture<BookKeeper> batchClient(PulsarService broker) {
+    private static CompletableFuture<BookKeeper> batchClient(PulsarService broker, Failover failover) {
+        Map<String, Object> properties = new HashMap<>(failover.speculativeClient());
+        properties.put("numChannelsPerBookie", 1);
+        properties.put("numWorkerThreads", 1);
         return broker.getBookKeeperClientFactory()
                 .create(
                         broker.getConfiguration(),
                         broker.getLocalMetadataStore(),
                         broker.getIoEventLoopGroup(),
                         Optional.empty(),
-                        Map.of("numChannelsPerBookie", 1, "numWorkerThreads", 1));
+                        properties);
     }
 
     public AdminServlet api() {
@@ -149,10 +161,9 @@ public final class BrokerSupervision {
         }
     }
 
-    /** Has no effect while an attempt is running. */
+    /** Never restarts a stopped recovery. */
     public void endBackoff(String log) {
-        Recoveries.of(system, system.scheduler(), settings.admin().answerTimeout())
-                .retry(log);
+        system.tell(new EndBackoff(log));
     }
 
     private void failUnanswered() {
