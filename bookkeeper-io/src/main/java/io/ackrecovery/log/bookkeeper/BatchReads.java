@@ -36,10 +36,9 @@ public final class BatchReads implements AutoCloseable {
     static final long NO_LEDGER = Long.MAX_VALUE;
 
     private final ReadSettings settings;
-    private final Supplier<? extends CompletionStage<BookKeeper>> connect;
     private final Map<BookieId, CompletableFuture<Boolean>> bookies = new ConcurrentHashMap<>();
-    private CompletableFuture<BookKeeper> client;
-    private boolean closed;
+    private final LazyClient client;
+    private final LazyClient speculativeClient;
     private final Optional<Failover> failover;
 
     /** Incomplete while a slow copy is remembered, so that not every ledger has to find it again. */
@@ -51,17 +50,23 @@ public final class BatchReads implements AutoCloseable {
      *     the client
      */
     public BatchReads(ReadSettings settings, Supplier<? extends CompletionStage<BookKeeper>> connect) {
-        this(settings, Optional.empty(), connect);
+        this(settings, Optional.empty(), properties -> connect.get());
     }
 
-    /** @param failover if present, the client has {@link Failover#speculativeClient}, and also repeats slow reads */
+    /**
+     * @param failover if present, a further client repeats slow reads
+     * @param connect creates a client with these properties
+     */
     public BatchReads(
             ReadSettings settings,
             Optional<Failover> failover,
-            Supplier<? extends CompletionStage<BookKeeper>> connect) {
+            Function<Map<String, Object>, CompletionStage<BookKeeper>> connect) {
         this.failover = failover;
         this.settings = settings;
-        this.connect = connect;
+        // Of two responses to a speculative batch read, BookKeeper 4.17 never releases the later one.
+        client = new LazyClient(() -> connect.apply(Map.of("firstSpeculativeReadTimeout", 0)));
+        speculativeClient =
+                new LazyClient(() -> connect.apply(failover.orElseThrow().speculativeClient()));
     }
 
     /** For a process that only reads: one client for everything. Does not need to be closed. */
@@ -82,7 +87,7 @@ public final class BatchReads implements AutoCloseable {
         if (!settings.batches()) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        return Stages.call(this::client)
+        return client.get()
                 .thenCompose(batchClient -> batchClient
                         .getLedgerMetadata(ledger)
                         .thenCompose(metadata -> owner == batchClient
@@ -121,11 +126,13 @@ public final class BatchReads implements AutoCloseable {
     Optional<HedgedReads> hedge(ReadHandle regular, Function<BookKeeper, CompletableFuture<ReadHandle>> open) {
         LedgerMetadata metadata = regular.getLedgerMetadata();
         // The metadata comes first: opening another cluster's ledger of this id would send requests to its bookies.
-        Supplier<CompletableFuture<ReadHandle>> openSame = () -> client().thenCompose(own -> own.getLedgerMetadata(
-                        regular.getId())
-                .thenCompose(found -> isSameLedger(metadata, found)
-                        ? open.apply(own)
-                        : CompletableFuture.failedFuture(new IllegalStateException("another BookKeeper cluster"))));
+        Supplier<CompletableFuture<ReadHandle>> openSame = () -> speculativeClient
+                .get()
+                .thenCompose(own -> own.getLedgerMetadata(regular.getId())
+                        .thenCompose(found -> isSameLedger(metadata, found)
+                                ? open.apply(own)
+                                : CompletableFuture.failedFuture(
+                                        new IllegalStateException("another BookKeeper cluster"))));
         return failover(metadata)
                 .filter(any -> metadata.isClosed())
                 .map(times -> new HedgedReads(
@@ -144,16 +151,6 @@ public final class BatchReads implements AutoCloseable {
         return one.getAllEnsembles().equals(other.getAllEnsembles())
                 && one.getCtime() == other.getCtime()
                 && one.getLength() == other.getLength();
-    }
-
-    private synchronized CompletableFuture<BookKeeper> client() {
-        if (closed) {
-            throw new IllegalStateException("closed");
-        }
-        if (client == null || client.isCompletedExceptionally()) {
-            client = Stages.call(connect);
-        }
-        return client.copy();
     }
 
     private CompletableFuture<Boolean> allSupportBatches(BookKeeper batchClient, LedgerMetadata metadata) {
@@ -201,13 +198,7 @@ public final class BatchReads implements AutoCloseable {
     /** Ledgers that are opened after this are read entry by entry. May block for several seconds. */
     @Override
     public void close() {
-        CompletableFuture<BookKeeper> clientToClose;
-        synchronized (this) {
-            closed = true;
-            clientToClose = client;
-        }
-        if (clientToClose != null) {
-            clientToClose.thenAccept(Stages::closeQuietly);
-        }
+        client.close();
+        speculativeClient.close();
     }
 }

@@ -14,7 +14,7 @@ public record Failover(Duration slowAfter, Duration clientTimeout) {
     private static final Duration MARGIN = Duration.ofSeconds(2);
 
     /** The properties of a BookKeeper client that asks the next copy early, and then avoids the slow bookie. */
-    public Map<String, Object> speculativeClient() {
+    Map<String, Object> speculativeClient() {
         int millis = (int) slowAfter.toMillis();
         return Map.of(
                 "firstSpeculativeReadTimeout",

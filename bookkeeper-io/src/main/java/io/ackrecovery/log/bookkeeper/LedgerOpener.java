@@ -72,12 +72,7 @@ record LedgerOpener(
     private CompletableFuture<LedgerReader> open(Ledger ledger, BookKeeper reader, ReadSettings reads) {
         return Stages.call(() -> handle(reader, config, ledger.id()))
                 .thenApply(handle -> reader(
-                        ledger,
-                        handle,
-                        reads,
-                        reads.batches()
-                                ? Optional.empty()
-                                : batches.hedge(handle, other -> handle(other, config, ledger.id()))));
+                        ledger, handle, reads, batches.hedge(handle, other -> handle(other, config, ledger.id()))));
     }
 
     private ReadSettings withoutBatches() {

@@ -53,7 +53,7 @@ final class LedgerReader {
         this(handle, averageBytes, settings, neededBytes, Optional.empty());
     }
 
-    /** @param hedge repeats slow reads of single entries */
+    /** @param hedge repeats slow reads, entry by entry */
     LedgerReader(
             ReadHandle handle,
             long averageBytes,
@@ -116,11 +116,14 @@ final class LedgerReader {
             return copyPayloads(first, count, Stages.call(() -> handle.readUnconfirmedAsync(first, last)));
         }
         long last = first + withoutBatch(count, maxBytes) - 1;
-        if (!batches || count == 1) {
-            Function<ReadHandle, CompletableFuture<List<LogEntry>>> read =
-                    from -> copyPayloads(first, count, Stages.call(() -> from.readAsync(first, last)));
-            return hedge.map(both -> both.read(read)).orElseGet(() -> read.apply(handle));
-        }
+        Function<ReadHandle, CompletableFuture<List<LogEntry>>> read = from -> batches && count > 1 && from == handle
+                ? readBatch(first, last, count, maxBytes)
+                : copyPayloads(first, count, Stages.call(() -> from.readAsync(first, last)));
+        return hedge.map(both -> both.read(read)).orElseGet(() -> read.apply(handle));
+    }
+
+    /** @param last where to end if the entries must be read one by one after all */
+    private CompletableFuture<List<LogEntry>> readBatch(long first, long last, int count, int maxBytes) {
         return copyPayloads(first, count, Stages.call(() -> handle.batchReadAsync(first, count, maxBytes)))
                 .copy() // The timeout applies to a copy, so that the buffers of a late response are still released.
                 .orTimeout(batchTimeout.toMillis(), TimeUnit.MILLISECONDS)

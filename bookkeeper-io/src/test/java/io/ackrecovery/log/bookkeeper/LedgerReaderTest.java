@@ -7,6 +7,7 @@ import io.ackrecovery.log.LogEntry;
 import io.netty.buffer.ByteBuf;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
@@ -60,6 +61,22 @@ class LedgerReaderTest {
         assertThat(handle.calls).containsExactly("batch 3+5 of 1000");
         assertThat(read).extracting(entry -> entry.position().entryId()).containsExactly(3L, 4L, 5L, 6L, 7L);
         assertThat(read.get(4).payload()).isEqualTo(PAYLOADS.get(7));
+        assertBuffersReleased();
+    }
+
+    @Test
+    void repeatsASlowBatchEntryByEntry() {
+        handle.batch = new CompletableFuture<>();
+        BatchHandle speculative = new BatchHandle();
+        HedgedReads hedge = new HedgedReads(
+                handle, () -> CompletableFuture.completedFuture(speculative), Duration.ofMillis(1), false, () -> {});
+        LedgerReader hedged = new LedgerReader(
+                handle, 4, new ReadSettings(true, Duration.ofMinutes(1)), ByteBuf::readableBytes, Optional.of(hedge));
+
+        assertThat(Answers.of(hedged.read(3, 5, 1_000))).hasSize(5);
+        handle.batch.complete(handle.entries(List.of(3L)));
+
+        assertThat(speculative.calls).containsExactly("read 3-7");
         assertBuffersReleased();
     }
 

@@ -4,7 +4,6 @@ import io.ackrecovery.admin.PrometheusText;
 import io.ackrecovery.admin.RecoveryMetrics;
 import io.ackrecovery.admin.http.AdminServlet;
 import io.ackrecovery.log.bookkeeper.BatchReads;
-import io.ackrecovery.log.bookkeeper.Failover;
 import io.ackrecovery.pulsar.checkpoint.CheckpointSchedule;
 import io.ackrecovery.pulsar.cluster.BrokerPeers;
 import io.ackrecovery.pulsar.logs.BrokerLogs;
@@ -72,7 +71,7 @@ public final class BrokerSupervision {
         batches = new BatchReads(
                 settings.recovery().log(),
                 Optional.of(settings.failover()),
-                () -> batchClient(broker, settings.failover()));
+                properties -> newClient(broker, properties));
         claims = new LogClaims(broker);
         List<Meter> meters = List.of(broker.getOpenTelemetry().getMeter(), prometheus.meter());
         api = admin.servlet(settings, broker, claims, batches, system, logs, peers, clock, meters);
@@ -100,8 +99,8 @@ public final class BrokerSupervision {
     }
 
     /** Uses the broker's settings for TLS and authentication, and as few connections and threads as possible. */
-    private static CompletableFuture<BookKeeper> batchClient(PulsarService broker, Failover failover) {
-        Map<String, Object> properties = new HashMap<>(failover.speculativeClient());
+    private static CompletableFuture<BookKeeper> newClient(PulsarService broker, Map<String, Object> overrides) {
+        Map<String, Object> properties = new HashMap<>(overrides);
         properties.put("numChannelsPerBookie", 1);
         properties.put("numWorkerThreads", 1);
         return broker.getBookKeeperClientFactory()
