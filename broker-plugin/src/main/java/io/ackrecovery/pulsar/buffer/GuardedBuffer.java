@@ -3,6 +3,7 @@ package io.ackrecovery.pulsar.buffer;
 import io.ackrecovery.pulsar.guard.Guard;
 import io.ackrecovery.pulsar.guard.IgnoredAbort;
 import io.ackrecovery.pulsar.guard.LateMessage;
+import io.ackrecovery.pulsar.hanging.Leftovers;
 import io.netty.buffer.ByteBuf;
 import java.util.Optional;
 import java.util.Set;
@@ -21,9 +22,11 @@ final class GuardedBuffer extends SupervisedTransactionBuffer {
 
     private final Optional<IgnoredAbort> ignoredAbort;
     private final Optional<LateMessage> lateMessage;
+    private final Leftovers leftovers;
 
     GuardedBuffer(PersistentTopic topic, AbortedTxnProcessor processor, SnapshotType type, Set<Guard> guards) {
         super(topic, processor, type);
+        leftovers = new Leftovers(topic, this);
         ignoredAbort = guards.contains(Guard.IGNORED_ABORT)
                 ? Optional.of(new IgnoredAbort(this, topic.getName()))
                 : Optional.empty();
@@ -46,6 +49,9 @@ final class GuardedBuffer extends SupervisedTransactionBuffer {
         Supplier<CompletableFuture<Void>> stock = () -> super.abort(txn, lowWaterMark);
         Supplier<CompletableFuture<Void>> remembered =
                 () -> lateMessage.map(guard -> guard.abort(txn, stock)).orElseGet(stock);
-        return ignoredAbort.map(guard -> guard.abort(txn, remembered)).orElseGet(remembered);
+        return leftovers.abort(
+                txn,
+                lowWaterMark,
+                () -> ignoredAbort.map(guard -> guard.abort(txn, remembered)).orElseGet(remembered));
     }
 }
