@@ -6,14 +6,19 @@ import io.netty.buffer.ByteBuf;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
 import org.apache.bookkeeper.client.api.LedgerEntries;
 import org.apache.bookkeeper.client.api.LedgerEntry;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.bookkeeper.client.api.ReadHandle;
+import org.apache.bookkeeper.net.BookieId;
 
 /**
  * Reads one ledger, in batches if its handle supports them, otherwise entry by entry. Copies the payloads and releases
@@ -24,6 +29,7 @@ final class LedgerReader {
     private static final int MAX_SINGLE_READS = 100;
 
     private final ReadHandle handle;
+    private final Optional<HedgedReads> hedge;
     private final Duration batchTimeout;
     private final ToIntFunction<ByteBuf> neededBytes;
 
@@ -44,6 +50,17 @@ final class LedgerReader {
      * @param neededBytes how many bytes of an entry to copy
      */
     LedgerReader(ReadHandle handle, long averageBytes, ReadSettings settings, ToIntFunction<ByteBuf> neededBytes) {
+        this(handle, averageBytes, settings, neededBytes, Optional.empty());
+    }
+
+    /** @param hedge repeats slow reads, entry by entry */
+    LedgerReader(
+            ReadHandle handle,
+            long averageBytes,
+            ReadSettings settings,
+            ToIntFunction<ByteBuf> neededBytes,
+            Optional<HedgedReads> hedge) {
+        this.hedge = hedge;
         this.neededBytes = neededBytes;
         batchTimeout = settings.batchTimeout();
         this.handle = handle;
@@ -57,8 +74,25 @@ final class LedgerReader {
      * No bookie of a striped ledger has consecutive entries. The client would fall back to single reads and ignore the
      * size limit.
      */
-    private static boolean isStriped(LedgerMetadata metadata) {
+    static boolean isStriped(LedgerMetadata metadata) {
         return metadata != null && metadata.getEnsembleSize() != metadata.getWriteQuorumSize();
+    }
+
+    /** Null if the handle has none. */
+    LedgerMetadata metadata() {
+        return handle.getLedgerMetadata();
+    }
+
+    /** The ids of the bookies in the ensembles of these entries; empty if the handle has no metadata. */
+    Set<String> bookies(long first, long last) {
+        LedgerMetadata metadata = handle.getLedgerMetadata();
+        Long start = metadata == null ? null : metadata.getAllEnsembles().floorKey(first);
+        return start == null
+                ? Set.of()
+                : metadata.getAllEnsembles().subMap(start, true, last, true).values().stream()
+                        .flatMap(List::stream)
+                        .map(BookieId::toString)
+                        .collect(Collectors.toSet());
     }
 
     /** The number of entries to request; at least 1. */
@@ -82,9 +116,14 @@ final class LedgerReader {
             return copyPayloads(first, count, Stages.call(() -> handle.readUnconfirmedAsync(first, last)));
         }
         long last = first + withoutBatch(count, maxBytes) - 1;
-        if (!batches || count == 1) {
-            return copyPayloads(first, count, Stages.call(() -> handle.readAsync(first, last)));
-        }
+        Function<ReadHandle, CompletableFuture<List<LogEntry>>> read = from -> batches && count > 1 && from == handle
+                ? readBatch(first, last, count, maxBytes)
+                : copyPayloads(first, count, Stages.call(() -> from.readAsync(first, last)));
+        return hedge.map(both -> both.read(read)).orElseGet(() -> read.apply(handle));
+    }
+
+    /** @param last where to end if the entries must be read one by one after all */
+    private CompletableFuture<List<LogEntry>> readBatch(long first, long last, int count, int maxBytes) {
         return copyPayloads(first, count, Stages.call(() -> handle.batchReadAsync(first, count, maxBytes)))
                 .copy() // The timeout applies to a copy, so that the buffers of a late response are still released.
                 .orTimeout(batchTimeout.toMillis(), TimeUnit.MILLISECONDS)
@@ -133,6 +172,7 @@ final class LedgerReader {
 
     /** Safe while a read is outstanding: its buffers are still released. */
     CompletableFuture<Void> close() {
+        hedge.ifPresent(HedgedReads::close);
         return Stages.call(handle::closeAsync);
     }
 }

@@ -39,6 +39,7 @@ final class GuardedBuffer extends SupervisedTransactionBuffer {
     @Override
     public CompletableFuture<Position> appendBufferToTxn(TxnID txn, long sequenceId, ByteBuf message) {
         CompletableFuture<Position> stored = super.appendBufferToTxn(txn, sequenceId, message);
+        ignoredAbort.ifPresent(guard -> guard.onAppend(txn, stored));
         lateMessage.ifPresent(guard -> stored.thenRun(() -> guard.onStored(txn)));
         return stored;
     }
@@ -51,6 +52,6 @@ final class GuardedBuffer extends SupervisedTransactionBuffer {
         return leftovers.abort(
                 txn,
                 lowWaterMark,
-                () -> ignoredAbort.map(guard -> guard.abort(remembered)).orElseGet(remembered));
+                () -> ignoredAbort.map(guard -> guard.abort(txn, remembered)).orElseGet(remembered));
     }
 }

@@ -5,7 +5,6 @@ import io.ackrecovery.pulsar.checkpoint.SubscriptionCursor.Acknowledged;
 import io.ackrecovery.store.record.AckedPosition;
 import io.ackrecovery.store.record.TopicPosition;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -23,16 +22,17 @@ final class SeekWatch {
 
     private final SubscriptionCursor subscription;
     private final Supplier<LogPosition> logEnd;
+    private final Supplier<CommitsAfterSeek> newCommits;
     private TopicPosition watched = TopicPosition.EARLIEST;
     private int progress = SubscriptionCursor.NOTHING;
     private long seeks;
     private @Nullable Seek unrepaired;
-    /** The writes of the cursor at the last seek; empty once there was another. */
-    private OptionalLong writesAtSeek = OptionalLong.empty();
+    private boolean isClosed;
 
-    SeekWatch(SubscriptionCursor subscription, Supplier<LogPosition> logEnd) {
+    SeekWatch(SubscriptionCursor subscription, Supplier<LogPosition> logEnd, Supplier<CommitsAfterSeek> newCommits) {
         this.subscription = subscription;
         this.logEnd = logEnd;
+        this.newCommits = newCommits;
     }
 
     /** Watches what the cursor has of this entry, unless a higher one is watched. */
@@ -84,17 +84,16 @@ final class SeekWatch {
         return seeks > 0;
     }
 
-    /** The result of the last {@link #check}. */
-    synchronized Optional<Seek> unrepaired() {
+    private Optional<Seek> unrepaired() {
         return Optional.ofNullable(unrepaired);
     }
 
     private void onSeek(Acknowledged left) {
-        if (subscription.cursor().isClosed()) {
-            return; // It has refused a commit, which only the log has now.
+        if (isClosed || subscription.cursor().isClosed()) {
+            return; // The cursor has refused a commit, which only the log has now.
         }
-        unrepaired = new Seek(++seeks, logEnd.get(), left, new CommitsAfterSeek());
-        writesAtSeek = OptionalLong.of(subscription.writes());
+        unrepaired().ifPresent(this::forget);
+        unrepaired = new Seek(++seeks, logEnd.get(), left, newCommits.get());
         watched = subscription.highestAcknowledged();
         progress = SubscriptionCursor.WHOLE_ENTRY;
     }
@@ -113,15 +112,14 @@ final class SeekWatch {
     /** The repair of this seek is done or impossible. Has no effect after a later seek. */
     synchronized void forget(Seek seek) {
         if (seek.number() == seeks) {
+            seek.commits().release();
             unrepaired = null;
         }
     }
 
-    /** A seek stores the new position with the old acknowledgements. Only the next write corrects that. */
-    synchronized boolean needsCursorWrite() {
-        if (writesAtSeek.isPresent() && writesAtSeek.getAsLong() != subscription.writes()) {
-            writesAtSeek = OptionalLong.empty();
-        }
-        return writesAtSeek.isPresent();
+    /** Releases the memory of a seek without a repair, and notices no further one. */
+    synchronized void close() {
+        isClosed = true;
+        unrepaired().ifPresent(this::forget);
     }
 }

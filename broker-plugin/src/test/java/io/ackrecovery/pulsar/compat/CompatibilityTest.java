@@ -69,7 +69,7 @@ class CompatibilityTest {
 
     @Test
     void anAmbiguousMethodCountsAsMissing() throws IOException {
-        assertThat(start(new ChangedPulsar(Member.TOPIC_THREAD).addTwin())).hasSize(1);
+        assertThat(start(new ChangedPulsar(Member.APPEND_TO_BUFFER).addTwin())).hasSize(1);
     }
 
     @Test
