@@ -5,6 +5,7 @@ import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.bookkeeper.TopicApprovals;
 import io.ackrecovery.pulsar.runtime.BrokerSupervisions;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.apache.bookkeeper.mledger.ManagedLedgerFactory;
@@ -32,7 +33,7 @@ public final class BufferProvider implements TransactionBufferProvider {
     private final TransactionBufferProvider stock;
     private final SnapshotReads snapshots = new SnapshotReads();
     private final SnapshotLosses losses = new SnapshotLosses();
-    private final TopicReloads reloads = new TopicReloads(Ticker.systemTicker(), Math::random);
+    private final TopicReloads reloads = new TopicReloads(Ticker.systemTicker(), new SplittableRandom()::nextDouble);
     private final AtomicBoolean reported = new AtomicBoolean();
     private final AtomicBoolean requiresApprovals = new AtomicBoolean();
 

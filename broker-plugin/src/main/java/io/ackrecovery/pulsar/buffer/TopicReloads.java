@@ -30,7 +30,7 @@ final class TopicReloads {
     }
 
     /** Returns how long the topic must stay open. The first failure has no delay, as in a stock broker. */
-    Duration onFailed(String topic) {
+    synchronized Duration onFailed(String topic) {
         int earlier = failures.merge(topic, 1, Integer::sum) - 1;
         return earlier == 0 ? Duration.ZERO : BACKOFF.delay(earlier, random.getAsDouble());
     }
