@@ -57,7 +57,7 @@ final class Requests {
                 .collect(Collectors.toSet());
     }
 
-    @SuppressWarnings("TypeParameterUnusedInFormals") // Never returns.
+    @SuppressWarnings({"TypeParameterUnusedInFormals", "DoNotCallSuggester"}) // Never returns.
     static <T> T refuse(Throwable failure) {
         throw Causes.unwrap(failure) instanceof Refusal refusal
                 ? refusal
