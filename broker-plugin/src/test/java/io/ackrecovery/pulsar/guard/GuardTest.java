@@ -22,6 +22,8 @@ class GuardTest {
             "GuardSettings",
             "GuardedSubscription",
             "LeftoverParts",
+            "Redeliveries",
+            "SurroundedAnswer",
             "package-info");
 
     @Test
