@@ -261,6 +261,8 @@ class EndingIT {
         assertThat(Metrics.ofPlugin(brokers.far().broker().getWebServiceAddress())
                         .get("ack_recovery_hanging_transactions"))
                 .isPositive();
+        assertThat(brokers.audit().get(foreign.toString()))
+                .containsExactly(command(farApi, foreign, 0), command(farApi, foreign, 1));
         shell.paste(command(farApi, foreign, 1));
 
         assertThat(brokers.delivered(topic)).containsExactly(1);

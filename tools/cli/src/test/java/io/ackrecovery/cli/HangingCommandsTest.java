@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.bookkeeper.mledger.ManagedLedger;
 import org.apache.bookkeeper.mledger.Position;
@@ -97,6 +98,14 @@ class HangingCommandsTest {
         subscription("healthy/n/in", ack(0, RUNNING), ack(new TxnId(0, REFUSED_ACK), new AckedPosition(0, 0)));
         subscription("broken/n/damaged", new byte[] {0});
         subscription("unknown/n/in", ack(1, 1), ack(2, 1));
+        subscription("foreign/n/in", ack(3, 1));
+        bookKeeper
+                .metadataStore()
+                .put(
+                        "/admin/partitioned-topics/pulsar/system/persistent/transaction_coordinator_assign",
+                        JSON.writeValueAsBytes(Map.of("partitions", 3)),
+                        Optional.empty())
+                .join();
         whole = run("audit", "--output=json");
     }
 
@@ -115,7 +124,8 @@ class HangingCommandsTest {
                         "(0,1) unknown_to_coordinator null",
                         "(0,2) unknown_to_coordinator commit",
                         "(0,3) overdue abort",
-                        "(0,4) stuck_committing commit");
+                        "(0,4) stuck_committing commit",
+                        "(3,1) unknown_to_coordinator null");
         assertThat(hanging(whole).at("/transactions/2/atLeastSeconds").asLong()).isBetween(3_600L, 7_200L);
     }
 
@@ -136,7 +146,7 @@ class HangingCommandsTest {
                         END + "'(0,4)' --commit --give-up --yes",
                         "held:       subscription s of persistent://t/n/a: holds entry 1000:1",
                         END + "'(0,1)'",
-                        "4 transactions are hanging.")
+                        "5 transactions are hanging.")
                 .doesNotContain("--most-sig-bits 0 --least-sig-bits 1", "--least-sig-bits 2");
     }
 
@@ -161,6 +171,17 @@ class HangingCommandsTest {
                         "hanging is not known")
                 .doesNotContain("HANGING");
         assertThat(ran.code()).isZero();
+    }
+
+    @Test
+    void anIdBeyondTheNumberOfCoordinatorsWasNeverAssigned() throws Exception {
+        JsonNode report = hanging(run("audit", "--tenant=foreign", "--output=json"));
+
+        assertThat(report.get("notKnown")).isEmpty();
+        assertThat(report.at("/transactions/0/why").asText()).isEqualTo("coordinator 3 does not exist");
+        assertThat(report.at("/transactions/0/facts"))
+                .extracting(JsonNode::asText)
+                .containsExactly("never_assigned", "acks_open");
     }
 
     @Test

@@ -30,7 +30,8 @@ record Finding(
         HangingKind kind,
         Optional<CoordinatedTransaction> logged,
         Map<Participant, ParticipantState> participants,
-        Optional<Decision> ofOperator) {
+        Optional<Decision> ofOperator,
+        boolean coordinatorExists) {
 
     /** Whether any log still has the transaction, and a command can change that. */
     boolean remains() {
@@ -78,7 +79,7 @@ record Finding(
 
     private Set<Fact> facts() {
         Set<Fact> facts = EnumSet.of(logged.map(late -> Fact.ofCoordinator(late.status(), late.inDoubt(), true))
-                .orElse(Fact.FORGOTTEN));
+                .orElse(coordinatorExists ? Fact.FORGOTTEN : Fact.NEVER_ASSIGNED));
         ofOperator.map(Fact::ofOperator).ifPresent(facts::add);
         participants.forEach((participant, state) -> {
             if (state instanceof Read read) {
@@ -98,6 +99,9 @@ record Finding(
 
     private String why() {
         String coordinator = "coordinator " + id.mostBits();
+        if (!coordinatorExists) {
+            return coordinator + " does not exist";
+        }
         if (logged.isEmpty()) {
             return coordinator + " does not have it, and will never end it";
         }

@@ -32,6 +32,7 @@ final class Look {
     private final int parallelism;
     private final Duration timeout;
     private final Set<String> notKnown;
+    private final Set<Long> nonexistentCoordinators = ConcurrentHashMap.newKeySet();
 
     /**
      * @param timeout of {@code logs}, for one log
@@ -63,7 +64,10 @@ final class Look {
         Map<Participant, ParticipantState> states = participants(candidates);
         Map<TxnId, Decision> decisions = decisions(candidates);
         return candidates.stream()
-                .map(candidate -> candidate.with(states, decisions))
+                .map(candidate -> candidate.with(
+                        states,
+                        decisions,
+                        !nonexistentCoordinators.contains(candidate.id().mostBits())))
                 .filter(Finding::remains)
                 .toList();
     }
@@ -80,10 +84,11 @@ final class Look {
                     .map(kind -> new Candidate(id, kind, logged, participants));
         }
 
-        Finding with(Map<Participant, ParticipantState> states, Map<TxnId, Decision> decisions) {
+        Finding with(
+                Map<Participant, ParticipantState> states, Map<TxnId, Decision> decisions, boolean coordinatorExists) {
             Map<Participant, ParticipantState> own = new TreeMap<>();
             participants.forEach(participant -> own.put(participant, Objects.requireNonNull(states.get(participant))));
-            return new Finding(id, kind, logged, own, Optional.ofNullable(decisions.get(id)));
+            return new Finding(id, kind, logged, own, Optional.ofNullable(decisions.get(id)), coordinatorExists);
         }
     }
 
@@ -101,7 +106,12 @@ final class Look {
                     .thenAccept(found -> read.put(
                             id, found.stream().collect(Collectors.toMap(CoordinatedTransaction::id, one -> one))))
                     .exceptionally(failure -> {
-                        notKnown.add(which + Causes.text(failure));
+                        if (Causes.unwrap(failure) instanceof TransactionLogs.NoSuchCoordinator) {
+                            nonexistentCoordinators.add(id);
+                            read.put(id, Map.of());
+                        } else {
+                            notKnown.add(which + Causes.text(failure));
+                        }
                         return null;
                     });
         });

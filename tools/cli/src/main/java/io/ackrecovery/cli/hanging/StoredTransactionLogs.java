@@ -1,5 +1,8 @@
 package io.ackrecovery.cli.hanging;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.ackrecovery.cli.PulsarClusterOptions;
 import io.ackrecovery.cli.Replays;
 import io.ackrecovery.log.LogKind;
@@ -33,6 +36,10 @@ import org.jspecify.annotations.Nullable;
 /** Replays the logs over a new connection, because a connection keeps snapshots and its copy of a RocksDB store. */
 final class StoredTransactionLogs implements TransactionLogs {
 
+    /** Has the number of coordinators. Absent if the Pulsar cluster has a separate configuration store. */
+    private static final String COORDINATORS =
+            "/admin/partitioned-topics/pulsar/system/persistent/transaction_coordinator_assign";
+
     private final LogAccess access;
     private final ReadOnlyCluster cluster;
     private final StoredLogs stored;
@@ -61,13 +68,30 @@ final class StoredTransactionLogs implements TransactionLogs {
         return limited(cluster.exists(log)
                 .thenCompose(exists -> exists
                         ? cluster.survey(log, Optional.empty())
-                        : CompletableFuture.failedFuture(new LogRefused("log " + log + " does not exist", null)))
+                        : whyNoLog(id).thenCompose(CompletableFuture::<LogSurvey>failedFuture))
                 .thenCompose(survey -> {
                     CoordinatorReading reading = new CoordinatorReading(log, survey.cursor(), wanted);
                     return replay(reading.recovery(), false)
                             .thenCompose(none -> DroppedLedgers.of(stored.metadata(), log))
                             .thenCompose(dropped -> reading.result(cluster, dropped));
                 }));
+    }
+
+    private CompletionStage<Exception> whyNoLog(long id) {
+        return stored.text(COORDINATORS)
+                .thenApply(metadata ->
+                        id < 0 || metadata.filter(json -> isBeyond(id, json)).isPresent()
+                                ? new NoSuchCoordinator()
+                                : new LogRefused("log " + LogKind.logOfCoordinator(id) + " does not exist", null));
+    }
+
+    private static boolean isBeyond(long id, String metadata) {
+        try {
+            JsonNode count = new JsonMapper().readTree(metadata).path("partitions");
+            return count.isInt() && id >= count.intValue();
+        } catch (JsonProcessingException unreadable) {
+            return false;
+        }
     }
 
     @Override

@@ -20,6 +20,12 @@ interface TransactionLogs extends AutoCloseable {
         TransactionLogs connect() throws InterruptedException;
     }
 
+    /** The id is beyond the number of coordinators. Clients can send any id. */
+    final class NoSuchCoordinator extends Exception {
+        private static final long serialVersionUID = 1L;
+    }
+
+    /** Fails with {@link NoSuchCoordinator} only if that is certain. */
     CompletionStage<List<CoordinatedTransaction>> coordinator(long id, Predicate<CoordinatedTransaction> wanted);
 
     CompletionStage<ParticipantState> participant(Participant participant, Set<TxnId> wanted);
