@@ -24,7 +24,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Stream;
 import org.apache.pulsar.client.api.transaction.TxnID;
 
 /**
@@ -42,9 +41,6 @@ record RuledDoubts(
         Duration previewTimeout)
         implements LossPreviews {
 
-    private static final String UNCOUNTED =
-            "The open transactions could not be counted. After the skip, status lists those in doubt.";
-
     @Override
     public Optional<Gap> gap(String id) {
         return search.doubts().gap(id);
@@ -55,7 +51,7 @@ record RuledDoubts(
         return search.doubts().inDoubt(id);
     }
 
-    /** A coordinator without its last ledger stops before it has read a record, so its replay knows no transaction. */
+    /** Reads a coordinator's log if its replay names no transaction, as in backoff or without the last ledger. */
     @Override
     public CompletionStage<Optional<LossPreview>> of(String id) {
         Optional<LogGap> gap = losses.of(id).filter(any -> LogKind.of(id) == LogKind.COORDINATOR);
@@ -72,12 +68,8 @@ record RuledDoubts(
         return search.participants()
                 .unloaded()
                 .openAt(id, gap, previewTimeout)
-                .thenApply(open -> TransactionDoubts.preview(empty.gap(), open, empty.notes()))
-                .exceptionally(failure -> TransactionDoubts.preview(
-                        empty.gap(),
-                        List.of(),
-                        Stream.concat(Stream.of(UNCOUNTED), empty.notes().stream())
-                                .toList()));
+                .thenApply(open -> TransactionDoubts.preview(LogKind.COORDINATOR, empty.gap(), open))
+                .exceptionally(failure -> TransactionDoubts.uncounted(LogKind.COORDINATOR, empty.gap()));
     }
 
     @Override

@@ -76,6 +76,9 @@ public abstract class BrokerLog extends ExtensibleBehavior<BrokerLog.Command> {
     /** Asks for {@link LoadRequest#doubtful}. */
     record TellDoubtful(CompletableFuture<List<TxnId>> answer) implements Command {}
 
+    /** Asks what a skip would leave in doubt. Empty unless the recovery has stopped: a replay's state is not thread-safe. */
+    record TellOpenAtGap(CompletableFuture<Optional<List<TxnId>>> answer) implements Command {}
+
     /** An operator ends a transaction that is in doubt. */
     record EndTransaction(TxnId transaction, boolean commit, CompletableFuture<Void> answer) implements Command {}
 
@@ -166,6 +169,8 @@ public abstract class BrokerLog extends ExtensibleBehavior<BrokerLog.Command> {
             skip.answer().complete(false);
         } else if (message instanceof TellDoubtful tell) {
             tell.answer().complete(List.of());
+        } else if (message instanceof TellOpenAtGap tell) {
+            tell.answer().complete(Optional.empty());
         } else if (message instanceof EndTransaction end) {
             end.answer().completeExceptionally(new IllegalStateException("log " + log + " is not recovered"));
         }

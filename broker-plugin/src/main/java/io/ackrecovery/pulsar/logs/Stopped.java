@@ -53,6 +53,10 @@ final class Stopped extends BrokerLog.WithRecovery {
         if (message instanceof Skip skip) {
             return onSkip(skip);
         }
+        if (message instanceof TellOpenAtGap tell) {
+            tell.answer().complete(Optional.of(load.doubtful()));
+            return this;
+        }
         if (message instanceof TellDoubtful tell) {
             tell.answer().complete(load.doubtful());
             return this;

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
@@ -25,6 +26,9 @@ import org.apache.pekko.actor.typed.ActorRef;
  */
 public record TransactionDoubts(LossPreviews pendingAcks, ActorRef<BrokerLogs.Command> logs, Duration answerTimeout)
         implements LossPreviews {
+
+    private static final String UNCOUNTED =
+            "The open transactions are not known: they could not be counted. After the skip, status lists those in doubt.";
 
     private static final String KEPT =
             "Nothing is committed or aborted by a skip. The transactions listed here were open before the gap."
@@ -62,17 +66,29 @@ public record TransactionDoubts(LossPreviews pendingAcks, ActorRef<BrokerLogs.Co
         if (kind == LogKind.PENDING_ACKS || gap.isEmpty()) {
             return pendingAcks.of(id);
         }
-        List<String> notes =
-                List.of(KEPT, LossPreview.UNKNOWN_TRANSACTIONS, kind == LogKind.COORDINATOR ? COORDINATOR : BUFFER);
-        return doubtful(id).thenApply(transactions -> Optional.of(preview(gap.get(), transactions, notes)));
+        return ask(id, BrokerLog.TellOpenAtGap::new)
+                .thenApply(open -> Optional.of(open.map(known -> preview(kind, gap.get(), known))
+                        .orElseGet(() -> uncounted(kind, gap.get()))));
     }
 
-    public static LossPreview preview(Gap gap, List<TxnId> inDoubt, List<String> notes) {
+    public static LossPreview uncounted(LogKind kind, Gap gap) {
+        return new LossPreview(
+                gap,
+                List.of(),
+                0,
+                Stream.concat(Stream.of(UNCOUNTED), notes(kind).stream()).toList());
+    }
+
+    private static List<String> notes(LogKind kind) {
+        return List.of(KEPT, LossPreview.UNKNOWN_TRANSACTIONS, kind == LogKind.COORDINATOR ? COORDINATOR : BUFFER);
+    }
+
+    public static LossPreview preview(LogKind kind, Gap gap, List<TxnId> inDoubt) {
         List<Affected> affected = inDoubt.stream()
                 .limit(LossPreview.MOST_TRANSACTIONS)
                 .map(transaction -> new Affected(transaction.toString(), Effect.IN_DOUBT, List.of(), 0))
                 .toList();
-        return new LossPreview(gap, affected, inDoubt.size(), notes);
+        return new LossPreview(gap, affected, inDoubt.size(), notes(kind));
     }
 
     @Override
