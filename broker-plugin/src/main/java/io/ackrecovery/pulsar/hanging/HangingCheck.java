@@ -30,6 +30,8 @@ final class HangingCheck {
 
     private static final Logger LOG = LoggerFactory.getLogger(HangingCheck.class);
     private static final int MAX_LISTED = 1000;
+    private static final Comparator<TxnID> BY_ID =
+            Comparator.comparingLong(TxnID::getMostSigBits).thenComparingLong(TxnID::getLeastSigBits);
 
     private final HangingSettings settings;
     private final InstantSource clock;
@@ -39,6 +41,7 @@ final class HangingCheck {
     private final EvidenceSearch evidence;
     private final Map<TxnID, Suspect> suspects = new HashMap<>();
     private Set<Suspect> logged = Set.of();
+    private TxnID lastTurn = new TxnID(Long.MAX_VALUE, Long.MAX_VALUE);
     private boolean hadLongUnknown;
     private boolean incomplete;
 
@@ -125,12 +128,33 @@ final class HangingCheck {
         // Healthy transactions must not use up the limit.
         seen.removeIf(id -> isRunningHere(id, local, now));
         suspects.keySet().retainAll(seen);
-        for (TxnID id : seen) {
-            if (suspects.size() < settings.maxTransactions()) {
-                suspects.computeIfAbsent(id, first -> new Suspect(id, settings, now));
-            }
+        incomplete = seen.size() > settings.maxTransactions();
+        if (incomplete) {
+            followInTurns(seen, now);
+        } else {
+            seen.forEach(id -> suspects.computeIfAbsent(id, first -> new Suspect(id, settings, now)));
         }
-        incomplete = seen.size() > suspects.size();
+    }
+
+    /**
+     * Transactions that another broker's coordinator has give their places to those that are not followed. The turns go
+     * down the ids and then start over, so that new transactions cannot keep an old one waiting.
+     */
+    private void followInTurns(Set<TxnID> seen, long now) {
+        List<TxnID> waiting = seen.stream()
+                .filter(id -> !suspects.containsKey(id))
+                .sorted(Comparator.comparing((TxnID id) -> BY_ID.compare(id, lastTurn) >= 0)
+                        .thenComparing(BY_ID.reversed()))
+                .toList();
+        List<Suspect> displaced = suspects.values().stream()
+                .filter(Suspect::isKnownElsewhere)
+                .limit(seen.size() - settings.maxTransactions())
+                .toList();
+        displaced.forEach(suspect -> suspects.remove(suspect.id));
+        for (TxnID id : waiting.subList(0, settings.maxTransactions() - suspects.size())) {
+            suspects.put(id, new Suspect(id, settings, now));
+            lastTurn = id;
+        }
     }
 
     private static boolean isRunningHere(TxnID id, Map<Long, Coordinators.Local> local, long now) {

@@ -104,6 +104,11 @@ final class Suspect {
         return isListed;
     }
 
+    /** Whether a coordinator in another broker has it, by its last answer or by a list that no answer contradicts. */
+    boolean isKnownElsewhere() {
+        return is(Presence.Elsewhere.class) || (isListed && kind.isEmpty());
+    }
+
     /** Pulsar gives no answer about a healthy transaction either, while one of its topics is not loaded. */
     boolean isNotKnown() {
         return is(Presence.NotKnown.class) && !isListed;

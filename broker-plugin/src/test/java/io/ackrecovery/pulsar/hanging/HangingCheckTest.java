@@ -34,6 +34,8 @@ import org.apache.pulsar.transaction.coordinator.proto.TxnStatus;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class HangingCheckTest {
 
@@ -116,14 +118,47 @@ class HangingCheckTest {
     }
 
     @Test
-    void limitsQueriesAndFollowedTransactions() {
+    void limitsQueriesAndSaysThatSomeTransactionsAreNotFollowed() {
         answers(new Presence.Elsewhere(Long.MAX_VALUE, 1, Status.OPEN));
         LongStream.range(10, 100).forEach(number -> open.put(new TxnID(0, number), List.of()));
 
         assertThat(checks(3).incomplete()).isTrue();
         verify(coordinators, times(2)).ask(any());
         checks(30);
-        verify(coordinators, times(50)).ask(any());
+        verify(coordinators, times(62)).ask(any());
+    }
+
+    @Test
+    void hangingTransactionsKeepTheirPlacesUpToTheLimit() {
+        LongStream.range(10, 100).forEach(number -> open.put(new TxnID(0, number), List.of()));
+
+        assertThat(checks(40).count()).isEqualTo(SETTINGS.maxTransactions());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 1, 20", "true, 100, 20", "true, 200, 20", "false, 1, 130", "false, 200, 130"})
+    void healthyTransactionsBeyondTheLimitDoNotHideAHangingOne(boolean areListed, long number, int withinChecks) {
+        TxnID hanging = new TxnID(0, number);
+        Map<TxnID, TxnMeta> running = new HashMap<>();
+        LongStream.rangeClosed(1, 200).filter(other -> other != number).forEach(other -> {
+            TxnID id = new TxnID(0, other);
+            TxnMeta transaction = mock(TxnMeta.class);
+            when(transaction.id()).thenReturn(id);
+            running.put(id, transaction);
+            open.put(id, List.of());
+        });
+        if (areListed) {
+            lists.publish(Map.of(0L, new Coordinators.Local(running, stats)), 0).join();
+        }
+        answers(new Presence.Elsewhere(Long.MAX_VALUE, 1, Status.OPEN));
+        when(coordinators.ask(hanging)).thenReturn(completedFuture(FORGOTTEN));
+        checks(3);
+        open.put(hanging, List.of());
+
+        assertThat(checks(withinChecks).transactions())
+                .extracting(HangingReport.Hanging::transaction)
+                .containsExactly(hanging.toString());
+        assertThat(checks(7).count()).isOne();
     }
 
     @Test
