@@ -98,6 +98,7 @@ record Comparison(Sequence sequence, List<Answer> stock, List<Answer> ours) impl
             return false;
         }
         if (isOffsetInBacklog(finding, ofStock)
+                || isRefusedForLostMessage(finding)
                 || finding.endsAlteredHolder() && finding.causes().contains(Defect.COMMIT_BEHIND_CURSOR_FAILS)) {
             return false;
         }
@@ -132,6 +133,15 @@ record Comparison(Sequence sequence, List<Answer> stock, List<Answer> ours) impl
         return lost;
     }
 
+    /** Stock refuses a whole list for a message that it has lost, so it never checks the conflict that Pulsar misses. */
+    private boolean isRefusedForLostMessage(Finding finding) {
+        return finding.causes().equals(Set.of(Defect.BATCH_CONFLICT_MISSED))
+                && sequence.operations().get(finding.index()) instanceof Operation.TxnAck list
+                && IntStream.range(0, finding.index())
+                        .mapToObj(this::deliveredOnlyByOurs)
+                        .anyMatch(list.messages().minus(finding.deviation().messages())::intersects);
+    }
+
     /** Whether the two backlogs differ by no more than the entries that stock got wrong in the opposite direction. */
     private boolean isOffsetInBacklog(Finding finding, List<Finding> ofStock) {
         Messages opposite = Messages.union(ofStock.stream()
@@ -150,11 +160,14 @@ record Comparison(Sequence sequence, List<Answer> stock, List<Answer> ours) impl
 
     /** That step has its own verdict. After a rewind, the model allows both answers. */
     private Messages justDeliveredOnlyByOurs(Finding finding) {
-        int before = finding.index() - 1;
-        return before >= 0
-                        && finding.deviation().symptom() == Deviation.Symptom.FORGOTTEN
-                        && stock.get(before) instanceof Answer.Delivered reference
-                        && ours.get(before) instanceof Answer.Delivered delivered
+        return finding.index() > 0 && finding.deviation().symptom() == Deviation.Symptom.FORGOTTEN
+                ? deliveredOnlyByOurs(finding.index() - 1)
+                : Messages.NONE;
+    }
+
+    private Messages deliveredOnlyByOurs(int step) {
+        return stock.get(step) instanceof Answer.Delivered reference
+                        && ours.get(step) instanceof Answer.Delivered delivered
                 ? delivered.messages().minus(reference.messages())
                 : Messages.NONE;
     }
