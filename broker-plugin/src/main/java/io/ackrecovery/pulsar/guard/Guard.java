@@ -33,10 +33,6 @@ public enum Guard {
             // Their aborts could meet those of the coordinators.
             guards.removeAll(Set.of(LATE_ACK, ENDED_HOLDER));
         }
-        if (!guards.contains(ABORT_DEADLOCK)) {
-            // It locks the subscription before the handle, and an unguarded abort does the opposite.
-            guards.remove(LATE_ACK);
-        }
         return Collections.unmodifiableSet(guards);
     }
 

@@ -61,7 +61,7 @@ public record GuardedSubscription(
                     appends, this, new CoordinatorQueries(broker)::hasEnded, settings.conflictCheckInterval(), ticker);
         }
         if (settings.isOn(Guard.LATE_ACK)) {
-            appends = new LateAck(appends, this, RecentAborts.of(broker));
+            appends = new LateAck(appends, this, RecentAborts.of(broker), settings.isOn(Guard.ABORT_DEADLOCK));
         }
         if (settings.isOn(Guard.REPEATED_END)) {
             appends = new RepeatedEnd(appends, this, settings.markDeleteTimeout(), ticker);

@@ -18,16 +18,22 @@ final class LateAck extends AppendGuard {
 
     private final RecentAborts aborts;
     private final Redeliveries redeliveries;
+    private final boolean mayLockDispatcher;
 
-    LateAck(Appends next, GuardedSubscription subscription, RecentAborts aborts) {
+    /** @param mayLockDispatcher false without {@link AbortDeadlock}: an abort then locks the handle first */
+    LateAck(Appends next, GuardedSubscription subscription, RecentAborts aborts, boolean mayLockDispatcher) {
         super(next, subscription);
         this.aborts = aborts;
+        this.mayLockDispatcher = mayLockDispatcher;
         redeliveries = new Redeliveries(subscription);
     }
 
     @Override
     public CompletableFuture<Void> individualAck(TxnID txn, List<MutablePair<Position, Integer>> positions) {
-        if (aborts.contains(txn) && redeliveries.hasRedelivered(txn) && subscription.redeliversAll()) {
+        if (mayLockDispatcher
+                && aborts.contains(txn)
+                && redeliveries.hasRedelivered(txn)
+                && subscription.redeliversAll()) {
             return SurroundedAnswer.of(
                     CompletableFuture.completedFuture(null),
                     take -> subscription.withDispatcherLocked(() -> takeAndRelease(txn, take)));

@@ -48,13 +48,6 @@ class GuardTest {
                 .contains(Guard.LOGGED_REFUSAL);
     }
 
-    @Test
-    void lateAckNeedsTheLockOrderOfAbortDeadlock() {
-        assertThat(Guard.allExcept(List.of("abort-deadlock")))
-                .doesNotContain(Guard.LATE_ACK)
-                .contains(Guard.ENDED_HOLDER);
-    }
-
     private static String className(Guard guard) {
         return CaseFormat.UPPER_UNDERSCORE.to(CaseFormat.UPPER_CAMEL, guard.name());
     }

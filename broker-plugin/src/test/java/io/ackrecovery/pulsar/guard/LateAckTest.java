@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class LateAckTest {
 
     private final FakeSubscription log = new FakeSubscription();
-    private final Appends guard = new LateAck(log, log.guarded, FakeSubscription.noAborts());
+    private final Appends guard = new LateAck(log, log.guarded, FakeSubscription.noAborts(), true);
 
     @Test
     void anAcknowledgementAfterItsAbortIsReleasedAndNotWritten() {
@@ -83,6 +83,20 @@ class LateAckTest {
         guard.individualAck(FIRST, List.of()).thenAccept(none -> {});
 
         verify(log.guarded, never()).forget(FIRST);
+        verify(log.guarded).abortAgain(FIRST);
+    }
+
+    @Test
+    void doesNotLockTheDispatcherIfAbortsLockTheHandleFirst() {
+        Appends alone = new LateAck(log, log.guarded, FakeSubscription.noAborts(), false);
+        when(log.guarded.redeliversAll()).thenReturn(true);
+        when(log.guarded.mayHold(FIRST)).thenReturn(true);
+        log.stored.complete(null);
+        alone.abort(FIRST, AckType.Individual);
+
+        alone.individualAck(FIRST, List.of()).thenAccept(none -> {});
+
+        verify(log.guarded, never()).withDispatcherLocked(any());
         verify(log.guarded).abortAgain(FIRST);
     }
 
