@@ -20,6 +20,7 @@ import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.bookkeeper.mledger.ManagedLedger;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.bookkeeper.mledger.PositionFactory;
+import org.apache.bookkeeper.mledger.impl.ManagedCursorImpl;
 import org.apache.commons.lang3.tuple.MutablePair;
 import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
 import org.apache.pulsar.client.admin.LongRunningProcessStatus.Status;
@@ -94,7 +95,8 @@ class SeekRepairIT {
         ManagedCursor cursor = orders.subscription().getCursor();
         orders.commit(orders.acknowledgeEach(COMPACTED, COMPACTED + RECENT));
         // A change of the cursor's metadata would race with the creation of its ledger.
-        Pause.until(() -> cursor.getStats().getPersistLedgerSucceed() > 1);
+        Pause.until(() -> cursor.getStats().getPersistLedgerSucceed() > 1
+                && ((ManagedCursorImpl) cursor).getState().equals("Open"));
         switch (state) {
             case "terminated" -> await(broker.loaded(orders.topic()).terminate());
             case "truncated" -> await(broker.loaded(orders.topic()).truncate());
