@@ -28,7 +28,7 @@ final class BenchmarkBroker implements AutoCloseable {
     private static final long TIMEOUT_SECONDS = 600;
 
     private final TransactionPendingAckStoreProvider stock = new MLPendingAckStoreProvider();
-    private final TransactionPendingAckStoreProvider ours = new ActorPendingAckStoreProvider();
+    private final TransactionPendingAckStoreProvider ours;
     private final BrokerCluster cluster;
     private final PulsarService broker;
     private final PersistentTopic topic;
@@ -39,6 +39,7 @@ final class BenchmarkBroker implements AutoCloseable {
      * @param setting of the plug-in, as {@code key=value} in {@code broker.conf}, or empty
      */
     BenchmarkBroker(int bookies, int maxCopies, String setting) throws Exception {
+        ours = new ActorPendingAckStoreProvider();
         int copies = Math.min(maxCopies, bookies);
         cluster = new BrokerCluster(bookies);
         broker = cluster.start(BrokerCluster.STOCK, conf -> {
@@ -55,6 +56,14 @@ final class BenchmarkBroker implements AutoCloseable {
         });
         topic = (PersistentTopic)
                 broker.getBrokerService().getOrCreateTopic(TOPIC).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /** Uses a running broker, which the caller closes. There is no {@link #ours} and no {@link #cluster}. */
+    BenchmarkBroker(PersistentTopic topic) {
+        this.topic = topic;
+        broker = topic.getBrokerService().getPulsar();
+        ours = null;
+        cluster = null;
     }
 
     TransactionPendingAckStoreProvider stock() {
@@ -83,7 +92,7 @@ final class BenchmarkBroker implements AutoCloseable {
 
     ManagedLedgerConfig config() throws Exception {
         return broker.getBrokerService()
-                .getManagedLedgerConfig(TopicName.get(TOPIC))
+                .getManagedLedgerConfig(TopicName.get(topic.getName()))
                 .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
@@ -101,7 +110,7 @@ final class BenchmarkBroker implements AutoCloseable {
     BrokerLog write(Stream<byte[]> entries, int entriesPerLedger) throws Exception {
         PersistentSubscription subscription = subscribe();
         List<Position> written =
-                SubscriptionLogs.write(broker, TOPIC, subscription.getName(), entriesPerLedger, entries);
+                SubscriptionLogs.write(broker, topic.getName(), subscription.getName(), entriesPerLedger, entries);
         List<Long> ledgers =
                 written.stream().map(Position::getLedgerId).distinct().toList();
         return new BrokerLog(subscription, written.size(), ledgers);

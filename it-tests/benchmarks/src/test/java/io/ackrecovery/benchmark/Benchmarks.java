@@ -23,7 +23,7 @@ public final class Benchmarks {
 
     private static void run(String name, Options options) throws Exception {
         switch (name) {
-            case "steady" -> SteadyBenchmark.run(options);
+            case "steady" -> SteadyBenchmark.compare(options);
             case "broker" -> BrokerBenchmark.run(options);
             case "profile" -> Profile.print(options);
             case "replay" -> ReplayBenchmark.run(options);
@@ -38,8 +38,10 @@ public final class Benchmarks {
             case "sick" -> SickBenchmark.run(options);
             case "governor" -> GovernorBenchmark.run(options);
             case "outage" -> OutageBenchmark.run(options);
-            case "return", "slow-copy" -> ServiceBenchmark.run(options);
-            case "service-child" -> ServiceBenchmark.child(options);
+            case "return" -> ServiceBenchmark.compareReturns(options);
+            case "slow-copy" -> ServiceBenchmark.compareSlowCopies(options);
+            case "long-replay" -> LongReplayBenchmark.compare(options);
+            case "side" -> Sides.serve(options);
             case "transactions" -> TransactionBenchmark.run(options);
             case "checkpoint" -> CheckpointBenchmark.run(options);
             case "cold" -> ColdStartBenchmark.run(options);
@@ -47,7 +49,7 @@ public final class Benchmarks {
             case "charts" -> Charts.draw(Path.of("docs/images"));
             default -> {
                 System.err.println(
-                        "usage: bin/benchmark steady|broker|replay|heap|idle|overhead|page|sick|governor|outage|return|slow-copy|transactions|checkpoint|cold|hanging|audit|charts [--entries N] [--rounds N]"
+                        "usage: bin/benchmark steady|broker|replay|heap|idle|overhead|page|sick|governor|outage|return|slow-copy|long-replay|transactions|checkpoint|cold|hanging|audit|charts [--entries N] [--rounds N]"
                                 + " [--stores N] [--brokers N] [--minutes N] [--attempts N] [--starts N] [--bookies N,N] [--case all|long,real,short,sick,growth,threads] [--json FILE] [--jfr DIR]"
                                 + " [--pulsar 4.0,4.2,5.0] [--no-build]");
                 System.exit(1);

@@ -2,6 +2,7 @@ package io.ackrecovery.benchmark;
 
 import io.ackrecovery.benchmark.Rounds.Side;
 import io.ackrecovery.it.support.BrokerCluster;
+import io.ackrecovery.it.support.ProductionCluster;
 import io.ackrecovery.it.support.TopicWriter;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -32,13 +33,12 @@ import org.apache.pulsar.common.api.proto.TxnAction;
 
 /**
  * How long a new broker process takes to load all its subscriptions at once: nothing is warm then. Before, another broker has used
- * the subscriptions and was stopped. The bookies are in this process.
+ * the subscriptions and was stopped. Bookies and metadata are those of a {@link ProductionCluster} in this process.
  */
 final class ColdStartBenchmark {
 
     private static final int SUBSCRIPTIONS_IN_TOPIC = 10;
-    private static final int USERS = 16;
-    private static final int ENTRIES_PER_LEDGER = 50_000;
+    private static final int USERS = 64;
     private static final long TIMEOUT_SECONDS = 600;
     private static final String KEEP_CLOSED = "--keep-idle-logs-closed";
     private static final String SHARED = "shared";
@@ -66,7 +66,8 @@ final class ColdStartBenchmark {
 
     private static Map<String, Double> compare(int subscriptions, int transactions, int open, Options options)
             throws Exception {
-        try (BrokerCluster cluster = new BrokerCluster()) {
+        try (ProductionCluster production = ProductionCluster.withoutBrokers()) {
+            BrokerCluster cluster = production.storage();
             int topics = Math.max(1, subscriptions / SUBSCRIPTIONS_IN_TOPIC);
             // A start leaves the log of an open transaction in place, so all starts can load the same ones.
             boolean isShared = open > 0;
@@ -75,24 +76,24 @@ final class ColdStartBenchmark {
             }
 
             Map<String, Side> sides = new LinkedHashMap<>();
-            for (String name : List.of("ours", "stock")) {
-                String provider = name.equals("ours") ? BrokerCluster.OURS : BrokerCluster.STOCK;
+            for (String name : options.list("--sides", "ours,cluster,stock")) {
+                String provider = name.equals("stock") ? BrokerCluster.STOCK : BrokerCluster.OURS;
+                List<String> words = new ArrayList<>(options.words());
+                words.addAll(List.of("--side", name, "--production", production.metadataUrl()));
                 sides.put(name + " s", () -> {
                     if (!isShared) {
                         prepare(cluster, provider, name, topics, subscriptions / topics, transactions, open);
                     }
-                    return start(
-                            cluster,
-                            provider,
-                            isShared ? SHARED : name,
-                            topics,
-                            options.words().toArray(String[]::new));
+                    return start(cluster, provider, isShared ? SHARED : name, topics, words.toArray(String[]::new));
                 });
             }
-            return new Rounds(0, options.number("--rounds", 5))
-                    .samples(sides)
-                    .withRatio("ours/stock speed", "stock s", "ours s")
-                    .medians();
+            Samples samples = new Rounds(0, options.number("--rounds", 3)).samples(sides);
+            for (String side : List.of("ours", "cluster")) {
+                if (sides.containsKey(side + " s") && sides.containsKey("stock s")) {
+                    samples.withRatio(side + "/stock speed", "stock s", side + " s");
+                }
+            }
+            return samples.medians();
         }
     }
 
@@ -116,7 +117,7 @@ final class ColdStartBenchmark {
             throws Exception {
         ExecutorService users = Executors.newFixedThreadPool(USERS);
         try (PulsarService broker = cluster.start(provider, conf -> {
-            conf.setManagedLedgerMaxEntriesPerLedger(ENTRIES_PER_LEDGER);
+            ProductionCluster.configure(conf, cluster.metadataUrl());
             withoutHousekeeping(conf);
         })) {
             List<Future<?>> used = new ArrayList<>();
@@ -205,6 +206,14 @@ final class ColdStartBenchmark {
         ServiceConfiguration conf =
                 BrokerCluster.configuration(options.text("--metadata", ""), options.text("--provider", ""));
         conf.setNumTransactionReplayThreadPoolSize(Runtime.getRuntime().availableProcessors());
+        if (options.words().contains("--production")) {
+            ProductionCluster.configure(conf, options.text("--production", ""));
+        }
+        if (options.text("--side", "").equals("cluster")) {
+            conf.getProperties().setProperty("ackRecoveryClusterEnabled", "true");
+            conf.getProperties().setProperty("ackRecoveryClusterPort", "0");
+        }
+        options.configure(conf);
         if (keepsIdleLogsClosed(options)) {
             BrokerCluster.keepIdleLogsClosed(conf);
         }

@@ -1,9 +1,10 @@
 package io.ackrecovery.benchmark;
 
+import com.typesafe.config.ConfigFactory;
 import io.ackrecovery.it.support.LocalZooKeeper;
 import io.ackrecovery.log.bookkeeper.ManagedLedgerLogs;
-import io.ackrecovery.log.bookkeeper.ReadSettings;
 import io.ackrecovery.log.embedded.EmbeddedBookKeeper;
+import io.ackrecovery.store.RecoverySettings;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,7 +69,11 @@ final class HeapBenchmark {
                 .setEnsembleSize(1)
                 .setWriteQuorumSize(1)
                 .setAckQuorumSize(1);
-        ManagedLedgerLogs logs = new ManagedLedgerLogs(factory, client, name -> config, ReadSettings.DEFAULT);
+        ManagedLedgerLogs logs = new ManagedLedgerLogs(
+                factory,
+                client,
+                name -> config,
+                RecoverySettings.create(ConfigFactory.load()).log());
         double rate = Replay.run(logs, log);
         long peak = ManagementFactory.getMemoryPoolMXBeans().stream()
                 .filter(pool -> Set.of("HEAP").contains(pool.getType().name()))

@@ -1,6 +1,7 @@
 package io.ackrecovery.benchmark;
 
 import java.util.List;
+import org.apache.pulsar.broker.ServiceConfiguration;
 
 /**
  * The command line of a benchmark.
@@ -21,6 +22,14 @@ record Options(List<String> words) {
     /** A value with commas between its parts. */
     List<String> list(String name, String byDefault) {
         return List.of(text(name, byDefault).split(","));
+    }
+
+    /** Applies the plug-in's settings from {@code --set key=value,key=value}. */
+    void configure(ServiceConfiguration conf) {
+        list("--set", "").stream()
+                .filter(setting -> !setting.isEmpty())
+                .map(setting -> setting.split("=", 2))
+                .forEach(setting -> conf.getProperties().setProperty(setting[0], setting[1]));
     }
 
     String text(String name, String byDefault) {

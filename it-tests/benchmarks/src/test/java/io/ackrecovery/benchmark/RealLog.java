@@ -3,6 +3,7 @@ package io.ackrecovery.benchmark;
 import com.google.common.collect.Lists;
 import io.ackrecovery.benchmark.Rounds.Side;
 import io.ackrecovery.it.support.Interception;
+import io.ackrecovery.pulsar.ActorPendingAckStoreProvider;
 import io.ackrecovery.store.record.AckType;
 import io.ackrecovery.store.record.AckedPosition;
 import io.ackrecovery.store.record.PendingAckRecord;
@@ -77,6 +78,13 @@ final class RealLog {
         }
     }
 
+    /** @param isBatched whether both the messages and the writes of the log are */
+    static RealLog write(BenchmarkBroker broker, int records, boolean isBatched) throws Exception {
+        int batchSize = isBatched ? ACKS : 1;
+        List<Position> entries = Messages.publish(broker.topic(), records / batchSize + AT_ONCE * ACKS + 1);
+        return new RealLog(broker, entries, batchSize, records, isBatched);
+    }
+
     private static int recordsPerEntry(List<PendingAckRecord> all) {
         return (int) ((long) BATCHED_BYTES * all.size() / PendingAckRecordFormat.encodeBatch(all).length);
     }
@@ -117,19 +125,20 @@ final class RealLog {
     /** @param isCursorLost whether the replay has to acknowledge all committed messages again */
     private Map<String, Double> compare(Rounds rounds, boolean isCursorLost) throws Exception {
         Map<String, Side> sides = new LinkedHashMap<>();
-        sides.put("ours", () -> entriesPerSecond(broker.ours(), isCursorLost));
-        sides.put("stock", () -> entriesPerSecond(broker.stock(), isCursorLost));
-        sides.put(
-                "bare",
-                () -> log.entries() / BareReads.run(broker.client(), broker.config(), log.ledgers(), log.entries()));
+        sides.put("ours", () -> log.entries() / seconds(broker.ours(), isCursorLost));
+        sides.put("stock", () -> log.entries() / seconds(broker.stock(), isCursorLost));
+        sides.put("bare", () -> log.entries() / bareSeconds());
         return rounds.samples(sides)
                 .withRatio("ours/stock", "ours", "stock")
                 .withRatio("ours/bare", "ours", "bare")
                 .medians();
     }
 
-    private double entriesPerSecond(TransactionPendingAckStoreProvider provider, boolean isCursorLost)
-            throws Exception {
+    double bareSeconds() throws Exception {
+        return BareReads.run(broker.client(), broker.config(), log.ledgers(), log.entries());
+    }
+
+    double seconds(TransactionPendingAckStoreProvider provider, boolean isCursorLost) throws Exception {
         if (isCursorLost) {
             log.subscription().getCursor().resetCursor(entries.get(0));
             checkAcknowledged(0, false);
@@ -140,8 +149,8 @@ final class RealLog {
             install(handle);
             double seconds = loading.untilReplayed(TIMEOUT_SECONDS);
             check("held", handle.getIndividualAckPositions().size(), AT_ONCE * ACKS / batchSize);
-            checkAcknowledged(committed * ACKS / batchSize, provider.equals(broker.stock()));
-            return log.entries() / seconds;
+            checkAcknowledged(committed * ACKS / batchSize, !(provider instanceof ActorPendingAckStoreProvider));
+            return seconds;
         } finally {
             install(unused);
         }

@@ -1,172 +1,208 @@
 package io.ackrecovery.benchmark;
 
-import io.ackrecovery.it.support.BrokerCluster;
+import io.ackrecovery.it.support.BookKeeperTap;
 import io.ackrecovery.it.support.ManySubscriptions;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.ProductionCluster;
 import io.ackrecovery.it.support.ProductionCluster.Fault;
 import io.ackrecovery.it.support.ProductionCluster.Quorums;
 import io.ackrecovery.it.support.RunningBroker;
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.PulsarClient;
+import org.apache.pulsar.client.api.PulsarClientException;
 
-/**
- * How long consumers wait because of a faulty bookie, in a {@link ProductionCluster}. {@code return}: from the return
- * of one copy after an outage of both. {@code slow-copy}: from the load of the topic, while one copy hangs. Each side of
- * each round has its own JVM.
- */
-final class ServiceBenchmark {
-    private static final String RESULT = "result\t";
+/** How long consumers wait because of a faulty bookie, on each of two {@link Sides}. */
+final class ServiceBenchmark implements Sides.Workload {
+
     private static final int LIMIT_MINUTES = 10;
+    private static final List<Integer> COPIES = List.of(0, 1);
+
+    /** Between the outages of the two sides, so that the first has ended before the second is due. */
+    private static final Duration STAGGER = Duration.ofSeconds(15);
 
     private final ProductionCluster cluster;
-    private final RunningBroker broker;
     private final PulsarClient client;
     private final Options options;
+    private final List<Topic> topics = new ArrayList<>();
+    private List<Waiting> waiting = List.of();
+    private long outageBegan;
     private int namespaces;
 
-    private record Topic(String name, int subscriptions, ManySubscriptions logs) {}
+    private record Topic(RunningBroker owner, String name, int subscriptions, ManySubscriptions logs) {}
 
-    private ServiceBenchmark(ProductionCluster cluster, PulsarClient client, Options options) {
-        this.cluster = cluster;
-        this.broker = cluster.brokers().get(0);
-        this.client = client;
-        this.options = options;
-    }
+    /** @param served completes with the time when the last consumer has subscribed */
+    private record Waiting(
+            Topic topic,
+            int failedReads,
+            int failedProbes,
+            List<CompletableFuture<Consumer<byte[]>>> consumers,
+            CompletableFuture<Long> served) {
 
-    static void run(Options options) throws Exception {
-        Map<String, Samples> cases = new LinkedHashMap<>();
-        for (int round = 0; round < options.number("--rounds", 3); round++) {
-            for (String side : round % 2 == 0 ? List.of("ours", "stock") : List.of("stock", "ours")) {
-                runSide(side, options, cases);
+        double secondsSince(long began) throws Exception {
+            return (served.get(LIMIT_MINUTES, TimeUnit.MINUTES) - began) / 1e9;
+        }
+
+        void close() throws Exception {
+            for (CompletableFuture<Consumer<byte[]>> consumer : consumers) {
+                consumer.get(LIMIT_MINUTES, TimeUnit.MINUTES).close();
             }
         }
+    }
+
+    ServiceBenchmark(ProductionCluster cluster, Options options) throws PulsarClientException {
+        this.cluster = cluster;
+        this.options = options;
+        client = PulsarClient.builder()
+                .serviceUrl(cluster.serviceUrl())
+                .operationTimeout(LIMIT_MINUTES, TimeUnit.MINUTES)
+                .maxBackoffInterval(200, TimeUnit.MILLISECONDS)
+                .build();
+    }
+
+    /** From the return of one copy after an outage of both. Each number of logs has its own broker. */
+    static void compareReturns(Options options) throws Exception {
         Findings findings = new Findings(options);
-        cases.forEach((name, samples) -> findings.add(name, samples.medians()));
+        try (Sides sides = new Sides(options)) {
+            sides.prepare("write");
+            for (String fault : options.list("--faults", "stop,cut")) {
+                Samples samples = new Samples();
+                for (int round = 0; round < options.number("--rounds", 3); round++) {
+                    sides.prepare("unload");
+                    sides.ask(Sides.inOrder(round).get(0), "fail " + fault);
+                    Pause.of(STAGGER);
+                    sides.ask(Sides.inOrder(round).get(1), "fail " + fault);
+                    sides.measure("return", round, samples);
+                }
+                findings.add(fault, samples.medians());
+            }
+        }
         findings.write();
     }
 
-    private static void runSide(String side, Options options, Map<String, Samples> cases) throws Exception {
-        List<String> command = new ArrayList<>();
-        command.add(ProcessHandle.current().info().command().orElse("java"));
-        command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), Benchmarks.class.getName()));
-        command.addAll(List.of("service-child", "--side", side, "--case"));
-        command.addAll(options.words());
-        Process child = new ProcessBuilder(command)
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
-        try (BufferedReader out = child.inputReader()) {
-            out.lines().filter(line -> line.startsWith(RESULT)).forEach(line -> {
-                System.err.println("  " + side + " " + line);
-                String[] cells = line.split("\t", -1);
-                cases.computeIfAbsent(cells[1], first -> new Samples())
-                        .add(side + " " + cells[2], Double.parseDouble(cells[3]));
-            });
+    /** From the load of the topic, while one copy hangs. */
+    static void compareSlowCopies(Options options) throws Exception {
+        Findings findings = new Findings(options);
+        try (Sides sides = new Sides(options)) {
+            Samples samples = new Samples();
+            for (int round = 0; round < options.number("--rounds", 3); round++) {
+                sides.prepare("write-striped");
+                sides.measure("hang", round, samples);
+            }
+            findings.add(
+                    "one hanging bookie",
+                    samples.withRatio("ours/stock speed", "stock s", "ours s").medians());
         }
-        if (child.waitFor() != 0) {
-            throw new IOException("the process of the side '" + side + "' has failed");
-        }
+        findings.write();
     }
 
-    /** Runs in the new process. */
-    static void child(Options options) throws Exception {
-        String provider = options.text("--side", "").equals("ours") ? BrokerCluster.OURS : BrokerCluster.STOCK;
-        try (ProductionCluster cluster = new ProductionCluster(provider, conf -> {});
-                PulsarClient client = PulsarClient.builder()
-                        .serviceUrl(cluster.serviceUrl())
-                        .operationTimeout(LIMIT_MINUTES, TimeUnit.MINUTES)
-                        .maxBackoffInterval(200, TimeUnit.MILLISECONDS)
-                        .build()) {
-            ServiceBenchmark benchmark = new ServiceBenchmark(cluster, client, options);
-            if (options.text("--case", "").equals("slow-copy")) {
-                benchmark.slowCopy();
-                return;
+    @Override
+    public Map<String, Double> run(List<String> command) throws Exception {
+        switch (command.get(0)) {
+            case "write" -> topics.addAll(cluster.writeOn(COPIES, this::writeMirrored));
+            // A reader of a mirrored ledger meets the hanging bookie only by chance, and an old broker remembers it.
+            case "write-striped" ->
+                topics.add(write(cluster.addBroker(), Quorums.STRIPED, 1, options.number("--entries", 1_000)));
+            case "unload" -> unload();
+            case "fail" -> beginOutage(Fault.valueOf(command.get(1).toUpperCase(Locale.ROOT)));
+            case "return" -> {
+                return endOutage();
             }
-            for (String fault : options.list("--faults", "stop,cut")) {
-                for (String logs : options.list("--logs", "1,3,200")) {
-                    benchmark.outage(Fault.valueOf(fault.toUpperCase(Locale.ROOT)), Integer.parseInt(logs));
-                }
+            case "hang" -> {
+                return loadWithSlowCopy(topics.remove(0));
             }
+            default -> throw new IllegalArgumentException("unknown command " + command);
         }
+        return Map.of();
     }
 
-    private void outage(Fault fault, int logs) throws Exception {
-        List<Integer> copies = List.of(0, 1);
-        Topic topic = cluster.writeOn(copies, () -> write(Quorums.MIRRORED, logs, options.number("--entries", 20)));
-        cluster.inject(fault, copies);
-        int failedBefore = failedReads();
-        List<CompletableFuture<Consumer<byte[]>>> consumers = subscribe(topic);
-        Pause.of(Duration.ofSeconds(options.number("--outage", 130)));
-        if (consumers.stream().anyMatch(CompletableFuture::isDone)) {
+    private List<Topic> writeMirrored() throws Exception {
+        List<Topic> written = new ArrayList<>();
+        Iterator<RunningBroker> brokers = cluster.brokers().iterator();
+        for (String logs : options.list("--logs", "1,3,200")) {
+            RunningBroker owner = brokers.hasNext() ? brokers.next() : cluster.addBroker();
+            written.add(write(owner, Quorums.MIRRORED, Integer.parseInt(logs), options.number("--entries", 20)));
+        }
+        return written;
+    }
+
+    private void beginOutage(Fault fault) {
+        cluster.inject(fault, COPIES);
+        outageBegan = System.nanoTime();
+        waiting = topics.stream().map(this::subscribe).toList();
+    }
+
+    private Map<String, Double> endOutage() throws Exception {
+        Duration left = Duration.ofSeconds(options.number("--outage", 130)).minusNanos(System.nanoTime() - outageBegan);
+        Pause.of(left.isNegative() ? Duration.ZERO : left);
+        if (waiting.stream().flatMap(topic -> topic.consumers().stream()).anyMatch(CompletableFuture::isDone)) {
             throw new IllegalStateException("a consumer has not waited for the end of the outage");
         }
-        cluster.heal(copies.get(0));
-        String name = fault.name().toLowerCase(Locale.ROOT) + ", " + logs + " logs";
-        print(name, "s", secondsToLast(consumers, System.nanoTime()));
-        print(name, "failed reads", failedReads() - failedBefore);
-        cluster.heal();
-        topic.logs().unload();
+        Map<String, Double> figures = new TreeMap<>();
+        for (Waiting before : waiting) {
+            BookKeeperTap tap = before.topic().owner().tap();
+            String logs = before.topic().subscriptions() + " logs ";
+            figures.put(logs + "failed reads", (double) tap.failedReads() - before.failedReads());
+            figures.put(logs + "failed probes", (double) tap.failedProbes() - before.failedProbes());
+        }
+        cluster.heal(COPIES.get(0));
+        long returned = System.nanoTime();
+        for (Waiting consumers : waiting) {
+            figures.put(consumers.topic().subscriptions() + " logs s", consumers.secondsSince(returned));
+        }
+        return figures;
     }
 
-    /** Striped, because a reader of a mirrored ledger meets the hanging bookie only by chance. */
-    private void slowCopy() throws Exception {
-        int entries = options.number("--entries", 1_000);
-        Topic topic = write(Quorums.STRIPED, 1, entries);
+    private void unload() throws Exception {
+        cluster.heal();
+        for (Waiting consumers : waiting) {
+            consumers.close();
+            consumers.topic().logs().unload();
+        }
+    }
+
+    private Map<String, Double> loadWithSlowCopy(Topic topic) throws Exception {
         cluster.inject(
                 Fault.HANG,
                 cluster.bookiesOf(topic.logs().ledgersOfLogs().get(0)).subList(0, 1));
         long began = System.nanoTime();
-        print("one hanging bookie, " + entries + " entries", "s", secondsToLast(subscribe(topic), began));
+        Waiting consumer = subscribe(topic);
+        double seconds = consumer.secondsSince(began);
+        cluster.heal();
+        consumer.close();
+        return Map.of("s", seconds);
     }
 
     /** Also loads the logs once, to warm up. */
-    private Topic write(Quorums quorums, int subscriptions, int entries) throws Exception {
-        String name = cluster.createNamespace(broker, "service-" + namespaces++, quorums) + "topic";
-        Topic topic = new Topic(name, subscriptions, new ManySubscriptions(broker, name, subscriptions, entries));
+    private Topic write(RunningBroker owner, Quorums quorums, int subscriptions, int entries) throws Exception {
+        String name = cluster.createNamespace(owner, "service-" + namespaces++, quorums) + "topic";
+        Topic topic = new Topic(owner, name, subscriptions, new ManySubscriptions(owner, name, subscriptions, entries));
         topic.logs().unload();
-        secondsToLast(subscribe(topic), System.nanoTime());
+        subscribe(topic).close();
         topic.logs().unload();
         return topic;
     }
 
-    private List<CompletableFuture<Consumer<byte[]>>> subscribe(Topic topic) {
-        return IntStream.range(0, topic.subscriptions())
+    private Waiting subscribe(Topic topic) {
+        int failedReads = topic.owner().tap().failedReads();
+        int failedProbes = topic.owner().tap().failedProbes();
+        List<CompletableFuture<Consumer<byte[]>>> consumers = IntStream.range(0, topic.subscriptions())
                 .mapToObj(i -> client.newConsumer()
                         .topic(topic.name())
                         .subscriptionName("sub-" + i)
                         .subscribeAsync())
                 .toList();
-    }
-
-    /** Closes the consumers afterwards. */
-    private static double secondsToLast(List<CompletableFuture<Consumer<byte[]>>> consumers, long began)
-            throws Exception {
-        CompletableFuture.allOf(consumers.toArray(CompletableFuture<?>[]::new)).get(LIMIT_MINUTES, TimeUnit.MINUTES);
-        double seconds = (System.nanoTime() - began) / 1e9;
-        for (CompletableFuture<Consumer<byte[]>> consumer : consumers) {
-            consumer.get().close();
-        }
-        return seconds;
-    }
-
-    private int failedReads() {
-        return broker.tap().failedReads() + broker.tap().failedProbes();
-    }
-
-    private static void print(String name, String figure, double value) {
-        System.out.println(RESULT + name + "\t" + figure + "\t" + value);
+        CompletableFuture<Long> served = CompletableFuture.allOf(consumers.toArray(CompletableFuture<?>[]::new))
+                .thenApply(all -> System.nanoTime());
+        return new Waiting(topic, failedReads, failedProbes, consumers, served);
     }
 }

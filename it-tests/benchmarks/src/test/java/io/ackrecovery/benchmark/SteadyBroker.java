@@ -1,8 +1,9 @@
 package io.ackrecovery.benchmark;
 
 import com.google.common.collect.Lists;
-import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.DirectSubscription;
+import io.ackrecovery.it.support.ProductionCluster;
+import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.SubscriptionRequests;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -14,9 +15,9 @@ import java.util.stream.IntStream;
 import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.bookkeeper.mledger.ManagedLedger;
 import org.apache.bookkeeper.mledger.Position;
+import org.apache.bookkeeper.proto.BookieServer;
 import org.apache.commons.lang3.tuple.MutablePair;
 import org.apache.pulsar.broker.PulsarService;
-import org.apache.pulsar.broker.ServiceConfiguration;
 import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
 import org.apache.pulsar.client.api.PulsarClient;
@@ -24,30 +25,30 @@ import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.api.proto.CommandSubscribe.InitialPosition;
 import org.apache.pulsar.common.api.proto.TxnAction;
 
-/** One side of {@link SteadyBenchmark}: a broker with its own bookie, ZooKeeper and client. Blocking. */
-final class SteadyBroker implements AutoCloseable {
+/** One side of {@link SteadyBenchmark}: the broker that owns the topics, and a client. Blocking. */
+final class SteadyBroker {
 
     static final int ACKS_PER_TRANSACTION = 10;
 
     private static final int HISTORY_AT_ONCE = 500;
 
     /** Not that of the client's transactions, whose ids and low-water mark must not meet those of the history. */
-    private static final long HISTORY_COORDINATOR = 1;
+    private static final long HISTORY_COORDINATOR = 100;
 
-    private final BrokerCluster cluster = new BrokerCluster();
+    private final ProductionCluster cluster;
+    private final String namespace;
     private final PulsarService broker;
     private final PulsarClient client;
     private int topics;
     private long transactions;
 
-    SteadyBroker(String provider) throws Exception {
-        ServiceConfiguration defaults = new ServiceConfiguration();
-        broker = cluster.start(provider, conf -> {
-            conf.setManagedLedgerMaxEntriesPerLedger(defaults.getManagedLedgerMaxEntriesPerLedger());
-            conf.setNumTransactionReplayThreadPoolSize(defaults.getNumTransactionReplayThreadPoolSize());
-        });
+    SteadyBroker(ProductionCluster cluster) throws Exception {
+        this.cluster = cluster;
+        RunningBroker owner = cluster.brokers().get(0);
+        broker = owner.broker();
+        namespace = cluster.createNamespace(owner, "steady", ProductionCluster.Quorums.MIRRORED);
         client = PulsarClient.builder()
-                .serviceUrl(broker.getBrokerServiceUrl())
+                .serviceUrl(cluster.serviceUrl())
                 .enableTransaction(true)
                 .build();
     }
@@ -57,7 +58,7 @@ final class SteadyBroker implements AutoCloseable {
     }
 
     PersistentTopic newTopic() throws Exception {
-        String name = "persistent://public/default/steady" + topics++;
+        String name = namespace + "steady" + topics++;
         broker.getAdminClient().topics().createNonPartitionedTopic(name);
         return (PersistentTopic)
                 broker.getBrokerService().getOrCreateTopic(name).get(1, TimeUnit.MINUTES);
@@ -103,28 +104,26 @@ final class SteadyBroker implements AutoCloseable {
                 .thenCompose(acknowledged -> SubscriptionRequests.end(subscription, transaction, TxnAction.COMMIT));
     }
 
-    /** The bookie keeps recent entries on the heap. */
-    void flushBookie() throws IOException {
-        cluster.bookies().get(0).getBookie().getLedgerStorage().flush();
+    /** A bookie keeps recent entries on the heap. */
+    void flushBookies() throws IOException {
+        for (BookieServer bookie : cluster.storage().bookies()) {
+            bookie.getBookie().getLedgerStorage().flush();
+        }
     }
 
     /** To the open topics, logs and cursors. */
     long bytesWritten() {
         long bytes = 0;
-        for (ManagedLedger ledger :
-                broker.getDefaultManagedLedgerFactory().getManagedLedgers().values()) {
+        List<ManagedLedger> ledgers = cluster.brokers().stream()
+                .flatMap(running ->
+                        running.broker().getDefaultManagedLedgerFactory().getManagedLedgers().values().stream())
+                .toList();
+        for (ManagedLedger ledger : ledgers) {
             bytes += ledger.getStats().getAddEntryBytesTotal();
             for (ManagedCursor cursor : ledger.getCursors()) {
                 bytes += cursor.getStats().getWriteCursorLedgerSize();
             }
         }
         return bytes;
-    }
-
-    @Override
-    public void close() throws IOException {
-        client.close();
-        broker.close();
-        cluster.close();
     }
 }

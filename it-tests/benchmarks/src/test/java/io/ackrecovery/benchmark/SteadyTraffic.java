@@ -106,7 +106,7 @@ final class SteadyTraffic implements AutoCloseable {
         long written = broker.bytesWritten();
         Map<String, Double> figures = new LinkedHashMap<>();
         figures.put("transactions/s", transactions * 1e9 / nanos);
-        figures.put("p99 ms", latencies.get((int) (transactions * 0.99)) / 1e6);
+        figures.put("p99 ms", latencies.isEmpty() ? 0 : latencies.get((int) (transactions * 0.99)) / 1e6);
         figures.put("CPU us", cpuNanos / 1e3 / transactions);
         figures.put("bytes", (written - bytes) / transactions);
 

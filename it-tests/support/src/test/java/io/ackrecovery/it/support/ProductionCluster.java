@@ -68,9 +68,22 @@ public final class ProductionCluster implements AutoCloseable {
     private final TcpRelay metadata;
     private final TcpRelay service;
     private final TcpRelay web;
+    private final String provider;
+    private final Consumer<ServiceConfiguration> change;
 
     /** Starts everything. The parameters are those of {@link BrokerCluster#start}. */
     public ProductionCluster(String provider, Consumer<ServiceConfiguration> change) throws Exception {
+        this(provider, change, BROKERS);
+    }
+
+    /** For brokers in other processes, which need {@link #configure}. */
+    public static ProductionCluster withoutBrokers() throws Exception {
+        return new ProductionCluster(BrokerCluster.STOCK, conf -> {}, 0);
+    }
+
+    private ProductionCluster(String provider, Consumer<ServiceConfiguration> change, int count) throws Exception {
+        this.provider = provider;
+        this.change = change;
         try {
             cluster = keep(new BrokerCluster(BOOKIES));
             cluster.setCoordinators(COORDINATORS);
@@ -80,9 +93,8 @@ public final class ProductionCluster implements AutoCloseable {
                 links.add(link);
             }
             metadata = keep(new TcpRelay(List.of(cluster.zooKeeperPort()), METADATA_LATENCY));
-            Consumer<ServiceConfiguration> production = this::configure;
-            for (int i = 0; i < BROKERS; i++) {
-                brokers.add(keep(cluster.run(provider, production.andThen(change))));
+            for (int i = 0; i < count; i++) {
+                addBroker();
             }
             service = relay(PulsarService::getBrokerListenPort);
             web = relay(PulsarService::getListenPortHTTP);
@@ -105,8 +117,25 @@ public final class ProductionCluster implements AutoCloseable {
                 Duration.ZERO));
     }
 
-    private void configure(ServiceConfiguration conf) {
-        conf.setMetadataStoreUrl("zk:" + metadata.address());
+    /** Clients reach a later broker only through lookups. */
+    public RunningBroker addBroker() throws Exception {
+        Consumer<ServiceConfiguration> production = conf -> configure(conf, metadataUrl());
+        RunningBroker broker = keep(cluster.run(provider, production.andThen(change)));
+        brokers.add(broker);
+        return broker;
+    }
+
+    /** The bookies, and the metadata store without its latency. */
+    public BrokerCluster storage() {
+        return cluster;
+    }
+
+    public String metadataUrl() {
+        return "zk:" + metadata.address();
+    }
+
+    public static void configure(ServiceConfiguration conf, String metadataUrl) {
+        conf.setMetadataStoreUrl(metadataUrl);
         conf.setConfigurationMetadataStoreUrl(conf.getMetadataStoreUrl());
         conf.setManagedLedgerDefaultEnsembleSize(Quorums.MIRRORED.ensemble);
         conf.setManagedLedgerDefaultWriteQuorum(COPIES);

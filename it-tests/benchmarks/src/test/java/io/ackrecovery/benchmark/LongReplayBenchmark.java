@@ -1,0 +1,111 @@
+package io.ackrecovery.benchmark;
+
+import io.ackrecovery.it.support.ProductionCluster;
+import io.ackrecovery.it.support.ProductionCluster.Quorums;
+import io.ackrecovery.it.support.RunningBroker;
+import io.ackrecovery.it.support.SubscriptionLogs;
+import io.ackrecovery.it.support.TopicWriter;
+import io.ackrecovery.pulsar.ActorPendingAckStoreProvider;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.apache.pulsar.broker.service.persistent.PersistentTopic;
+import org.apache.pulsar.broker.transaction.pendingack.TransactionPendingAckStoreProvider;
+import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.common.policies.data.RetentionPolicies;
+
+/** The time to replay one long log, on each of two {@link Sides}. */
+final class LongReplayBenchmark implements Sides.Workload {
+
+    private static final List<String> CASES = List.of("small", "small-striped", "large", "parts");
+    private static final int LARGE_ENTRIES = 1_500;
+    private static final int LARGE_BYTES = 128_000;
+    private static final int LARGE_AT_ONCE = 50;
+
+    private final ProductionCluster cluster;
+    private final RunningBroker broker;
+    private final Options options;
+    private Callable<Map<String, Double>> replay;
+
+    LongReplayBenchmark(ProductionCluster cluster, Options options) {
+        this.cluster = cluster;
+        this.broker = cluster.brokers().get(0);
+        this.options = options;
+    }
+
+    static void compare(Options options) throws Exception {
+        List<String> cases = options.list("--case", String.join(",", CASES));
+        if (!CASES.containsAll(cases)) {
+            throw new IllegalArgumentException("--case must be some of " + CASES + ", not " + cases);
+        }
+        Findings findings = new Findings(options);
+        Rounds rounds = new Rounds(options.number("--warm-ups", 1), options.number("--rounds", 3));
+        try (Sides sides = new Sides(options)) {
+            for (String name : cases) {
+                sides.prepare("write " + name);
+                Samples samples = sides.measure("replay", rounds).withRatio("ours/stock speed", "stock s", "ours s");
+                if (name.startsWith("small")) {
+                    samples.withRatio("ours/bare speed", "ours bare s", "ours s");
+                }
+                findings.add(name, samples.medians());
+            }
+        }
+        findings.write();
+    }
+
+    @Override
+    public Map<String, Double> run(List<String> command) throws Exception {
+        if (command.get(0).equals("replay")) {
+            return replay.call();
+        }
+        String name = command.get(1);
+        Quorums quorums = name.endsWith("striped") ? Quorums.STRIPED : Quorums.MIRRORED;
+        String namespace = cluster.createNamespace(broker, name, quorums);
+        broker.broker().getAdminClient().namespaces().setRetention("public/" + name, new RetentionPolicies(-1, -1));
+        PersistentTopic topic = load(namespace + "topic");
+        replay = name.equals("large") ? largeMessages(topic) : pendingAcks(topic, name.equals("parts"));
+        return Map.of();
+    }
+
+    /** @param hasParts whether messages and writes are batched, and the subscription's cursor is lost */
+    private Callable<Map<String, Double>> pendingAcks(PersistentTopic topic, boolean hasParts) throws Exception {
+        RealLog log = RealLog.write(new BenchmarkBroker(topic), options.number("--records", 100_000), hasParts);
+        TransactionPendingAckStoreProvider provider = broker.broker().getTransactionPendingAckStoreProvider();
+        boolean withBareReads = !hasParts && provider instanceof ActorPendingAckStoreProvider;
+        return () -> withBareReads
+                ? Map.of("s", log.seconds(provider, false), "bare s", log.bareSeconds())
+                : Map.of("s", log.seconds(provider, hasParts));
+    }
+
+    /** The messages follow a transaction that stays open, so the snapshot does not advance. */
+    private Callable<Map<String, Double>> largeMessages(PersistentTopic topic) throws Exception {
+        new TopicWriter(topic).send(new TxnID(100, 1)).get(1, TimeUnit.MINUTES);
+        ByteBuf message = TopicWriter.message(null, LARGE_BYTES);
+        byte[] bytes = ByteBufUtil.getBytes(message);
+        message.release();
+        for (int written = 0; written < LARGE_ENTRIES; written += LARGE_AT_ONCE) {
+            SubscriptionLogs.addAll(
+                    topic.getManagedLedger(), Stream.generate(() -> bytes).limit(LARGE_AT_ONCE));
+        }
+        return () -> {
+            broker.unload(topic.getName());
+            long began = System.nanoTime();
+            long open = load(topic.getName()).getTransactionBuffer().getOngoingTxnCount();
+            if (open != 1) {
+                throw new IllegalStateException(open + " open transactions");
+            }
+            return Map.of("s", (System.nanoTime() - began) / 1e9);
+        };
+    }
+
+    private PersistentTopic load(String name) throws Exception {
+        PersistentTopic topic = (PersistentTopic)
+                broker.broker().getBrokerService().getOrCreateTopic(name).get(1, TimeUnit.MINUTES);
+        topic.checkIfTransactionBufferRecoverCompletely().get(10, TimeUnit.MINUTES);
+        return topic;
+    }
+}

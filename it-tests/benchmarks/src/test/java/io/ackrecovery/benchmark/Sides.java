@@ -1,0 +1,134 @@
+package io.ackrecovery.benchmark;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ackrecovery.it.support.BrokerCluster;
+import io.ackrecovery.it.support.ProductionCluster;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintWriter;
+import java.lang.management.ManagementFactory;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * One process with the plug-in and one without, each with its own {@link ProductionCluster}. They take turns, so that
+ * drift of the machine affects both alike. With {@code --control true} both are stock, and the ratios show the noise.
+ * Blocking.
+ */
+final class Sides implements AutoCloseable {
+
+    private static final String RESULT = "result\t";
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    /** Runs in the process of a side. */
+    interface Workload {
+
+        /** Returns figures by name. */
+        Map<String, Double> run(List<String> command) throws Exception;
+    }
+
+    private final Map<String, Process> processes = new LinkedHashMap<>();
+
+    Sides(Options options) throws IOException {
+        boolean isControl = Boolean.parseBoolean(options.text("--control", "false"));
+        for (String side : inOrder(0)) {
+            String provider = side.equals("ours") && !isControl ? BrokerCluster.OURS : BrokerCluster.STOCK;
+            List<String> command = new ArrayList<>();
+            command.add(ProcessHandle.current().info().command().orElse("java"));
+            command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
+            command.addAll(List.of("-cp", System.getProperty("java.class.path"), Benchmarks.class.getName()));
+            command.addAll(List.of("side", "--provider", provider, "--benchmark"));
+            command.addAll(options.words());
+            processes.put(
+                    side,
+                    new ProcessBuilder(command)
+                            .redirectError(ProcessBuilder.Redirect.INHERIT)
+                            .start());
+        }
+    }
+
+    static List<String> inOrder(int round) {
+        return round % 2 == 0 ? List.of("ours", "stock") : List.of("stock", "ours");
+    }
+
+    /** Runs the command on both sides at once, which suits only work that is not measured. */
+    void prepare(String command) throws IOException {
+        inOrder(0).forEach(side -> send(side, command));
+        for (String side : inOrder(0)) {
+            receive(side);
+        }
+    }
+
+    Map<String, Double> ask(String side, String command) throws IOException {
+        send(side, command);
+        return receive(side);
+    }
+
+    /** Runs the command on one side after the other. The name of each figure gets its side as a prefix. */
+    void measure(String command, int round, Samples samples) throws IOException {
+        for (String side : inOrder(round)) {
+            Map<String, Double> figures = ask(side, command);
+            System.err.println("  " + side + " " + command + ": " + figures);
+            figures.forEach((figure, value) -> samples.add(side + " " + figure, value));
+        }
+    }
+
+    Samples measure(String command, Rounds rounds) throws IOException {
+        for (int round = 0; round < rounds.warmUps(); round++) {
+            prepare(command);
+        }
+        Samples samples = new Samples();
+        for (int round = 0; round < rounds.counted(); round++) {
+            measure(command, round, samples);
+        }
+        return samples;
+    }
+
+    private void send(String side, String command) {
+        new PrintWriter(processes.get(side).outputWriter(), true).println(command);
+    }
+
+    private Map<String, Double> receive(String side) throws IOException {
+        BufferedReader out = processes.get(side).inputReader();
+        for (String line = out.readLine(); line != null; line = out.readLine()) {
+            if (line.startsWith(RESULT)) {
+                return JSON.readValue(line.substring(RESULT.length()), new TypeReference<>() {});
+            }
+        }
+        throw new IOException("the process of the side '" + side + "' has failed");
+    }
+
+    /** The main loop of a side. Ends with its input. */
+    static void serve(Options options) throws Exception {
+        try (ProductionCluster cluster = new ProductionCluster(options.text("--provider", ""), options::configure)) {
+            Workload workload = switch (options.text("--benchmark", "")) {
+                case "steady" -> new SteadyBenchmark(cluster, options);
+                case "long-replay" -> new LongReplayBenchmark(cluster, options);
+                default -> new ServiceBenchmark(cluster, options);
+            };
+            BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+            for (String command = in.readLine(); command != null; command = in.readLine()) {
+                System.out.println(RESULT + JSON.writeValueAsString(workload.run(List.of(command.split(" ")))));
+            }
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        for (Process process : processes.values()) {
+            process.getOutputStream().close();
+        }
+        for (Process process : processes.values()) {
+            process.onExit()
+                    .completeOnTimeout(process, 1, TimeUnit.MINUTES)
+                    .join()
+                    .destroyForcibly();
+        }
+    }
+}
