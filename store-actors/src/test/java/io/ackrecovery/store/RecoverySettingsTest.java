@@ -13,7 +13,9 @@ class RecoverySettingsTest {
 
     @Test
     void defaultsEqualThoseOfReadSettings() {
-        assertThat(read("").log()).isEqualTo(ReadSettings.DEFAULT);
+        assertThat(read("").log())
+                .isEqualTo(new ReadSettings(
+                        true, ReadSettings.DEFAULT.batchTimeout(), ReadSettings.DEFAULT.batchRecheck(), 32 << 20));
     }
 
     @Test

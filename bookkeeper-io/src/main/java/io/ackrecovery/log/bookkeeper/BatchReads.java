@@ -36,6 +36,7 @@ public final class BatchReads implements AutoCloseable {
     static final long NO_LEDGER = Long.MAX_VALUE;
 
     private final ReadSettings settings;
+    private final ReadBudget budget;
     private final Map<BookieId, CompletableFuture<Boolean>> bookies = new ConcurrentHashMap<>();
     private final LazyClient client;
     private final LazyClient speculativeClient;
@@ -63,6 +64,7 @@ public final class BatchReads implements AutoCloseable {
             Function<Map<String, Object>, CompletionStage<BookKeeper>> connect) {
         this.failover = failover;
         this.settings = settings;
+        budget = new ReadBudget(settings.pipelineBytes());
         // Of two responses to a speculative batch read, BookKeeper 4.17 never releases the later one.
         client = new LazyClient(() -> connect.apply(Map.of("firstSpeculativeReadTimeout", 0)));
         speculativeClient =
@@ -72,6 +74,10 @@ public final class BatchReads implements AutoCloseable {
     /** For a process that only reads: one client for everything. Does not need to be closed. */
     public static BatchReads through(BookKeeper client, ReadSettings settings) {
         return new BatchReads(settings, () -> CompletableFuture.completedFuture(client));
+    }
+
+    ReadBudget budget() {
+        return budget;
     }
 
     ReadSettings settings() {
@@ -87,15 +93,12 @@ public final class BatchReads implements AutoCloseable {
         if (!settings.batches()) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
+        CompletableFuture<LedgerMetadata> own = Stages.call(() -> owner.getLedgerMetadata(ledger));
         return client.get()
-                .thenCompose(batchClient -> batchClient
-                        .getLedgerMetadata(ledger)
-                        .thenCompose(metadata -> owner == batchClient
+                .thenCompose(batchClient -> (owner == batchClient ? own : batchClient.getLedgerMetadata(ledger))
+                        .thenCompose(metadata -> own.thenCompose(ofOwner -> isSameLedger(ofOwner, metadata)
                                 ? allSupportBatches(batchClient, metadata)
-                                : owner.getLedgerMetadata(ledger)
-                                        .thenCompose(own -> isSameLedger(own, metadata)
-                                                ? allSupportBatches(batchClient, metadata)
-                                                : CompletableFuture.completedFuture(false)))
+                                : CompletableFuture.completedFuture(false)))
                         .thenApply(all -> all ? Optional.of(batchClient) : Optional.<BookKeeper>empty()))
                 .completeOnTimeout(Optional.empty(), settings.batchTimeout().toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionally(failure -> {

@@ -194,14 +194,16 @@ abstract class BookKeeperLog implements PendingAckLog {
     private CompletableFuture<LogBatch> readEntries(
             LedgerReader reader, boolean offloaded, LogPosition start, LogGap rest, Limits limits) {
         failoverTime = offloaded ? Duration.ZERO : opener.batches().failoverTime(reader.metadata());
-        int count = reader.entriesPerRead(rest.entries(), limits.entries(), limits.bytes());
+        long end = start.entryId() + rest.entries();
+        ReadPipeline.Read read = reader.pipeline().read(start.entryId(), end, limits.entries(), limits.bytes());
+        int count = read.count();
         LogPosition last = new LogPosition(start.ledgerId(), start.entryId() + count - 1);
         LogGap requested = new LogGap(start, chain.nextValid(last.next()), count);
-        if (count == rest.entries()) {
+        if (count == rest.entries() || reader.pipeline().reaches(end)) {
             openInAdvance(chain.ledger(rest.resumeAt().ledgerId()), limits);
         }
         return Stages.classified(
-                        reader.read(start.entryId(), count, limits.bytes()),
+                        read.entries(),
                         FailureContext.reading(name(), rest, requested).offloaded(offloaded))
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                         failure instanceof LogUnavailable unavailable && !offloaded

@@ -78,6 +78,10 @@ final class HedgedReads {
         });
     }
 
+    boolean isSpeculativeFirst() {
+        return speculativeFirst;
+    }
+
     private record Result<T>(T value, boolean speculative) {}
 
     private CompletableFuture<ReadHandle> speculative() {

@@ -72,7 +72,11 @@ record LedgerOpener(
     private CompletableFuture<LedgerReader> open(Ledger ledger, BookKeeper reader, ReadSettings reads) {
         return Stages.call(() -> handle(reader, config, ledger.id()))
                 .thenApply(handle -> reader(
-                        ledger, handle, reads, batches.hedge(handle, other -> handle(other, config, ledger.id()))));
+                        ledger,
+                        handle,
+                        reads,
+                        batches.hedge(handle, other -> handle(other, config, ledger.id())),
+                        batches.budget()));
     }
 
     private ReadSettings withoutBatches() {
@@ -126,12 +130,14 @@ record LedgerOpener(
         Map<String, String> metadata = new HashMap<>(copy.driverMetadata());
         metadata.put("ManagedLedgerName", log);
         return Stages.call(() -> config.getLedgerOffloader().readOffloaded(ledger.id(), copy.id(), metadata))
-                .thenApply(handle -> reader(ledger, handle, withoutBatches(), Optional.empty()));
+                // Such a handle reads a stream, and has its own buffer for reading ahead.
+                .thenApply(handle -> reader(ledger, handle, withoutBatches(), Optional.empty(), new ReadBudget(0)));
     }
 
-    private LedgerReader reader(Ledger ledger, ReadHandle handle, ReadSettings reads, Optional<HedgedReads> hedge) {
+    private LedgerReader reader(
+            Ledger ledger, ReadHandle handle, ReadSettings reads, Optional<HedgedReads> hedge, ReadBudget budget) {
         long average = ledger.entries() > 0 ? (ledger.bytes() + ledger.entries() - 1) / ledger.entries() : 0;
-        return new LedgerReader(handle, average, reads, neededBytes, hedge);
+        return new LedgerReader(handle, average, reads, neededBytes, hedge, budget);
     }
 
     /** Omits the configuration, which contains the ledger password. */

@@ -28,7 +28,14 @@ final class LedgerReader {
     /** Only a batch read has a limit in bytes. Others request no more entries than Pulsar's own replays do. */
     private static final int MAX_SINGLE_READS = 100;
 
+    /** Only in a ledger up to this length may more single reads be in flight: their entries cannot be huge. */
+    private static final long SHORT_LEDGER_BYTES = 128 << 20;
+
+    /** So that the budget also bounds the requests: a bookie refuses reads when a few thousand wait for one thread. */
+    private static final long MIN_REQUEST_COST = 32 << 10;
+
     private final ReadHandle handle;
+    private final ReadPipeline pipeline;
     private final Optional<HedgedReads> hedge;
     private final Duration batchTimeout;
     private final ToIntFunction<ByteBuf> neededBytes;
@@ -50,7 +57,7 @@ final class LedgerReader {
      * @param neededBytes how many bytes of an entry to copy
      */
     LedgerReader(ReadHandle handle, long averageBytes, ReadSettings settings, ToIntFunction<ByteBuf> neededBytes) {
-        this(handle, averageBytes, settings, neededBytes, Optional.empty());
+        this(handle, averageBytes, settings, neededBytes, Optional.empty(), new ReadBudget(0));
     }
 
     /** @param hedge repeats slow reads, entry by entry */
@@ -59,7 +66,8 @@ final class LedgerReader {
             long averageBytes,
             ReadSettings settings,
             ToIntFunction<ByteBuf> neededBytes,
-            Optional<HedgedReads> hedge) {
+            Optional<HedgedReads> hedge,
+            ReadBudget budget) {
         this.hedge = hedge;
         this.neededBytes = neededBytes;
         batchTimeout = settings.batchTimeout();
@@ -68,6 +76,29 @@ final class LedgerReader {
         ledgerAverageBytes =
                 averageBytes > 0 ? averageBytes : handle.getLength() / Math.max(1, handle.getLastAddConfirmed() + 1);
         batches = settings.batches() && !isStriped(handle.getLedgerMetadata());
+        pipeline = new ReadPipeline(this, budget, ReadPipeline.EXPIRY);
+    }
+
+    ReadPipeline pipeline() {
+        return pipeline;
+    }
+
+    /** The first entry that must not be requested in advance while the caller waits for this one. */
+    long limitOfAdvance(long first) {
+        long unconfirmed = handle.getLastAddConfirmed() + 1;
+        return readsBatches() || handle.getLength() <= SHORT_LEDGER_BYTES
+                ? unconfirmed
+                : Math.min(unconfirmed, first + MAX_SINGLE_READS);
+    }
+
+    private boolean readsBatches() {
+        return batches && !hedge.map(HedgedReads::isSpeculativeFirst).orElse(false);
+    }
+
+    /** What a read takes from the {@link ReadBudget}, in bytes. */
+    long cost(int count, int maxBytes) {
+        long expected = count * Math.max(averageBytes, ledgerAverageBytes);
+        return Math.max(expected, readsBatches() ? Math.max(maxBytes, MIN_REQUEST_COST) : count * MIN_REQUEST_COST);
     }
 
     /**
@@ -100,7 +131,7 @@ final class LedgerReader {
         long average = averageBytes;
         long bySize = average == 0 ? 1 : Math.max(1, maxBytes / Math.max(average, ledgerAverageBytes));
         int count = (int) Math.min(Math.min(available, maxEntries), bySize);
-        return batches ? count : withoutBatch(count, maxBytes);
+        return readsBatches() ? count : withoutBatch(count, maxBytes);
     }
 
     /** An average does not bound the next entries. The length of the ledger does. */
@@ -172,6 +203,7 @@ final class LedgerReader {
 
     /** Safe while a read is outstanding: its buffers are still released. */
     CompletableFuture<Void> close() {
+        pipeline.stop();
         hedge.ifPresent(HedgedReads::close);
         return Stages.call(handle::closeAsync);
     }

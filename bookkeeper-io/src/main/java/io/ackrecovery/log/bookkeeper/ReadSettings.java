@@ -12,8 +12,9 @@ import java.time.Duration;
  *     the read timeout of the caller. Up to BookKeeper 4.17.3, a batch with a digest mismatch is never answered; only
  *     single reads report the mismatch. Too small: slow bookies receive requests twice
  * @param batchRecheck how long to remember whether a bookie supports batch reads, at least 1 s
+ * @param pipelineBytes how much all logs together may request in advance; 0 for one read at a time
  */
-public record ReadSettings(boolean batches, Duration batchTimeout, Duration batchRecheck) {
+public record ReadSettings(boolean batches, Duration batchTimeout, Duration batchRecheck, int pipelineBytes) {
 
     /** For a client with wire protocol v2, like a broker's: batch reads with a timeout of 5 s. */
     public static final ReadSettings DEFAULT = new ReadSettings(true, Duration.ofSeconds(5));
@@ -29,12 +30,17 @@ public record ReadSettings(boolean batches, Duration batchTimeout, Duration batc
         }
     }
 
+    /** With one read at a time. */
+    public ReadSettings(boolean batches, Duration batchTimeout, Duration batchRecheck) {
+        this(batches, batchTimeout, batchRecheck, 0);
+    }
+
     public ReadSettings(boolean batches, Duration batchTimeout) {
         this(batches, batchTimeout, Duration.ofMinutes(1));
     }
 
     /** The same settings without batch reads. */
     public ReadSettings withoutBatches() {
-        return new ReadSettings(false, batchTimeout, batchRecheck);
+        return new ReadSettings(false, batchTimeout, batchRecheck, pipelineBytes);
     }
 }

@@ -71,7 +71,12 @@ class LedgerReaderTest {
         HedgedReads hedge = new HedgedReads(
                 handle, () -> CompletableFuture.completedFuture(speculative), Duration.ofMillis(1), false, () -> {});
         LedgerReader hedged = new LedgerReader(
-                handle, 4, new ReadSettings(true, Duration.ofMinutes(1)), ByteBuf::readableBytes, Optional.of(hedge));
+                handle,
+                4,
+                new ReadSettings(true, Duration.ofMinutes(1)),
+                ByteBuf::readableBytes,
+                Optional.of(hedge),
+                new ReadBudget(0));
 
         assertThat(Answers.of(hedged.read(3, 5, 1_000))).hasSize(5);
         handle.batch.complete(handle.entries(List.of(3L)));

@@ -18,7 +18,7 @@ import org.apache.bookkeeper.mledger.impl.ManagedLedgerFactoryImpl;
 
 /** Writes and opens logs on three embedded bookies, for tests. Methods block. */
 final class RealLogs implements AutoCloseable {
-    static final ReadSettings READS = new ReadSettings(true, Duration.ofMillis(500));
+    static final ReadSettings READS = new ReadSettings(true, Duration.ofMillis(500), Duration.ofMinutes(1), 32 << 20);
 
     final EmbeddedBookKeeper bookKeeper;
     final BookKeeper client;

@@ -1,0 +1,188 @@
+package io.ackrecovery.log.bookkeeper;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.ackrecovery.log.LogEntry;
+import io.ackrecovery.log.bookkeeper.ReadPipeline.Read;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import org.apache.bookkeeper.client.api.LedgerEntries;
+import org.junit.jupiter.api.Test;
+
+class ReadPipelineTest {
+
+    private static final int ENTRIES = 2_000;
+    private static final int PER_READ = 10;
+    private static final int BYTES = 1_000;
+    private static final long BUDGET = 8 << 20;
+
+    private final SlowHandle handle = new SlowHandle();
+    private final ReadBudget budget = new ReadBudget(BUDGET);
+
+    private record Request(long first, int count, CompletableFuture<LedgerEntries> response) {}
+
+    /** Responds when the test says so. */
+    private static final class SlowHandle extends FakeHandle {
+
+        final List<Request> open = new ArrayList<>();
+        long length = ENTRIES;
+
+        SlowHandle() {
+            super(1, Collections.nCopies(ENTRIES, new byte[1]));
+        }
+
+        @Override
+        public CompletableFuture<LedgerEntries> readAsync(long first, long last) {
+            return batchReadAsync(first, (int) (last - first + 1), 0);
+        }
+
+        @Override
+        public CompletableFuture<LedgerEntries> batchReadAsync(long first, int count, long bytes) {
+            Request request = new Request(first, count, new CompletableFuture<>());
+            open.add(request);
+            return request.response();
+        }
+
+        @Override
+        public long getLength() {
+            return length;
+        }
+
+        void respond(int index, int atMost) {
+            Request request = open.remove(index);
+            long last = request.first() + Math.min(atMost, request.count()) - 1;
+            request.response().complete(entries(request.first(), last).join());
+        }
+
+        void respondToAll() {
+            while (!open.isEmpty()) {
+                respond(0, ENTRIES);
+            }
+        }
+    }
+
+    private ReadPipeline pipeline(SlowHandle ledger, boolean batches, Duration expiry) {
+        return new ReadPipeline(
+                new LedgerReader(ledger, 1, new ReadSettings(batches, Duration.ofHours(1))), budget, expiry);
+    }
+
+    private ReadPipeline afterReads(SlowHandle ledger, int reads) {
+        ReadPipeline pipeline = pipeline(ledger, false, Duration.ofHours(1));
+        for (long i = 0; i < reads; i++) {
+            pipeline.read(i * PER_READ, ENTRIES, PER_READ, BYTES);
+            ledger.respond(0, ENTRIES);
+        }
+        return pipeline;
+    }
+
+    @Test
+    void aRetryInAnOutageCostsOneRead() {
+        ReadPipeline pipeline = afterReads(handle, 0);
+        for (int attempt = 0; attempt < 3; attempt++) {
+            pipeline.read(0, ENTRIES, PER_READ, BYTES);
+            assertThat(handle.open).hasSize(1);
+            handle.open.remove(0).response().completeExceptionally(new IOException());
+        }
+    }
+
+    @Test
+    void theWindowGrowsToHalfOfWhatOthersLeaveOfTheBudget() {
+        SlowHandle second = new SlowHandle();
+        afterReads(handle, 30);
+        afterReads(second, 30);
+
+        assertThat(handle.open.size()).isBetween(10, 12);
+        assertThat(second.open.size()).isBetween(5, 7);
+    }
+
+    @Test
+    void aReplayContinuesWithoutBudget() {
+        while (budget.tryTake(1 << 10, 0)) {
+            assertThat(budget.used()).isLessThan(BUDGET);
+        }
+        afterReads(handle, 30);
+
+        assertThat(handle.open).isEmpty();
+        assertThat(handle.buffers).hasSize(30 * PER_READ);
+    }
+
+    @Test
+    void aLedgerThatMayHaveHugeEntriesGetsNoMoreRequestsThanFromPulsar() {
+        handle.length = 1L << 30;
+        afterReads(handle, 30).read(30L * PER_READ, ENTRIES, PER_READ, BYTES);
+
+        assertThat(handle.open.stream().mapToInt(Request::count).sum()).isEqualTo(100);
+    }
+
+    @Test
+    void nothingIsRequestedBehindAFailedRead() {
+        ReadPipeline pipeline = afterReads(handle, 2);
+        handle.open.remove(1).response().completeExceptionally(new IOException());
+        handle.respondToAll();
+
+        assertThat(pipeline.read(20, ENTRIES, PER_READ, BYTES).entries()).isCompleted();
+        assertThat(pipeline.read(30, ENTRIES, PER_READ, BYTES).entries()).isCompletedExceptionally();
+        assertThat(handle.open).isEmpty();
+    }
+
+    @Test
+    void aCallerThatHasStoppedLosesItsBudget() {
+        ReadPipeline pipeline = pipeline(handle, false, Duration.ofMillis(50));
+        pipeline.read(0, ENTRIES, PER_READ, BYTES);
+        handle.respondToAll();
+        pipeline.read(PER_READ, ENTRIES, PER_READ, BYTES);
+        assertThat(budget.used()).isPositive();
+        handle.respondToAll();
+
+        await().until(() -> budget.used() == 0);
+    }
+
+    /** Responses are reordered, short or failed, and the caller times out, skips and changes its limit. */
+    @Test
+    void theCallerGetsExactlyWhatItAsksFor() {
+        for (int seed = 0; seed < 100; seed++) {
+            Random random = new Random(seed);
+            SlowHandle ledger = new SlowHandle();
+            ReadPipeline pipeline = pipeline(ledger, random.nextBoolean(), Duration.ofHours(1));
+            long end = random.nextInt(1, ENTRIES);
+            for (long next = 0; next < end; next += random.nextInt(40) == 0 ? random.nextInt(30) : 0) {
+                int limit = random.nextInt(20) == 0 ? random.nextInt(1, 2 * PER_READ) : PER_READ;
+                Read read = pipeline.read(next, end, limit, BYTES);
+                assertThat(read.count()).as("seed %d", seed).isBetween(1, limit);
+                assertThat(ledger.open).allMatch(request -> request.first() + request.count() <= end);
+                assertThat(budget.used()).isBetween(0L, BUDGET);
+                while (!read.entries().isDone() && random.nextInt(100) != 0) {
+                    respondSomehow(ledger, random);
+                }
+                if (read.entries().isCompletedExceptionally()) {
+                    assertThatThrownBy(read.entries()::join).hasRootCauseMessage(next + "+" + read.count());
+                    continue;
+                }
+                for (LogEntry entry : read.entries().getNow(List.of())) {
+                    assertThat(entry.position().entryId()).as("seed %d", seed).isEqualTo(next++);
+                }
+            }
+            pipeline.stop();
+            ledger.respondToAll();
+            assertThat(budget.used()).as("seed %d", seed).isZero();
+            assertThat(ledger.buffers).allMatch(buffer -> buffer.refCnt() == 0);
+        }
+    }
+
+    private static void respondSomehow(SlowHandle ledger, Random random) {
+        int index = random.nextInt(ledger.open.size());
+        if (random.nextInt(50) == 0) {
+            Request request = ledger.open.remove(index);
+            request.response().completeExceptionally(new IOException(request.first() + "+" + request.count()));
+        } else {
+            ledger.respond(index, random.nextInt(1, 4 * PER_READ));
+        }
+    }
+}
