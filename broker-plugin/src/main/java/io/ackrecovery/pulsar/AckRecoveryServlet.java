@@ -13,6 +13,7 @@ import org.apache.pulsar.broker.ServiceConfiguration;
 import org.apache.pulsar.broker.web.plugin.servlet.AdditionalServletWithPulsarService;
 import org.apache.pulsar.common.configuration.PulsarConfiguration;
 import org.eclipse.jetty.servlet.ServletHolder;
+import org.slf4j.LoggerFactory;
 
 /**
  * Serves the admin API and the dashboard on the broker's web port. ack-recovery.nar names this class.
@@ -46,9 +47,21 @@ public final class AckRecoveryServlet extends GenericServlet implements Addition
     public void setPulsarService(PulsarService service) {
         broker = service;
         service.getWebService().addStaticResources(PATH, DASHBOARD);
+        service.runWhenReadyForIncomingRequests(this::startSupervision);
         if (!usesAProvider(service.getConfiguration())) {
             service.addPrometheusRawMetricsProvider(
                     out -> out.write("# TYPE ack_recovery_active gauge\nack_recovery_active 0\n"));
+        }
+    }
+
+    /** The providers learn of their broker only with the first log, which would have to wait for the actor system. */
+    private void startSupervision() {
+        if (broker.getTransactionPendingAckStoreProvider() instanceof ActorPendingAckStoreProvider provider) {
+            Thread thread = new Thread(() -> provider.api(broker), "ack-recovery-start");
+            thread.setUncaughtExceptionHandler((ended, failure) -> LoggerFactory.getLogger(AckRecoveryServlet.class)
+                    .debug("Ack Recovery did not start early; the first log starts it", failure));
+            thread.setDaemon(true);
+            thread.start();
         }
     }
 

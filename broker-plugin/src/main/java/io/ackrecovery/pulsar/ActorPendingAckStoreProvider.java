@@ -17,7 +17,7 @@ import org.apache.pulsar.broker.transaction.pendingack.impl.MLPendingAckStorePro
  * The class to set as {@code transactionPendingAckStoreProviderClassName} in broker.conf. Its stores are Pulsar's own, except that the
  * replay is supervised.
  *
- * <p>A broker creates one instance. The actor system starts when the first log is loaded and ends with the broker.
+ * <p>A broker creates one instance. The actor system starts with the servlet or the first log, and ends with the broker.
  */
 public final class ActorPendingAckStoreProvider extends MLPendingAckStoreProvider {
 

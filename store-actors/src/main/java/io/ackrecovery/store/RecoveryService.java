@@ -117,6 +117,7 @@ public final class RecoveryService {
         private RecoveryObserver observer = new RecoveryObserver() {};
         private boolean logging = true;
         private PermitShare share = PermitShare.UNLIMITED;
+        private PermitShare retryShare = PermitShare.UNLIMITED;
         private RandomGenerator random = new SplittableRandom();
 
         private Builder(Config config, PendingAckLogs logs) {
@@ -151,6 +152,14 @@ public final class RecoveryService {
         /** For nodes of a cluster: how much of {@code max-permits} and {@code max-retry-permits} the node may use without a lease. */
         public Builder withoutLease(PermitShare permits) {
             share = permits;
+            retryShare = permits;
+            return this;
+        }
+
+        /** Like {@link #withoutLease}, but neither this share nor a lease limits recoveries that have not failed. */
+        public Builder leaseOnlyRetries(PermitShare withoutLease) {
+            share = PermitShare.UNLIMITED;
+            retryShare = withoutLease;
             return this;
         }
 
@@ -175,7 +184,7 @@ public final class RecoveryService {
                             Ticker.system(),
                             random,
                             share,
-                            share),
+                            retryShare),
                     name,
                     // In a broker, Pekko's default class loader cannot load Pekko.
                     ActorSystemSetup.create(

@@ -22,7 +22,7 @@ class LeasedPermitsTest {
     private static final PermitShare NONE = new PermitShare(0, 0);
     private static final Duration ATTEMPT_LIMIT = Duration.ofSeconds(100);
 
-    private final SupervisorHarness supervisor = SupervisorHarness.inCluster(
+    private SupervisorHarness supervisor = SupervisorHarness.inCluster(
             "max-permits = 8, stalled-after = 1h, backoff { min = 1s, max = 1s }",
             new PermitShare(1, 1),
             new PermitShare(1, 1));
@@ -38,6 +38,23 @@ class LeasedPermitsTest {
         recover(10);
         assertThat(lease(5, FAST, 10)).isEqualTo(new PermitUse(5, 5, 5, 0, 0, 0));
         assertThat(lease(100, FAST, 10)).isEqualTo(new PermitUse(8, 2, 100, 0, 0, 0));
+    }
+
+    @Test
+    void leasesCanBeLimitedToRetries() {
+        supervisor = SupervisorHarness.inCluster(
+                "max-permits = 8, stalled-after = 1h, backoff { min = 1s, max = 1s }",
+                PermitShare.UNLIMITED,
+                new PermitShare(1, 1));
+        lease(NONE, NONE, 10);
+        recover(10);
+        assertThat(use()).isEqualTo(new PermitUse(8, 2, 0, 0, 0, 0));
+
+        fail(3);
+        supervisor.advance(Duration.ofSeconds(1));
+        assertThat(use()).isEqualTo(new PermitUse(7, 0, 0, 0, 3, 0));
+        supervisor.advance(ATTEMPT_LIMIT.multipliedBy(2));
+        assertThat(givenUp(10)).isEmpty();
     }
 
     @Test

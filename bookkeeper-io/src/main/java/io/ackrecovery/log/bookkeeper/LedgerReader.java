@@ -36,6 +36,7 @@ final class LedgerReader {
 
     private final ReadHandle handle;
     private final ReadPipeline pipeline;
+    private final boolean isPipelined;
     private final Optional<HedgedReads> hedge;
     private final Duration batchTimeout;
     private final ToIntFunction<ByteBuf> neededBytes;
@@ -76,6 +77,7 @@ final class LedgerReader {
         ledgerAverageBytes =
                 averageBytes > 0 ? averageBytes : handle.getLength() / Math.max(1, handle.getLastAddConfirmed() + 1);
         batches = settings.batches() && !isStriped(handle.getLedgerMetadata());
+        isPipelined = settings.pipelineBytes() > 0;
         pipeline = new ReadPipeline(this, budget, ReadPipeline.EXPIRY);
     }
 
@@ -134,10 +136,10 @@ final class LedgerReader {
         return readsBatches() ? count : withoutBatch(count, maxBytes);
     }
 
-    /** An average does not bound the next entries. The length of the ledger does. */
+    /** An average does not bound the next entries. The length of the ledger does. A pipeline needs no large reads. */
     private int withoutBatch(int count, int maxBytes) {
         long length = handle.getLength();
-        return length > 0 && length <= maxBytes ? count : Math.min(count, MAX_SINGLE_READS);
+        return !isPipelined && length > 0 && length <= maxBytes ? count : Math.min(count, MAX_SINGLE_READS);
     }
 
     /** Returns 1 to {@code count} consecutive entries, starting at {@code first}. */

@@ -49,8 +49,8 @@ public record TopicLog(
     }
 
     /** Opens the broker's pending-ack logs read-only: does not fence the owner or write anything. */
-    public static PendingAckLogs readOnly(BrokerService broker, RecoverySettings settings, BatchReads batches) {
-        return (name, abandoned) -> Stages.call(() -> of(broker, name).ledgers(settings))
+    public static PendingAckLogs readOnly(BrokerService broker, BatchReads batches) {
+        return (name, abandoned) -> Stages.call(() -> of(broker, name).ledgers())
                 .thenCompose(found -> found.map(
                                 ledgers -> ledgers.readOnly(batches).open(name, abandoned))
                         .orElseGet(() -> CompletableFuture.failedFuture(new LogRefused(
@@ -79,7 +79,7 @@ public record TopicLog(
         Predicate<LogEntry> harmless = entry -> !answered.get() && acknowledgesNothing(entry);
         return Stages.withTimeout(
                         settings.store().readTimeout(),
-                        logs(settings, batches)
+                        logs(batches)
                                 .thenCompose(found -> found.map(logs -> logs.isIdle(name, isNeeded, harmless))
                                         .orElseGet(() -> CompletableFuture.completedFuture(false))),
                         TimeoutException::new)
@@ -106,8 +106,8 @@ public record TopicLog(
     }
 
     /** Returns the {@link ManagedLedgerLogs} that open this log; empty if it is not stored in BookKeeper. */
-    public CompletableFuture<Optional<ManagedLedgerLogs>> logs(RecoverySettings settings, BatchReads batches) {
-        return ledgers(settings)
+    public CompletableFuture<Optional<ManagedLedgerLogs>> logs(BatchReads batches) {
+        return ledgers()
                 .thenApply(found -> found.map(ledgers -> new ManagedLedgerLogs(
                         ledgers.factory(),
                         ledgers.client(),
@@ -124,23 +124,20 @@ public record TopicLog(
         }
     }
 
-    private CompletableFuture<Optional<Ledgers>> ledgers(RecoverySettings settings) {
+    private CompletableFuture<Optional<Ledgers>> ledgers() {
         CompletableFuture<Optional<TopicLog>> found =
                 known.isPresent() ? CompletableFuture.completedFuture(Optional.of(this)) : find();
         return found.thenCompose(log -> log.flatMap(TopicLog::known)
-                .map(config -> ledgers(logTopic, config, settings))
-                .orElseGet(() -> newLedgers(settings)));
+                .map(config -> ledgers(logTopic, config))
+                .orElseGet(() -> newLedgers()));
     }
 
     /** As in Pulsar, a new log gets the configuration of its topic. */
-    private CompletableFuture<Optional<Ledgers>> newLedgers(RecoverySettings settings) {
-        return broker.getManagedLedgerConfig(topic).thenCompose(config -> ledgers(topic, config, settings));
+    private CompletableFuture<Optional<Ledgers>> newLedgers() {
+        return broker.getManagedLedgerConfig(topic).thenCompose(config -> ledgers(topic, config));
     }
 
-    private CompletableFuture<Optional<Ledgers>> ledgers(
-            TopicName name, ManagedLedgerConfig config, RecoverySettings settings) {
-        config.setReadEntryTimeoutSeconds(
-                Math.max(1, settings.store().readTimeout().toSeconds()));
+    private CompletableFuture<Optional<Ledgers>> ledgers(TopicName name, ManagedLedgerConfig config) {
         return storage(name, config) instanceof ManagedLedgerFactoryImpl factory
                 ? factory.getBookKeeper().thenApply(client -> Optional.of(new Ledgers(factory, client, config)))
                 : CompletableFuture.completedFuture(Optional.empty());

@@ -33,9 +33,8 @@ final class OwnRecords {
         StoreSettings settings = recovery.settings().store();
         OwnRecords search =
                 new OwnRecords(live.topic().getManagedLedger().getLedgersInfo().keySet(), settings);
-        CompletableFuture<PendingAckLog> opened =
-                Stages.call(() -> TopicLog.readOnly(log.broker(), recovery.settings(), recovery.batches())
-                        .open(log.name(), Set.of()));
+        CompletableFuture<PendingAckLog> opened = Stages.call(
+                () -> TopicLog.readOnly(log.broker(), recovery.batches()).open(log.name(), Set.of()));
         return Stages.withTimeout(
                         settings.readTimeout(),
                         opened.thenCompose(open -> search.from(open, open.first())),

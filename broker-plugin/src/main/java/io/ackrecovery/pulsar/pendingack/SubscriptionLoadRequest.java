@@ -102,7 +102,7 @@ final class SubscriptionLoadRequest implements LoadRequest {
 
     @Override
     public CompletionStage<Optional<LogOpener>> prepare() {
-        return log.logs(recovery.settings(), recovery.batches())
+        return log.logs(recovery.batches())
                 .thenApply(found -> found.map(logs -> abandoned -> logs.openParts(log(), abandoned, this::awaitsLog)
                         .thenCompose(this::claim)
                         .thenApply(OpenPendingAckLog::new)));

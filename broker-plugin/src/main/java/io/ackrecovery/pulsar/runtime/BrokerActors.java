@@ -57,10 +57,10 @@ record BrokerActors(ActorSystem<Command> system, ActorRef<BrokerLogs.Command> lo
             AtomicReference<ActorRef<BrokerLogs.Command>> logs,
             RecoveryObserver observer,
             PermitShare share) {
-        return RecoveryService.of(
+        RecoveryService.Builder service = RecoveryService.of(
                         settings.supervisorConfig(), (log, abandoned) -> BrokerLogs.open(logs.get(), log, abandoned))
-                .observe(observer)
-                .withoutLease(share)
+                .observe(observer);
+        return (settings.leaseFirstAttempts() ? service.withoutLease(share) : service.leaseOnlyRetries(share))
                 .start()
                 .system();
     }

@@ -64,7 +64,7 @@ record BrokerAdmin(RecoveryFeed feed, RecoveryHistory history, LossBook losses) 
                 new TransactionDoubts(
                         new GapPreviews(
                                 losses,
-                                TopicLog.readOnly(broker.getBrokerService(), settings.recovery(), batches),
+                                TopicLog.readOnly(broker.getBrokerService(), batches),
                                 settings.previews(),
                                 RELOADS,
                                 system.executionContext()),

@@ -49,7 +49,8 @@ public record BrokerSettings(
         Failover failover,
         GuardSettings guards,
         boolean replayOnly,
-        boolean keepIdleLogsClosed) {
+        boolean keepIdleLogsClosed,
+        boolean leaseFirstAttempts) {
 
     private static final String READ_TIMEOUT = "ack-recovery.store.read-timeout";
     private static final Duration MAX_READ_TIMEOUT = Duration.ofHours(1);
@@ -84,7 +85,12 @@ public record BrokerSettings(
         ClassLoader own = BrokerSettings.class.getClassLoader();
         Config defaults = ConfigFactory.defaultReferenceUnresolved(own);
         boolean clientWaitsLonger = clientTimeout.compareTo(defaults.getDuration(READ_TIMEOUT)) > 0;
-        Config config = CheckpointSettings.withImplied(new BrokerProperties(defaults, warnings).read(brokerConf))
+        Config given = new BrokerProperties(defaults, warnings).read(brokerConf);
+        boolean hasClusterLimit = given.hasPath("ack-recovery.cluster.max-attempts")
+                || given.hasPath("ack-recovery.cluster.fallback-permits");
+        Config config = CheckpointSettings.withImplied(given)
+                .withFallback(
+                        ConfigFactory.parseMap(Map.of("ack-recovery.broker.lease-first-attempts", hasClusterLimit)))
                 .withFallback(
                         ConfigFactory.parseMap(batchReads ? Map.of() : Map.of("ack-recovery.log.batch-reads", false)))
                 .withFallback(ConfigFactory.parseResources(BrokerSettings.class, "embedded.conf"))
@@ -125,7 +131,8 @@ public record BrokerSettings(
                 new GuardSettings(
                         plugin.replayOnly ? Set.of() : guards, plugin.markDeleteTimeout, plugin.conflictCheckInterval),
                 plugin.replayOnly,
-                plugin.keepIdleLogsClosed && !plugin.replayOnly);
+                plugin.keepIdleLogsClosed && !plugin.replayOnly,
+                plugin.leaseFirstAttempts);
     }
 
     @Section("ack-recovery.broker")
@@ -136,6 +143,7 @@ public record BrokerSettings(
             @Bounds(min = "1s", max = "1h") Duration markDeleteTimeout,
             @Bounds(min = "100ms", max = "1h") Duration conflictCheckInterval,
             boolean keepIdleLogsClosed,
+            boolean leaseFirstAttempts,
             boolean replayOnly,
             List<String> disabledGuards,
             DiscoverySettings discovery) {
@@ -148,6 +156,7 @@ public record BrokerSettings(
                     markDeleteTimeout,
                     conflictCheckInterval,
                     keepIdleLogsClosed,
+                    leaseFirstAttempts,
                     replayOnly,
                     disabledGuards,
                     discovery);

@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The {@link BrokerSupervision} of each broker in this JVM, which the providers of the broker share. Starts with the first log that the
- * broker loads, and ends when the broker has closed. Brokers have no shutdown hook for plug-ins, so the broker's state is polled every
+ * The {@link BrokerSupervision} of each broker in this JVM, which the providers of the broker share. Starts with the servlet or
+ * the first log, and ends when the broker has closed. Brokers have no shutdown hook for plug-ins, so the broker's state is polled every
  * {@code ack-recovery.broker.watch-interval}.
  */
 public final class BrokerSupervisions {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import io.ackrecovery.supervisor.settings.SettingsBinder;
 import java.time.Duration;
 import java.util.Properties;
@@ -49,7 +48,7 @@ class BrokerSettingsTest {
     /** Two settings with the same name in broker.conf would make this fail. */
     @Test
     void brokerConfHasANameForEverySetting() {
-        Config defaults = ConfigFactory.defaultReference().getConfig("ack-recovery");
+        Config defaults = BrokerSettings.read(new Properties(), true).config().getConfig("ack-recovery");
         defaults.entrySet()
                 .forEach(entry -> brokerConf.setProperty(
                         SettingsBinder.camelCase("ack-recovery." + entry.getKey()),
@@ -59,6 +58,15 @@ class BrokerSettingsTest {
         assertThat(brokerConf.stringPropertyNames()).allMatch(name -> name.matches("ackRecovery[A-Za-z]+"));
         assertThat(BrokerSettings.read(brokerConf, true).recovery())
                 .isEqualTo(BrokerSettings.read(new Properties(), true).recovery());
+    }
+
+    @Test
+    void aConfiguredLimitOfTheClusterAlsoAppliesToFirstAttempts() {
+        assertThat(BrokerSettings.read(brokerConf, true).leaseFirstAttempts()).isFalse();
+        brokerConf.setProperty("ackRecoveryClusterMaxAttempts", "100");
+        assertThat(BrokerSettings.read(brokerConf, true).leaseFirstAttempts()).isTrue();
+        brokerConf.setProperty("ackRecoveryBrokerLeaseFirstAttempts", "false");
+        assertThat(BrokerSettings.read(brokerConf, true).leaseFirstAttempts()).isFalse();
     }
 
     @Test

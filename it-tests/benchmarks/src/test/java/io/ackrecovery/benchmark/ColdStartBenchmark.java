@@ -213,6 +213,10 @@ final class ColdStartBenchmark {
             conf.getProperties().setProperty("ackRecoveryClusterEnabled", "true");
             conf.getProperties().setProperty("ackRecoveryClusterPort", "0");
         }
+        if (options.text("--provider", "").equals(BrokerCluster.OURS)) {
+            BrokerCluster.serveApi(conf);
+            conf.getProperties().setProperty("additionalServletDirectory", "broker-plugin/target");
+        }
         options.configure(conf);
         if (keepsIdleLogsClosed(options)) {
             BrokerCluster.keepIdleLogsClosed(conf);

@@ -31,10 +31,12 @@ public final class Permits {
     /** Attempts that have lost their permit and have not ended yet. */
     private final Set<String> ending = new HashSet<>();
 
+    private final boolean leasesOnlyRetries;
     private boolean due;
 
     /**
-     * @param share limit for recoveries that have not failed, without a lease
+     * @param share limit for recoveries that have not failed, without a lease. If only this one is {@link
+     *     PermitShare#UNLIMITED}, leases do not limit these recoveries either
      * @param retryShare limit for recoveries that have failed, without a lease
      */
     public Permits(
@@ -48,6 +50,7 @@ public final class Permits {
         this.supervisor = supervisor;
         this.timers = timers;
         this.ticker = ticker;
+        this.leasesOnlyRetries = share.equals(PermitShare.UNLIMITED) && !retryShare.equals(PermitShare.UNLIMITED);
         this.maxEnding = settings.maxPermits();
         this.openTimes = new OpenTimes(stalledAfter);
         this.first = new PermitQueue(
@@ -97,7 +100,9 @@ public final class Permits {
 
     /** Replaces the lease. Running attempts may continue until {@code attemptLimit} after the new lease expires. */
     public void lease(PermitLease lease) {
-        first.lease(lease);
+        if (!leasesOnlyRetries) {
+            first.lease(lease);
+        }
         retries.lease(lease.ofRetries());
         LeaseExceeded exceeded = new LeaseExceeded();
         long until = lease.expiresAt() + lease.attemptLimit().toNanos() - ticker.nanos();
