@@ -47,13 +47,27 @@ final class HedgedReads {
         this.onOvertaken = onOvertaken;
     }
 
-    /** The result of {@code read} must hold no buffer, because the later one of two results is dropped. */
     <T> CompletableFuture<T> read(Function<ReadHandle, CompletableFuture<T>> read) {
+        return read(read, CompletableFuture.completedFuture(true));
+    }
+
+    /**
+     * The result of {@code read} must hold no buffer, because the later one of two results is dropped.
+     *
+     * @param wanted the delay begins when this is true. Until then, the read may just be queued behind our own
+     */
+    <T> CompletableFuture<T> read(Function<ReadHandle, CompletableFuture<T>> read, CompletableFuture<Boolean> wanted) {
         CompletableFuture<Result<T>> answer = new CompletableFuture<>();
         boolean swapped = speculativeFirst;
         long delay = delayMillis;
-        CompletableFuture<Boolean> hedged = new CompletableFuture<Boolean>()
-                .completeOnTimeout(true, swapped ? HEAD_START * delay : delay, TimeUnit.MILLISECONDS);
+        CompletableFuture<Boolean> hedged = new CompletableFuture<>();
+        wanted.thenAccept(isWanted -> {
+            if (isWanted) {
+                // An earlier read may have found the regular handle slow meanwhile.
+                long patience = speculativeFirst ? 0 : delay;
+                hedged.completeOnTimeout(true, swapped ? HEAD_START * delay : patience, TimeUnit.MILLISECONDS);
+            }
+        });
         Runnable readRegular = () -> Stages.forward(
                 Stages.call(() -> read.apply(regular)).thenApply(value -> new Result<>(value, false)), answer);
         Runnable readSpeculative = () -> speculative()

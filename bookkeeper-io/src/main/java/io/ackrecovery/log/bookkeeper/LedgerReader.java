@@ -144,29 +144,37 @@ final class LedgerReader {
 
     /** Returns 1 to {@code count} consecutive entries, starting at {@code first}. */
     CompletableFuture<List<LogEntry>> read(long first, int count, int maxBytes) {
+        return read(first, count, maxBytes, CompletableFuture.completedFuture(true));
+    }
+
+    /** @param wanted whether the caller needs the entries. Only then is a slow read repeated, which has no budget */
+    CompletableFuture<List<LogEntry>> read(long first, int count, int maxBytes, CompletableFuture<Boolean> wanted) {
         if (first + count - 1 > handle.getLastAddConfirmed()) {
             long last = first + Math.min(count, MAX_SINGLE_READS) - 1;
             return copyPayloads(first, count, Stages.call(() -> handle.readUnconfirmedAsync(first, last)));
         }
         long last = first + withoutBatch(count, maxBytes) - 1;
         Function<ReadHandle, CompletableFuture<List<LogEntry>>> read = from -> batches && count > 1 && from == handle
-                ? readBatch(first, last, count, maxBytes)
+                ? readBatch(first, last, count, maxBytes, wanted)
                 : copyPayloads(first, count, Stages.call(() -> from.readAsync(first, last)));
-        return hedge.map(both -> both.read(read)).orElseGet(() -> read.apply(handle));
+        return hedge.map(both -> both.read(read, wanted)).orElseGet(() -> read.apply(handle));
     }
 
     /** @param last where to end if the entries must be read one by one after all */
-    private CompletableFuture<List<LogEntry>> readBatch(long first, long last, int count, int maxBytes) {
-        return copyPayloads(first, count, Stages.call(() -> handle.batchReadAsync(first, count, maxBytes)))
-                .copy() // The timeout applies to a copy, so that the buffers of a late response are still released.
-                .orTimeout(batchTimeout.toMillis(), TimeUnit.MILLISECONDS)
-                .exceptionallyCompose(failure -> {
-                    if (!needsSingleReads(FailureClassifier.unwrap(failure))) {
-                        return CompletableFuture.failedFuture(failure);
-                    }
-                    batches = false;
-                    return copyPayloads(first, count, Stages.call(() -> handle.readAsync(first, last)));
-                });
+    private CompletableFuture<List<LogEntry>> readBatch(
+            long first, long last, int count, int maxBytes, CompletableFuture<Boolean> wanted) {
+        // The timeout applies to a copy, so that the buffers of a late response are still released.
+        CompletableFuture<List<LogEntry>> batch = copyPayloads(
+                        first, count, Stages.call(() -> handle.batchReadAsync(first, count, maxBytes)))
+                .copy();
+        wanted.thenRun(() -> batch.orTimeout(batchTimeout.toMillis(), TimeUnit.MILLISECONDS));
+        return batch.exceptionallyCompose(failure -> {
+            if (!needsSingleReads(FailureClassifier.unwrap(failure)) || !wanted.getNow(true)) {
+                return CompletableFuture.failedFuture(failure);
+            }
+            batches = false;
+            return copyPayloads(first, count, Stages.call(() -> handle.readAsync(first, last)));
+        });
     }
 
     private static boolean needsSingleReads(Throwable failure) {

@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -36,13 +37,13 @@ final class ReadPipeline {
         }
     }
 
-    /** @param expired false once the read is taken or dropped */
-    private record Advance(Read read, long cost, CompletableFuture<Boolean> expired) {}
+    /** @param wanted true when the caller asks for the read; false when it is dropped or has expired */
+    private record Request(Read read, long cost, CompletableFuture<Boolean> wanted) {}
 
     private final LedgerReader reader;
     private final ReadBudget budget;
     private final Duration expiry;
-    private final Deque<Advance> ahead = new ArrayDeque<>();
+    private final Deque<Request> ahead = new ArrayDeque<>();
     private int window;
     private boolean stopped;
 
@@ -57,33 +58,34 @@ final class ReadPipeline {
 
     /** @param end the first entry that must not be read */
     Read read(long first, long end, int maxEntries, int maxBytes) {
-        List<Read> unsent = new ArrayList<>();
+        List<Request> unsent = new ArrayList<>();
         CompletableFuture<Long> ended = new CompletableFuture<>();
         Read read;
         synchronized (this) {
             boolean continues = first == expected.getNow(-1L) && maxEntries > 1;
             expected = ended;
-            if (!continues || (!ahead.isEmpty() && ahead.element().read().count() > maxEntries)) {
-                drop();
+            if (!ahead.isEmpty() && (!continues || ahead.element().read().count() > maxEntries)) {
+                // A caller that jumps, as over deleted entries, would make us read much of the ledger twice.
+                stop();
             }
-            // After a batch with fewer entries than requested, the next read in the window starts later.
-            long next = ahead.isEmpty() ? end : ahead.element().read().first();
-            if (next == first) {
-                Advance taken = ahead.remove();
-                taken.expired().complete(false);
-                read = taken.read();
-            } else {
+            read = take(first).orElseGet(() -> {
+                // After a batch with fewer entries than requested, the window starts later.
+                long next = ahead.isEmpty() ? end : ahead.element().read().first();
                 int count = reader.entriesPerRead(next - first, maxEntries, maxBytes);
-                read = new Read(first, count, new CompletableFuture<>());
-                unsent.add(read);
-            }
+                Read missing = new Read(first, count, new CompletableFuture<>());
+                unsent.add(new Request(missing, 0, CompletableFuture.completedFuture(true)));
+                return missing;
+            });
             if (continues && !stopped && !hasFailed(read)) {
                 window = read.entries().isDone() ? window : Math.min(MAX_WINDOW, window + WINDOW_STEP);
                 unsent.addAll(fill(read, end, maxEntries, maxBytes));
             }
         }
-        for (Read next : unsent) {
-            Stages.forward(Stages.call(() -> reader.read(next.first(), next.count(), maxBytes)), next.entries());
+        for (Request request : unsent) {
+            Read next = request.read();
+            Stages.forward(
+                    Stages.call(() -> reader.read(next.first(), next.count(), maxBytes, request.wanted())),
+                    next.entries());
         }
         return new Read(first, read.count(), read.entries().thenApply(entries -> {
             ended.complete(first + entries.size());
@@ -91,14 +93,22 @@ final class ReadPipeline {
         }));
     }
 
+    private Optional<Read> take(long first) {
+        if (ahead.isEmpty() || ahead.element().read().first() != first) {
+            return Optional.empty();
+        }
+        Request taken = ahead.remove();
+        return taken.wanted().complete(true) ? Optional.of(taken.read()) : Optional.empty();
+    }
+
     private boolean hasFailed(Read current) {
         return current.entries().isCompletedExceptionally()
                 || ahead.stream().anyMatch(next -> next.read().entries().isCompletedExceptionally());
     }
 
-    private List<Read> fill(Read current, long end, int maxEntries, int maxBytes) {
-        List<Read> added = new ArrayList<>();
-        long held = ahead.stream().mapToLong(Advance::cost).sum();
+    private List<Request> fill(Read current, long end, int maxEntries, int maxBytes) {
+        List<Request> added = new ArrayList<>();
+        long held = ahead.stream().mapToLong(Request::cost).sum();
         long from = ahead.isEmpty() ? current.end() : ahead.getLast().read().end();
         long limit = Math.min(end, reader.limitOfAdvance(current.first()));
         while (ahead.size() < window && from < limit && from - current.end() < MAX_ENTRIES) {
@@ -110,8 +120,7 @@ final class ReadPipeline {
                 break;
             }
             Read read = new Read(from, count, new CompletableFuture<>());
-            enqueue(read, cost);
-            added.add(read);
+            added.add(enqueue(read, cost));
             held += cost;
             from = read.end();
         }
@@ -119,16 +128,18 @@ final class ReadPipeline {
     }
 
     /** A dropped read keeps its part of the budget until the response has arrived. */
-    private void enqueue(Read read, long cost) {
-        CompletableFuture<Boolean> expired = new CompletableFuture<>();
-        ahead.add(new Advance(read, cost, expired));
-        CompletableFuture.allOf(read.entries(), expired).whenComplete((both, failure) -> budget.release(cost));
-        expired.thenAccept(isLate -> {
-            if (isLate) {
+    private Request enqueue(Read read, long cost) {
+        CompletableFuture<Boolean> wanted = new CompletableFuture<>();
+        Request request = new Request(read, cost, wanted);
+        ahead.add(request);
+        CompletableFuture.allOf(read.entries(), wanted).whenComplete((both, failure) -> budget.release(cost));
+        wanted.thenAccept(isWanted -> {
+            if (!isWanted) {
                 stop();
             }
         });
-        expired.completeOnTimeout(true, expiry.toMillis(), TimeUnit.MILLISECONDS);
+        wanted.completeOnTimeout(false, expiry.toMillis(), TimeUnit.MILLISECONDS);
+        return request;
     }
 
     /** Whether the window contains the entry before this one. */
@@ -139,13 +150,8 @@ final class ReadPipeline {
     /** Drops the window. Later reads are sent one at a time. */
     synchronized void stop() {
         stopped = true;
-        drop();
-    }
-
-    private void drop() {
-        window = 0;
-        while (!ahead.isEmpty()) {
-            ahead.remove().expired().complete(false);
-        }
+        List<Request> dropped = List.copyOf(ahead);
+        ahead.clear();
+        dropped.forEach(request -> request.wanted().complete(false));
     }
 }

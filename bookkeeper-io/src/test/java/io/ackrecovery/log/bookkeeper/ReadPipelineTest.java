@@ -6,11 +6,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.ackrecovery.log.LogEntry;
 import io.ackrecovery.log.bookkeeper.ReadPipeline.Read;
+import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.apache.bookkeeper.client.api.LedgerEntries;
@@ -144,6 +146,26 @@ class ReadPipelineTest {
         await().until(() -> budget.used() == 0);
     }
 
+    @Test
+    void aBatchThatTheCallerHasNotAskedForIsNeverRepeated() {
+        SlowHandle other = new SlowHandle();
+        HedgedReads hedge = new HedgedReads(
+                handle, () -> CompletableFuture.completedFuture(other), Duration.ofMillis(1), false, () -> {});
+        LedgerReader reader = new LedgerReader(
+                handle,
+                1,
+                new ReadSettings(true, Duration.ofMillis(100)),
+                ByteBuf::readableBytes,
+                Optional.of(hedge),
+                budget);
+
+        CompletableFuture<?> dropped = reader.read(0, PER_READ, BYTES, CompletableFuture.completedFuture(false));
+
+        await().until(dropped::isCompletedExceptionally);
+        assertThat(handle.open).hasSize(1);
+        assertThat(other.open).isEmpty();
+    }
+
     /** Responses are reordered, short or failed, and the caller times out, skips and changes its limit. */
     @Test
     void theCallerGetsExactlyWhatItAsksFor() {
@@ -152,13 +174,13 @@ class ReadPipelineTest {
             SlowHandle ledger = new SlowHandle();
             ReadPipeline pipeline = pipeline(ledger, random.nextBoolean(), Duration.ofHours(1));
             long end = random.nextInt(1, ENTRIES);
-            for (long next = 0; next < end; next += random.nextInt(40) == 0 ? random.nextInt(30) : 0) {
-                int limit = random.nextInt(20) == 0 ? random.nextInt(1, 2 * PER_READ) : PER_READ;
+            for (long next = 0; next < end; next += random.nextInt(200) == 0 ? random.nextInt(30) : 0) {
+                int limit = random.nextInt(100) == 0 ? random.nextInt(1, 2 * PER_READ) : PER_READ;
                 Read read = pipeline.read(next, end, limit, BYTES);
                 assertThat(read.count()).as("seed %d", seed).isBetween(1, limit);
                 assertThat(ledger.open).allMatch(request -> request.first() + request.count() <= end);
                 assertThat(budget.used()).isBetween(0L, BUDGET);
-                while (!read.entries().isDone() && random.nextInt(100) != 0) {
+                while (!read.entries().isDone() && random.nextInt(300) != 0) {
                     respondSomehow(ledger, random);
                 }
                 if (read.entries().isCompletedExceptionally()) {

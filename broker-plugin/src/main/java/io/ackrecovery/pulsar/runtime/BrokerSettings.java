@@ -67,21 +67,30 @@ public record BrokerSettings(
 
     /** @param warnings receives a line for each property that may not have the intended effect */
     static BrokerSettings read(Properties brokerConf, boolean batchReads, Consumer<String> warnings) {
-        return read(brokerConf, batchReads, Duration.ZERO, warnings);
+        return read(brokerConf, batchReads, Duration.ZERO, Map.of(), warnings);
     }
 
-    /** Also considers the timeout of the broker's BookKeeper client. */
+    /** Also considers the timeout and throttle of the broker's BookKeeper client. */
     static BrokerSettings read(ServiceConfiguration conf, Consumer<String> warnings) {
         String override = String.valueOf(conf.getProperties().get("bookkeeper_readEntryTimeoutSec"))
                 .trim();
         long seconds =
                 override.matches("\\d{1,9}") ? Long.parseLong(override) : conf.getBookkeeperClientTimeoutInSeconds();
         Duration clientTimeout = Duration.ofSeconds(Math.min(seconds, MAX_READ_TIMEOUT.toSeconds()));
-        return read(conf.getProperties(), conf.isBookkeeperUseV2WireProtocol(), clientTimeout, warnings);
+        Object throttle =
+                conf.getProperties().getOrDefault("bookkeeper_throttle", conf.getBookkeeperClientThrottleValue());
+        // A throttled client blocks the thread that sends a read.
+        Map<String, ?> implied =
+                throttle.toString().trim().equals("0") ? Map.of() : Map.of("ack-recovery.log.pipeline-bytes", 0);
+        return read(conf.getProperties(), conf.isBookkeeperUseV2WireProtocol(), clientTimeout, implied, warnings);
     }
 
     private static BrokerSettings read(
-            Properties brokerConf, boolean batchReads, Duration clientTimeout, Consumer<String> warnings) {
+            Properties brokerConf,
+            boolean batchReads,
+            Duration clientTimeout,
+            Map<String, ?> implied,
+            Consumer<String> warnings) {
         ClassLoader own = BrokerSettings.class.getClassLoader();
         Config defaults = ConfigFactory.defaultReferenceUnresolved(own);
         boolean clientWaitsLonger = clientTimeout.compareTo(defaults.getDuration(READ_TIMEOUT)) > 0;
@@ -89,6 +98,7 @@ public record BrokerSettings(
         boolean hasClusterLimit = given.hasPath("ack-recovery.cluster.max-attempts")
                 || given.hasPath("ack-recovery.cluster.fallback-permits");
         Config config = CheckpointSettings.withImplied(given)
+                .withFallback(ConfigFactory.parseMap(implied))
                 .withFallback(
                         ConfigFactory.parseMap(Map.of("ack-recovery.broker.lease-first-attempts", hasClusterLimit)))
                 .withFallback(

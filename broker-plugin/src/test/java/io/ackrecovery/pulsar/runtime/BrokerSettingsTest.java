@@ -70,6 +70,16 @@ class BrokerSettingsTest {
     }
 
     @Test
+    void aThrottledClientReadsNothingInAdvance() {
+        ServiceConfiguration conf = new ServiceConfiguration();
+        assertThat(BrokerSupervisions.settings(conf).recovery().log().pipelineBytes())
+                .isPositive();
+        conf.setBookkeeperClientThrottleValue(50);
+        assertThat(BrokerSupervisions.settings(conf).recovery().log().pipelineBytes())
+                .isZero();
+    }
+
+    @Test
     void readsSettingsOfBrokerConf() {
         brokerConf.setProperty("ackRecoveryStoreOpenTimeout", "7s");
         brokerConf.setProperty("ackRecoverySkipLostData", "true");

@@ -31,7 +31,9 @@ public final class Permits {
     /** Attempts that have lost their permit and have not ended yet. */
     private final Set<String> ending = new HashSet<>();
 
-    private final boolean leasesOnlyRetries;
+    /** Only reported, if leases do not limit first attempts. */
+    private final LeaseLimit firstLease;
+
     private boolean due;
 
     /**
@@ -50,11 +52,16 @@ public final class Permits {
         this.supervisor = supervisor;
         this.timers = timers;
         this.ticker = ticker;
-        this.leasesOnlyRetries = share.equals(PermitShare.UNLIMITED) && !retryShare.equals(PermitShare.UNLIMITED);
+        this.firstLease = new LeaseLimit(share, ticker);
+        boolean leasesOnlyRetries = share.equals(PermitShare.UNLIMITED) && !retryShare.equals(PermitShare.UNLIMITED);
         this.maxEnding = settings.maxPermits();
         this.openTimes = new OpenTimes(stalledAfter);
         this.first = new PermitQueue(
-                settings.maxPermits(), new LeaseLimit(share, ticker), stalledAfter, openTimes::stalledAfter, ticker);
+                settings.maxPermits(),
+                leasesOnlyRetries ? new LeaseLimit(share, ticker) : firstLease,
+                stalledAfter,
+                openTimes::stalledAfter,
+                ticker);
         this.retries = new PermitQueue(
                 settings.maxRetryPermits(),
                 new LeaseLimit(retryShare, ticker),
@@ -100,9 +107,7 @@ public final class Permits {
 
     /** Replaces the lease. Running attempts may continue until {@code attemptLimit} after the new lease expires. */
     public void lease(PermitLease lease) {
-        if (!leasesOnlyRetries) {
-            first.lease(lease);
-        }
+        firstLease.lease(lease);
         retries.lease(lease.ofRetries());
         LeaseExceeded exceeded = new LeaseExceeded();
         long until = lease.expiresAt() + lease.attemptLimit().toNanos() - ticker.nanos();
@@ -144,7 +149,12 @@ public final class Permits {
 
     public PermitUse use() {
         return new PermitUse(
-                first.held(), first.waiting(), first.leased(), retries.held(), retries.waiting(), retries.leased());
+                first.held(),
+                first.waiting(),
+                firstLease.leased(),
+                retries.held(),
+                retries.waiting(),
+                retries.leased());
     }
 
     private void notifySupervisor() {
