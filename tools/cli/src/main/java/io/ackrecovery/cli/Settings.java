@@ -42,6 +42,16 @@ public final class Settings {
      * @throws CommandFailed with {@link ExitCode#USAGE}, naming the file, line or key
      */
     public static Config load(Path file, List<String> overrides, Config defaults) {
+        try {
+            return merge(file, overrides, defaults);
+        } catch (StackOverflowError | OutOfMemoryError e) {
+            // The HOCON library limits neither the parts of a key nor the expansion of substitutions.
+            throw CommandFailed.usage((file == null ? "--set" : "--config " + file + " or --set")
+                    + ": keys or substitutions are nested too deeply; write each setting as KEY = VALUE");
+        }
+    }
+
+    private static Config merge(Path file, List<String> overrides, Config defaults) {
         ConfigFactory.invalidateCaches();
         Config explicit = parseOverrides(overrides).withFallback(fromFile(file));
         Config reference = ConfigFactory.defaultReferenceUnresolved();

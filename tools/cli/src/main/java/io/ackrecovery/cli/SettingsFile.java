@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigIncluder;
 import com.typesafe.config.ConfigIncluderFile;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigParseOptions;
+import com.typesafe.config.ConfigSyntax;
 import com.typesafe.config.ConfigUtil;
 import java.io.File;
 import java.nio.file.Files;
@@ -40,12 +41,18 @@ final class SettingsFile implements ConfigIncluder, ConfigIncluderFile {
         if (depth > MAX_DEPTH) {
             throw CommandFailed.usage("--config " + file + ": includes form a cycle, or are deeper than " + MAX_DEPTH);
         }
+        ConfigParseOptions options = ConfigParseOptions.defaults()
+                .setSyntaxFromFilename(file.toString())
+                .setOriginDescription("--config " + file)
+                .setIncluder(new SettingsFile(file, depth));
+        String text = TextFile.read("--config", file, MAX_BYTES);
+        if (options.getSyntax() == ConfigSyntax.PROPERTIES) {
+            return ConfigFactory.parseString(text, options);
+        }
+        HoconText hocon = new HoconText(text);
+        hocon.refuseDeepNesting("--config " + file);
         return ConfigFactory.parseString(
-                TextFile.read("--config", file, MAX_BYTES),
-                ConfigParseOptions.defaults()
-                        .setSyntaxFromFilename(file.toString())
-                        .setOriginDescription("--config " + file)
-                        .setIncluder(new SettingsFile(file, depth)));
+                options.getSyntax() == ConfigSyntax.JSON ? text : hocon.withEmptyValues(), options);
     }
 
     @Override

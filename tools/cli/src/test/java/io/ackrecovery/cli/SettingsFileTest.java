@@ -77,6 +77,56 @@ class SettingsFileTest {
                         "Check this setting: ack-recovery.http.max-scan is deprecated; use ack-recovery.api.max-scan");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "skip-lost-data = true\nack-recovery.store.read-timeout =",
+                "store.read-timeout = # later\n\n// \"\nack-recovery.skip-lost-data = true",
+                "store.read-timeout :\u00a0\nack-recovery { skip-lost-data = true }",
+                "store.read-timeout =\n\"ack-recovery\"\n{ skip-lost-data = true }",
+                "store.read-timeout =\ninclude \"none\"\nack-recovery.skip-lost-data = true",
+                "store { open-timeout =, read-timeout = }\nack-recovery.skip-lost-data = true"
+            })
+    void aKeyWithoutAValueHasItsDefault(String text) throws IOException {
+        assertThat(Settings.recovery(load("ack-recovery." + text)))
+                .isEqualTo(Settings.recovery(load("ack-recovery.skip-lost-data = true")));
+    }
+
+    @Test
+    void keepsValuesOnTheNextLineAndPunctuationInTexts() throws IOException {
+        Config loaded = load("""
+                ack-recovery =
+                {
+                  store.read-timeout =
+                    7 s
+                  store.open-timeout =
+                    ${ack-recovery.store.read-timeout}
+                  http.token = "a\\"=,%s"
+                  cluster.tls.password = \"""b=
+                }\"""
+                }
+                """.formatted("[".repeat(200)));
+
+        assertThat(loaded.getDuration("ack-recovery.store.open-timeout")).hasSeconds(7);
+        assertThat(loaded.getString("ack-recovery.http.token")).isEqualTo("a\"=," + "[".repeat(200));
+        assertThat(loaded.getString("ack-recovery.cluster.tls.password")).isEqualTo("b=\n}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"[", "{a", "${"})
+    void refusesDeepNesting(String level) {
+        assertThatThrownBy(() -> load("\npekko.a = " + level.repeat(400_000)))
+                .isInstanceOf(CommandFailed.class)
+                .hasMessageContainingAll("my.conf: line 2", "nested");
+    }
+
+    @Test
+    void refusesAKeyWithTooManyParts() {
+        assertThatThrownBy(() -> load("pekko" + ".a".repeat(100_000) + " = 1"))
+                .isInstanceOf(CommandFailed.class)
+                .hasMessageContainingAll("my.conf", "nested");
+    }
+
     private Config load(String text) throws IOException {
         return load(Files.writeString(folder.resolve("my.conf"), text));
     }
