@@ -15,6 +15,13 @@ public final class CommandFailed extends RuntimeException {
         return new CommandFailed(ExitCode.USAGE, message, null);
     }
 
+    /** For input within its size limit whose content does not fit into the heap. */
+    public static CommandFailed outOfMemory(String source) {
+        long heap = Runtime.getRuntime().maxMemory() / TextFile.MIB;
+        return usage("%s: the content needs more than %d MiB of heap; set ACK_RECOVERY_JAVA_OPTS=-Xmx%dm"
+                .formatted(source, heap, 4 * heap));
+    }
+
     public static CommandFailed unreachable(String message, Throwable cause) {
         return new CommandFailed(ExitCode.UNREACHABLE, message, cause);
     }

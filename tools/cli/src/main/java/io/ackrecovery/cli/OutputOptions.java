@@ -33,7 +33,7 @@ public final class OutputOptions {
      */
     public void write(PrintWriter out, Record result, Consumer<Colors> table) {
         if (output == Format.json) {
-            out.println(JsonOutput.of(result));
+            JsonOutput.print(out, result);
         } else {
             table.accept(terminal().map(Terminal::paint).orElse(Colors.NONE));
         }

@@ -1,10 +1,15 @@
 package io.ackrecovery.cli;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.Reader;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.Charset;
+import java.nio.charset.CharsetDecoder;
+import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -12,6 +17,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** Reads the text files that a user passes to a command, as editors and shells of any platform save them. */
 public final class TextFile {
@@ -42,16 +48,43 @@ public final class TextFile {
 
     /** As {@link #read(String, Path, int)}, for a format that prescribes another encoding instead of UTF-8. */
     static String read(String option, Path file, int maxBytes, Charset encoding) {
+        return load(option, file, maxBytes, encoding).text();
+    }
+
+    /**
+     * As {@link #read(String, Path, int)}, for large files: keeps only the bytes in memory. Each reader starts at the
+     * beginning, and returns line ends unchanged.
+     */
+    public static Supplier<Reader> readers(String option, Path file, int maxBytes) {
+        return load(option, file, maxBytes, StandardCharsets.UTF_8)::reader;
+    }
+
+    /** The text is between the position and the limit of the buffer. */
+    private record Encoded(ByteBuffer bytes, Charset encoding) {
+
+        String text() {
+            return new String(bytes.array(), bytes.position(), bytes.remaining(), encoding)
+                    .replace("\r\n", "\n")
+                    .replace('\r', '\n');
+        }
+
+        Reader reader() {
+            return new InputStreamReader(
+                    new ByteArrayInputStream(bytes.array(), bytes.position(), bytes.remaining()), encoding);
+        }
+    }
+
+    private static Encoded load(String option, Path file, int maxBytes, Charset encoding) {
         String source = option + " " + file;
         byte[] bytes = bytes(source, file, maxBytes);
         for (Charset marked : MARKED) {
             byte[] mark = "\uFEFF".getBytes(marked);
             if (Arrays.equals(mark, 0, mark.length, bytes, 0, Math.min(mark.length, bytes.length))) {
                 ByteBuffer rest = ByteBuffer.wrap(bytes).position(mark.length);
-                return decode(source, rest, marked.equals(StandardCharsets.UTF_8) ? encoding : marked);
+                return validate(source, rest, marked.equals(StandardCharsets.UTF_8) ? encoding : marked);
             }
         }
-        return decode(source, ByteBuffer.wrap(bytes), encoding);
+        return validate(source, ByteBuffer.wrap(bytes), encoding);
     }
 
     private static byte[] bytes(String source, Path file, int maxBytes) {
@@ -73,18 +106,24 @@ public final class TextFile {
         }
     }
 
-    private static String decode(String source, ByteBuffer bytes, Charset encoding) {
-        CharBuffer chars = CharBuffer.allocate(bytes.remaining());
-        boolean malformed = encoding.newDecoder().decode(bytes, chars, true).isError();
-        String text = chars.flip().toString().replace("\r\n", "\n").replace('\r', '\n');
-        if (text.indexOf(0) >= 0) {
-            throw CommandFailed.usage(source + ": is binary, or UTF-16 without a byte-order mark; save it as UTF-8");
-        }
-        if (malformed) {
-            long line = 1 + text.chars().filter(c -> c == '\n').count();
+    private static Encoded validate(String source, ByteBuffer bytes, Charset encoding) {
+        CharsetDecoder decoder = encoding.newDecoder();
+        ByteBuffer rest = bytes.duplicate();
+        CharBuffer chars = CharBuffer.allocate(64 * KIB);
+        CoderResult result;
+        do {
+            result = decoder.decode(rest, chars.clear(), true);
+            if (chars.flip().toString().indexOf(0) >= 0) {
+                throw CommandFailed.usage(
+                        source + ": is binary, or UTF-16 without a byte-order mark; save it as UTF-8");
+            }
+        } while (result.isOverflow());
+        if (result.isError()) {
+            String valid = new Encoded(bytes.limit(rest.position()), encoding).text();
+            long line = 1 + valid.chars().filter(c -> c == '\n').count();
             throw CommandFailed.usage(source + ": line " + line + " is not valid " + encoding + "; save it as UTF-8");
         }
-        return text;
+        return new Encoded(bytes, encoding);
     }
 
     private static CommandFailed unreadable(String source, String cause) {

@@ -11,8 +11,10 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -86,6 +88,48 @@ class AuditDocumentsTest {
             sparse.setLength(128L * TextFile.MIB + 1);
         }
         assertRefused(Ran.of("audit", "--merge", file().toString()), "larger than the limit of 128 MiB");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"logs", "gaps"})
+    void refusesMillionsOfEmptyObjectsBeforeItBuildsThem(String list) throws IOException {
+        String start = "\"" + list + "\":[";
+
+        assertRefused(
+                merge(document.toString()
+                        .replace(start, start + "{},".repeat(3_000_000))
+                        .replace(",]", "]")),
+                "more than 2097152 objects");
+    }
+
+    /** An eighth of the limit in an eighth of the heap. One letter outside ISO 8859-1 doubles the size of a String. */
+    @Test
+    @Tag("long")
+    void aDocumentAtTheLimitFitsIntoTheHeap() throws Exception {
+        int count = 16 * TextFile.MIB / log.toString().length();
+        document.put("note", "日").put("logCount", count).putArray("logs").addAll(Collections.nCopies(count, log));
+        Files.writeString(file(), document + "\r\n");
+
+        assertThat(mergeWithHeap("128m", 2)).isEmpty();
+        assertThat(mergeWithHeap("32m", 1)).contains("--merge", "ACK_RECOVERY_JAVA_OPTS=-Xmx");
+    }
+
+    private String mergeWithHeap(String heap, int exitCode) throws Exception {
+        Process merge = new ProcessBuilder(
+                        System.getProperty("java.home") + "/bin/java",
+                        "-Xmx" + heap,
+                        "-XX:+UseG1GC",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        AckRecovery.class.getName(),
+                        "audit",
+                        "--output=json",
+                        "--merge=" + file())
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .start();
+        String errors = new String(merge.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(merge.waitFor()).as(errors).isEqualTo(exitCode);
+        return errors;
     }
 
     @Test

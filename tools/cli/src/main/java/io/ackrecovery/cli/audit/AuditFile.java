@@ -2,6 +2,7 @@ package io.ackrecovery.cli.audit;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonMappingException;
@@ -11,19 +12,27 @@ import io.ackrecovery.cli.TextFile;
 import io.ackrecovery.cli.audit.LogReport.Kind;
 import io.ackrecovery.cli.hanging.HangingReport;
 import java.io.IOException;
+import java.io.Reader;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** A file with the JSON document of an audit by this version, an earlier one, or a later one with more fields. */
 record AuditFile(Path file) {
 
-    /** Decoding needs about five times as much of the command's 1 GiB of heap. */
+    /** The bytes and the report of such a file fit into the command's 1 GiB of heap. */
     static final int MAX_BYTES = 128 * TextFile.MIB;
+
+    /** An audit writes far more than 64 bytes for an object. An empty one has 2, and needs up to 100 in memory. */
+    private static final int MAX_OBJECTS = MAX_BYTES / 64;
+
+    /** Likewise for a string with its key. The shortest one needs about 50 bytes in memory. */
+    private static final int MAX_STRINGS = MAX_BYTES / 16;
 
     private static final long MAX_SECONDS = Duration.ofDays(365).toSeconds();
     private static final double MILLIS = 1_000;
@@ -37,13 +46,14 @@ record AuditFile(Path file) {
 
     /** @throws CommandFailed naming the file and the cause */
     AuditReport read() {
-        String text = TextFile.read("--merge", file, MAX_BYTES);
-        int version = parse(text, Header.class).version();
+        Supplier<Reader> text = TextFile.readers("--merge", file, MAX_BYTES);
+        int version = parse(text.get(), Header.class).version();
         require(version > 0, "version");
         if (version != AuditReport.VERSION) {
             throw invalid("the document has version " + version + "; merge it with the release that wrote it");
         }
-        AuditReport report = parse(text, AuditReport.class);
+        limitValues(text.get());
+        AuditReport report = parse(text.get(), AuditReport.class);
         check(report);
         AuditScope unrecorded = report.shard() == null ? AuditScope.SUBSCRIPTIONS_ONLY : AuditScope.UNRECORDED;
         return AuditReport.of(
@@ -57,7 +67,25 @@ record AuditFile(Path file) {
                 Objects.requireNonNullElse(report.hanging(), HangingReport.UNRECORDED));
     }
 
-    private <T> T parse(String text, Class<T> type) {
+    /** The text is known to be valid JSON. */
+    private void limitValues(Reader text) {
+        try (JsonParser parser = MAPPER.createParser(text)) {
+            int objects = 0;
+            int strings = 0;
+            while (parser.nextToken() != null) {
+                if (parser.isExpectedStartObjectToken() && ++objects > MAX_OBJECTS) {
+                    throw malformed("it has more than " + MAX_OBJECTS + " objects");
+                }
+                if (parser.hasToken(JsonToken.VALUE_STRING) && ++strings > MAX_STRINGS) {
+                    throw malformed("it has more than " + MAX_STRINGS + " strings");
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private <T> T parse(Reader text, Class<T> type) {
         try (JsonParser parser = MAPPER.createParser(text)) {
             if (parser.nextToken() == null) {
                 throw malformed("the file is empty");

@@ -21,6 +21,15 @@ final class ShardMerge {
 
     /** @throws CommandFailed if a file is invalid or a shard is missing */
     static AuditReport of(List<Path> files) {
+        try {
+            return readAndMerge(files);
+        } catch (OutOfMemoryError e) {
+            // Each file has a limit, but their sum has none.
+            throw CommandFailed.outOfMemory("--merge");
+        }
+    }
+
+    private static AuditReport readAndMerge(List<Path> files) {
         Map<Shard, Path> found = new HashMap<>();
         List<AuditReport> reports = new ArrayList<>();
         for (Path file : files) {
