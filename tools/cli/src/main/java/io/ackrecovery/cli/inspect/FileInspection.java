@@ -1,5 +1,6 @@
 package io.ackrecovery.cli.inspect;
 
+import io.ackrecovery.cli.CommandFailed;
 import io.ackrecovery.log.LogEntry;
 import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.MalformedEntry;
@@ -15,6 +16,14 @@ import java.util.List;
 record FileInspection(Path file, RecordWindow window, boolean withRecords) {
 
     InspectReport run() {
+        try {
+            return inspect();
+        } catch (OutOfMemoryError e) {
+            throw CommandFailed.outOfMemory("--file " + file);
+        }
+    }
+
+    private InspectReport inspect() {
         List<LogEntry> entries = RawEntries.read(file);
         List<Loss> losses = new ArrayList<>();
         for (LogEntry entry : entries) {
