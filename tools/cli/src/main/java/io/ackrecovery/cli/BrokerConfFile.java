@@ -22,7 +22,10 @@ final class BrokerConfFile {
     private static final String URL = "metadataStoreUrl";
     private static final String ROCKSDB = "rocksdb:";
     private static final Pattern FILE_KEY = Pattern.compile("metadataStoreConfigPath|bookkeeperTLS\\w+Path");
-    private static final Pattern PLUGIN_KEY = Pattern.compile("(?i)ack[-_.]?recovery.*");
+
+    /** The plug-in's settings that decide whether a log loads, without punctuation. */
+    private static final Pattern VERDICT_KEY =
+            Pattern.compile("(?i)ackRecovery(SkipLostData|SupervisorMaxGaps|Store(Open|Read)Timeout)");
 
     private BrokerConfFile() {}
 
@@ -35,14 +38,24 @@ final class BrokerConfFile {
                 conf.setProperty(key, ROCKSDB + locate(file, value.substring(ROCKSDB.length())));
             } else if (FILE_KEY.matcher(key).matches()) {
                 conf.setProperty(key, locate(file, value));
-            } else if (PLUGIN_KEY.matcher(key).matches()) {
+            } else if (canChangeVerdict(key, value)) {
                 unused.add(key);
             }
         }
         if (!unused.isEmpty()) {
-            LOG.warn("Check this setting: {} in {} apply only to the broker, not to this command", unused, file);
+            LOG.warn(
+                    "Check this setting: {} in {} apply only to the broker, so this command can judge a log"
+                            + " differently; pass --skip-lost-data to audit, and other settings with --set",
+                    unused,
+                    file);
         }
         return conf;
+    }
+
+    private static boolean canChangeVerdict(String key, String value) {
+        return VERDICT_KEY.matcher(key.replaceAll("[-_.]", "")).matches()
+                && !value.isEmpty()
+                && !value.equalsIgnoreCase("false");
     }
 
     /** In ISO 8859-1, as Pulsar reads it: otherwise a password with other letters than ASCII would differ. */

@@ -79,14 +79,31 @@ class BrokerConfFileTest {
     }
 
     @Test
-    void namesTheSettingsOfThePluginThatItDoesNotUse() throws IOException {
-        read("metadataStoreUrl=a\nackRecoveryClusterTlsPassword=hush");
+    void doesNotWarnAboutSettingsThatOnlyABrokerNeeds() throws IOException {
+        read("""
+                metadataStoreUrl=a
+                ackRecoveryBrokerReplayOnly=true
+                ackRecoveryCheckpointEnabled=true
+                ackRecoveryClusterTlsPassword=hush
+                ackRecoverySupervisorMaxPermits=7
+                ackRecoveryLogBatchReads=false
+                ackRecoverySkipLostData=False
+                ackRecoveryStoreReadTimeout=
+                """);
+
+        assertThat(warnings.lines()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ackRecoverySkipLostData, true", "ack-recovery.store.read-timeout, 77s"})
+    void namesASettingThatCanChangeAVerdict(String key, String value) throws IOException {
+        read("metadataStoreUrl=a\n" + key + "=" + value);
 
         assertThat(warnings.lines())
                 .singleElement()
                 .asString()
-                .contains("ackRecoveryClusterTlsPassword")
-                .doesNotContain("hush");
+                .contains(key, "--set")
+                .doesNotContain(value);
     }
 
     private ClusterAddress read(String text) throws IOException {
