@@ -28,6 +28,10 @@ public final class GapPreviews implements LossPreviews {
                     + " transaction was committed and the subscription's cursor has not stored them, and messages that an abort"
                     + " in the gap released stay pending for a while.";
 
+    private static final String EFFECT_ON_OPEN_TRANSACTIONS =
+            "If a transaction is still open, the messages that it acknowledged in the gap are delivered again."
+                    + " The transaction can still commit, and these messages are then processed twice.";
+
     private static final String MAY_HEAL =
             "The ledger is unavailable, not known to be lost: if its bookies come back, the recovery continues."
                     + " Skip it only if they are gone for good.";
@@ -112,7 +116,8 @@ public final class GapPreviews implements LossPreviews {
     }
 
     private List<String> notes(LogGap gap, boolean mayHeal) {
-        List<String> notes = new ArrayList<>(List.of(LossPreview.UNKNOWN_TRANSACTIONS, EFFECT_ON_MESSAGES));
+        List<String> notes = new ArrayList<>(
+                List.of(LossPreview.UNKNOWN_TRANSACTIONS, EFFECT_ON_MESSAGES, EFFECT_ON_OPEN_TRANSACTIONS));
         if (mayHeal) {
             notes.add(0, MAY_HEAL);
         }

@@ -73,6 +73,7 @@ class GapPreviewsTest {
                         });
         assertThat(preview.notes())
                 .anyMatch(note -> note.contains("No message is lost"))
+                .anyMatch(note -> note.contains("still open") && note.contains("processed twice"))
                 .contains("A skip does this.", "Looked at 1 entries before the gap and 1 after it.");
     }
 
