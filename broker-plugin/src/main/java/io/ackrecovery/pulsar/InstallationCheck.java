@@ -4,18 +4,24 @@ import io.ackrecovery.pulsar.compat.Compatibility;
 import io.ackrecovery.pulsar.compat.Provider;
 import io.ackrecovery.pulsar.compat.UnsupportedPulsar;
 import java.io.File;
+import java.io.FileInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintStream;
+import java.io.StringReader;
 import java.lang.reflect.InvocationTargetException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.apache.commons.lang3.StringUtils;
 import org.apache.commons.lang3.exception.ExceptionUtils;
 import org.apache.pulsar.PulsarVersion;
 import org.apache.pulsar.broker.ServiceConfiguration;
+import org.apache.pulsar.broker.validator.TransactionBatchedWriteValidator;
 import org.apache.pulsar.common.configuration.PulsarConfigurationLoader;
 
 /**
@@ -25,6 +31,11 @@ import org.apache.pulsar.common.configuration.PulsarConfigurationLoader;
 final class InstallationCheck {
 
     private static final String FEATURES = "io.ackrecovery.pulsar.runtime.ActiveFeatures";
+    private static final String CLIENT_CONF = "conf/client.conf";
+    private static final int MAX_FILE_BYTES = 1024 * 1024;
+
+    /** That of UTF-8, as Pulsar reads it. */
+    private static final String BYTE_ORDER_MARK = "\u00ef\u00bb\u00bf";
 
     private final ServiceConfiguration conf;
     private final PrintStream out;
@@ -40,18 +51,43 @@ final class InstallationCheck {
     /** Takes the path of broker.conf. Relative paths in it start at the working directory. */
     public static void main(String[] arguments) {
         PrintStream out = new PrintStream(System.out, true, StandardCharsets.UTF_8);
-        ServiceConfiguration conf;
-        try {
-            conf = PulsarConfigurationLoader.create(arguments[0], ServiceConfiguration.class);
-        } catch (IOException | RuntimeException unreadable) {
-            throw new IllegalArgumentException("Cannot load " + arguments[0] + ": " + unreadable.getMessage());
-        }
-        new InstallationCheck(conf, out).run();
+        load(arguments[0], out).ifPresent(conf -> new InstallationCheck(conf, out).run());
         print(out, "end", "");
         System.exit(0);
     }
 
+    private static Optional<ServiceConfiguration> load(String file, PrintStream out) {
+        try {
+            Properties properties = read(file);
+            for (String key : properties.stringPropertyNames()) {
+                if (key.matches(BYTE_ORDER_MARK + "\\w+")) {
+                    print(out, "warning", "Pulsar ignores the first line: save " + file + " without a byte-order mark");
+                }
+            }
+            return Optional.of(PulsarConfigurationLoader.create(properties, ServiceConfiguration.class));
+        } catch (IOException | RuntimeException unreadable) {
+            print(out, "error", "Cannot load " + file + ": " + unreadable.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    private static Properties read(String file) throws IOException {
+        try (InputStream in = new FileInputStream(file)) {
+            String text = new String(in.readNBytes(MAX_FILE_BYTES), StandardCharsets.ISO_8859_1);
+            if (in.read() >= 0) {
+                throw new IOException("it is larger than the limit of 1 MiB");
+            }
+            if (text.indexOf(0) >= 0) {
+                throw new IOException("Pulsar cannot read UTF-16 or binary files; save it as ASCII or ISO 8859-1");
+            }
+            Properties properties = new Properties();
+            properties.load(new StringReader(text));
+            return properties;
+        }
+    }
+
     private void run() {
+        checkPulsarSettings();
         if (!conf.isTransactionCoordinatorEnabled()) {
             print(out, "error", "The broker would not load the plug-in: set transactionCoordinatorEnabled=true");
         }
@@ -64,6 +100,23 @@ final class InstallationCheck {
         }
         checkSettings();
         checkServlet();
+        if (new File(CLIENT_CONF).isFile()) {
+            checkAdminCommands();
+        }
+    }
+
+    private void checkPulsarSettings() {
+        if (StringUtils.isBlank(conf.getClusterName())) {
+            // No error, because an image gets its cluster name only when a container starts.
+            print(out, "warning", "clusterName is empty: set it before the broker starts");
+            conf.setClusterName("unknown");
+        }
+        try {
+            PulsarConfigurationLoader.isComplete(conf);
+            TransactionBatchedWriteValidator.validate(conf);
+        } catch (IllegalArgumentException invalid) {
+            print(out, "error", "Pulsar would not start: " + invalid.getMessage());
+        }
     }
 
     private void checkProvider(Provider provider) {
@@ -112,21 +165,38 @@ final class InstallationCheck {
     }
 
     private void checkServlet() {
-        Properties properties = conf.getProperties();
-        String folder = properties.getProperty("additionalServletDirectory", "");
-        String[] archives = new File(folder).list((parent, name) -> name.matches("ack-recovery.*\\.nar"));
-        List<String> servlets =
-                List.of(properties.getProperty("additionalServlets", "").split(","));
-        if (servlets.stream().map(String::strip).noneMatch("ack-recovery"::equals)) {
+        ExtensionCheck servlets = ExtensionCheck.ofServlets(conf.getProperties());
+        List<String> problems = servlets.problems();
+        if (!problems.isEmpty()) {
+            problems.forEach(problem -> print(out, "error", "Pulsar would not start, because " + problem));
+        } else if (!servlets.listsOurs()) {
             print(out, "off", "No admin API or dashboard: add ack-recovery to additionalServlets");
-        } else if (!servlets.contains("ack-recovery")) {
-            print(out, "error", "Pulsar takes spaces in additionalServlets as part of a name: remove them");
         } else if (!Provider.SUBSCRIPTIONS.isOurs(conf)) {
             print(out, "error", "The admin API needs the plug-in as " + Provider.SUBSCRIPTIONS.key());
-        } else if (archives == null || archives.length == 0) {
-            print(out, "error", "additionalServletDirectory=" + folder + " lacks the servlet archive: copy it there");
+        } else if (servlets.folder() == null) {
+            print(out, "error", "The broker lacks the servlet archive: set additionalServletDirectory to its folder");
         } else {
             print(out, "ok", "The admin API is installed");
+        }
+    }
+
+    /** Reports no error, because the broker does not read client.conf. */
+    private void checkAdminCommands() {
+        try {
+            ExtensionCheck commands = ExtensionCheck.ofCommands(read(CLIENT_CONF));
+            List<String> problems = commands.problems();
+            if (!problems.isEmpty()) {
+                problems.forEach(problem -> print(out, "warning", "pulsar-admin would not start, because " + problem));
+            } else if (commands.listsOurs()) {
+                print(out, "ok", "pulsar-admin ack-recovery is installed");
+            } else {
+                print(
+                        out,
+                        "off",
+                        "No pulsar-admin ack-recovery: add ack-recovery to " + commands.key() + " in " + CLIENT_CONF);
+            }
+        } catch (IOException | IllegalArgumentException unreadable) {
+            print(out, "warning", "Cannot load " + CLIENT_CONF + ": " + unreadable.getMessage());
         }
     }
 

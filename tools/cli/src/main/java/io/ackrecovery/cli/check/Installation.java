@@ -20,6 +20,7 @@ record Installation(Path home, Path brokerConf, Path java) {
     private static final String MAIN = "io.ackrecovery.pulsar.InstallationCheck";
     private static final Pattern FINDING = Pattern.compile("^ack-recovery-check (\\w+) (.*)$", Pattern.MULTILINE);
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final int MAX_CONF_BYTES = 1024 * 1024;
     private static final int MAX_OUTPUT_BYTES = 1024 * 1024;
 
     List<Finding> check() throws IOException {
@@ -29,6 +30,10 @@ record Installation(Path home, Path brokerConf, Path java) {
         }
         if (!Files.isRegularFile(brokerConf) || !Files.isReadable(brokerConf)) {
             throw CommandFailed.usage("cannot read " + brokerConf + ": name the file with --broker-conf");
+        }
+        if (Files.size(brokerConf) > MAX_CONF_BYTES) {
+            throw CommandFailed.usage(
+                    brokerConf + " is larger than the limit of 1 MiB: name the broker's file with --broker-conf");
         }
         try (Stream<Path> jars = Files.list(lib)) {
             long plugins = jars.filter(jar -> jar.getFileName().toString().matches("ack-recovery.*\\.jar"))

@@ -31,6 +31,15 @@ class InstallationTest {
     }
 
     @Test
+    void refusesAHugeFile() throws IOException {
+        Files.createDirectory(home.resolve("lib"));
+        Path conf = Files.write(home.resolve("broker.conf"), new byte[1024 * 1024 + 1]);
+
+        assertThatThrownBy(new Installation(home, conf, home.resolve("no-java"))::check)
+                .hasMessageContainingAll(conf.toString(), "limit of 1 MiB");
+    }
+
+    @Test
     void onlyACompleteResultPasses() {
         String begun = "INFO a log line\r\nack-recovery-check ok fits\r\n";
 
