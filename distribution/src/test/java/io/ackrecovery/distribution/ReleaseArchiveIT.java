@@ -70,6 +70,7 @@ class ReleaseArchiveIT {
                         "NOTICE",
                         "THIRD-PARTY.txt",
                         "sbom.cdx.json",
+                        "bin/ack-recovery",
                         PLUGIN,
                         "pulsar/brokerAdditionalServlet/ack-recovery.nar",
                         "pulsar/cliextensions/ack-recovery-pulsar-admin.nar");
@@ -208,21 +209,50 @@ class ReleaseArchiveIT {
     }
 
     @Test
-    void theHelmValuesMountThePluginAndItsServlet() throws IOException {
-        Map<?, ?> broker = (Map<?, ?>) yaml("pulsar-values.yaml").get(0).get("broker");
-        Map<?, ?> container = (Map<?, ?>) ((List<?>) broker.get("initContainers")).get(0);
-        List<?> mounts = (List<?>) broker.get("extraVolumeMounts");
+    void theBrokerArchiveHasOnlyTheCommandCheck() throws Exception {
+        String command = brokerHome.resolve("bin/ack-recovery").toString();
 
-        assertThat(container.get("image")).isEqualTo(NAME.replaceFirst("-(?=\\d)", ":"));
-        assertThat(home.resolve("pulsar/brokerAdditionalServlet/ack-recovery.nar"))
-                .isRegularFile();
-        assertThat(mounts).hasSize(2).allSatisfy(each -> {
-            Map<?, ?> mount = (Map<?, ?>) each;
-            assertThat(home.resolve("pulsar/" + mount.get("subPath"))).exists();
-            assertThat(mount.get("mountPath")).isEqualTo("/pulsar/" + mount.get("subPath"));
-            assertThat(mount.get("name"))
-                    .isEqualTo(((Map<?, ?>) ((List<?>) broker.get("extraVolumes")).get(0)).get("name"));
-        });
+        Ran withoutPulsar = Ran.in(
+                brokerHome,
+                command,
+                "check",
+                "pulsar",
+                "--broker-conf",
+                "NOTICE",
+                "--java-home=" + System.getProperty("java.home"));
+        assertThat(withoutPulsar.code()).isEqualTo(2);
+        assertThat(withoutPulsar.output()).contains("The check did not finish");
+
+        Ran huge = Ran.in(brokerHome, command, "check", "pulsar", "--broker-conf", PLUGIN);
+        assertThat(huge.code()).isEqualTo(1);
+        assertThat(huge.output()).contains("limit of 1 MiB");
+
+        assertThat(Ran.in(brokerHome, command, "audit").output()).contains("the full release");
+    }
+
+    @Test
+    void theInitContainersOfTheHelmValuesCopyWhatThePodsMount() throws Exception {
+        JsonNode values =
+                new ObjectMapper().valueToTree(yaml("pulsar-values.yaml").get(0));
+        String version = NAME.replace("ack-recovery-", "");
+
+        for (JsonNode pod : List.of(values.required("broker"), values.required("toolset"))) {
+            Path volume = Files.createTempDirectory(folder, "volume");
+            for (JsonNode container : pod.get("initContainers")) {
+                assertThat(container.get("image").asText()).isEqualTo("ack-recovery:" + version);
+                String mountPath = container.at("/volumeMounts/0/mountPath").asText();
+                List<String> command = new ArrayList<>();
+                container
+                        .get("command")
+                        .forEach(word -> command.add(word.asText().replace(mountPath, volume.toString())));
+                Ran.in(home, command.toArray(String[]::new)).succeeded();
+            }
+            assertThat(pod.get("extraVolumeMounts")).isNotEmpty().allSatisfy(mount -> {
+                assertThat(volume.resolve(mount.get("subPath").asText())).exists();
+                assertThat(mount.toString()).doesNotContain(version);
+            });
+            assertThat(pod.path("restartPodsOnConfigMapChange").asBoolean()).isTrue();
+        }
     }
 
     @Test

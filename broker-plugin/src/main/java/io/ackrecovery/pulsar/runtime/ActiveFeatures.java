@@ -17,7 +17,12 @@ public final class ActiveFeatures implements BiFunction<ServiceConfiguration, Co
     /** Throws {@link IllegalArgumentException} with the key if a setting is invalid. */
     @Override
     public String apply(ServiceConfiguration conf, Consumer<String> warnings) {
-        return describe(BrokerSettings.read(conf, warnings), conf);
+        BrokerSettings settings = BrokerSettings.read(conf, warnings);
+        if (settings.replayOnly()) {
+            warnings.accept("ackRecoveryBrokerReplayOnly=true turns off the guards against Pulsar's deadlock and lost"
+                    + " commits, and the check for hanging transactions: remove it, unless you are ruling out a guard");
+        }
+        return describe(settings, conf);
     }
 
     static String describe(BrokerSettings settings, ServiceConfiguration conf) {

@@ -51,7 +51,7 @@ import org.yaml.snakeyaml.Yaml;
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class BrokerStartIT {
 
-    /** Marks variables that Pulsar's container images add to broker.conf if it lacks them. Others only replace what it contains. */
+    /** Marks variables that Pulsar's container images always write to broker.conf. Others only replace what it contains. */
     private static final String PREFIX = "PULSAR_PREFIX_";
 
     private static final String MISSPELLED =
@@ -268,7 +268,7 @@ class BrokerStartIT {
                 .map(line -> line.split("=", 2))
                 .forEach(variable -> {
                     if (variable[0].startsWith(PREFIX)) {
-                        file.putIfAbsent(variable[0].substring(PREFIX.length()), variable[1]);
+                        file.put(variable[0].substring(PREFIX.length()), variable[1]);
                     } else {
                         file.replace(variable[0], variable[1]);
                     }

@@ -32,7 +32,7 @@ final class ConfigurationPage {
 
             | setting | change it to |
             |---|---|
-            | `ackRecoveryBrokerReplayOnly` | get supervised recovery and no [other change](changes-to-pulsar.md) |
+            | `ackRecoveryBrokerReplayOnly` | rule out [guards and checkpoints](changes-to-pulsar.md) |
             | `ackRecoverySkipLostData` | let subscriptions [skip lost data](install.md#skip-lost-data-automatically) |
             | `ackRecoveryBrokerDisabledGuards` | turn off single [guards](changes-to-pulsar.md#guards) |
             | `ackRecoveryCheckpointEnabled` | turn off [checkpoints](changes-to-pulsar.md#checkpoints) |

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class InstallationIT {
 
+    private static final Path PROJECT = Path.of("../../..");
     private static final String UNUSED_METADATA = "memory:unused";
     private static final String PROVIDER = "transactionPendingAckStoreProviderClassName=" + BrokerCluster.OURS;
 
@@ -78,6 +79,49 @@ class InstallationIT {
     }
 
     @Test
+    void checkOfEitherArchiveNamesWhatKeepsPulsarFromStarting() throws Exception {
+        install(
+                UNUSED_METADATA,
+                PROVIDER,
+                "additionalServletDirectory=./brokerAdditionalServlet",
+                "additionalServlets=",
+                "managedLedgerDefaultAckQuorum=0",
+                "ackRecoveryBrokerReplayOnly=true");
+        Files.writeString(home.resolve("conf/client.conf"), "customCommandFactories=ack-recovery");
+
+        assertThat(check(2))
+                .contains(
+                        "additionalServlets is empty: delete the line",
+                        "managedLedgerDefaultAckQuorum",
+                        "warning  pulsar-admin would not start",
+                        "warning  ackRecoveryBrokerReplayOnly=true turns off the guards")
+                .isEqualTo(checkOfBrokerArchive(2));
+    }
+
+    @Test
+    void checkFindsNothingToChangeInTheLinesOfTheReadme() throws Exception {
+        install(
+                UNUSED_METADATA,
+                Files.readAllLines(PROJECT.resolve("README.md")).stream()
+                        .filter(line -> line.matches("\\w+=\\S+"))
+                        .toArray(String[]::new));
+
+        assertThat(checkOfBrokerArchive(0)).contains("replayOnly=false").doesNotContainPattern("(?m)^(warning|off) ");
+    }
+
+    @Test
+    void checkNamesAnEncodingThatPulsarMisreads() throws Exception {
+        install(UNUSED_METADATA, PROVIDER);
+        Path conf = home.resolve("conf/broker.conf");
+        String text = Files.readString(conf);
+
+        Files.writeString(conf, text, StandardCharsets.UTF_16);
+        assertThat(checkOfBrokerArchive(2)).contains("cannot read UTF-16");
+        Files.writeString(conf, "\uFEFF" + text);
+        assertThat(checkOfBrokerArchive(0)).contains("Pulsar ignores the first line", "clusterName is empty");
+    }
+
+    @Test
     @EnabledIfSystemProperty(named = "ackrecovery.pulsar", matches = "4\\.2\\..*")
     void aBrokerRunsWithoutAnOptionalMemberButNotWithoutARequiredOne() throws Exception {
         try (BrokerCluster cluster = new BrokerCluster()) {
@@ -119,13 +163,17 @@ class InstallationIT {
 
     private void install(String metadataUrl, String... lines) throws Exception {
         BrokerHome.install(home, metadataUrl, port, FreePort.take(), List.of(lines));
+        addPulsarJars(home.resolve("lib"));
+    }
+
+    static void addPulsarJars(Path lib) throws IOException {
         int number = 0;
         for (String part : System.getProperty("java.class.path").split(File.pathSeparator)) {
             String name = Path.of(part).getFileName().toString();
             if (name.matches("pulsar-broker-\\d.*")) {
-                Files.copy(Path.of(part), home.resolve("lib/broker.jar"));
+                Files.copy(Path.of(part), lib.resolve("broker.jar"));
             } else if (name.endsWith(".jar") && !name.startsWith("ack-recovery-")) {
-                Files.createSymbolicLink(home.resolve("lib/" + number++ + "-" + name), Path.of(part));
+                Files.createSymbolicLink(lib.resolve(number++ + "-" + name), Path.of(part));
             }
         }
     }
@@ -137,6 +185,21 @@ class InstallationIT {
             String code = Files.readString(handle, StandardCharsets.ISO_8859_1);
             Files.writeString(handle, code.replace(field, field.toUpperCase(Locale.ROOT)), StandardCharsets.ISO_8859_1);
         }
+    }
+
+    private String checkOfBrokerArchive(int exitCode) throws Exception {
+        Process check = new ProcessBuilder(
+                        PROJECT.resolve("distribution/src/main/broker-bin/ack-recovery")
+                                .toString(),
+                        "check",
+                        home.toString(),
+                        "--java-home",
+                        System.getProperty("java.home"))
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(check.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(check.waitFor()).as(output).isEqualTo(exitCode);
+        return output;
     }
 
     private String check(int exitCode) throws Exception {
