@@ -63,14 +63,15 @@ public final class TextFile {
     private record Encoded(ByteBuffer bytes, Charset encoding) {
 
         String text() {
-            return new String(bytes.array(), bytes.position(), bytes.remaining(), encoding)
+            int start = bytes.arrayOffset() + bytes.position();
+            return new String(bytes.array(), start, bytes.remaining(), encoding)
                     .replace("\r\n", "\n")
                     .replace('\r', '\n');
         }
 
         Reader reader() {
-            return new InputStreamReader(
-                    new ByteArrayInputStream(bytes.array(), bytes.position(), bytes.remaining()), encoding);
+            int start = bytes.arrayOffset() + bytes.position();
+            return new InputStreamReader(new ByteArrayInputStream(bytes.array(), start, bytes.remaining()), encoding);
         }
     }
 
