@@ -36,10 +36,13 @@ tools() {
   cat .ci/tools/target/class-path
 }
 
-# Takes a Pulsar line, and "short" or "rest". Needs a build.
+# Takes a Pulsar line, and "short", "rest" or "all". Needs a build.
 test_line() {
   local tests=$short_set
-  [ "$2" = short ] || tests="*IT,!${short_set//,/,!}"
+  case $2 in
+    rest) tests="*IT,!${short_set//,/,!}" ;;
+    all) tests="*IT" ;;
+  esac
   if [ "$1" = 5.0 ]; then
     # Maven can divide the tests between two processes only if it can load them.
     JAVA_HOME=$(later_jdk)
