@@ -49,7 +49,8 @@ final class ServiceBenchmark implements Sides.Workload {
             CompletableFuture<Long> served) {
 
         double secondsSince(long began) throws Exception {
-            return (served.get(LIMIT_MINUTES, TimeUnit.MINUTES) - began) / 1e9;
+            // A bookie can respond before its start has returned.
+            return Math.max(0, served.get(LIMIT_MINUTES, TimeUnit.MINUTES) - began) / 1e9;
         }
 
         void close() throws Exception {
@@ -131,6 +132,9 @@ final class ServiceBenchmark implements Sides.Workload {
         for (String logs : options.list("--logs", "1,3,200")) {
             RunningBroker owner = brokers.hasNext() ? brokers.next() : cluster.addBroker();
             written.add(write(owner, Quorums.MIRRORED, Integer.parseInt(logs), options.number("--entries", 20)));
+        }
+        for (int copy : COPIES) {
+            cluster.storage().bookies().get(copy).getBookie().getLedgerStorage().flush();
         }
         return written;
     }

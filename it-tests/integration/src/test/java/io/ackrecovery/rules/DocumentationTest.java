@@ -87,8 +87,9 @@ class DocumentationTest {
                     .as(key)
                     .contains(allowed);
 
-            String tooSmall = bounds.min().equals("0") ? "-1" : "0";
-            Config wrong = ConfigFactory.parseMap(Map.of(key, tooSmall)).withFallback(reference);
+            // A negative size is not a size at all.
+            String outside = !bounds.min().equals("0") ? "0" : key.endsWith("-bytes") ? "2047MiB" : "-1";
+            Config wrong = ConfigFactory.parseMap(Map.of(key, outside)).withFallback(reference);
             assertThatThrownBy(() -> SettingsBinder.read(wrong, type)).hasMessageStartingWith(key + " must be from");
         });
     }
