@@ -1,21 +1,23 @@
 package io.ackrecovery.log.bookkeeper;
 
-import io.ackrecovery.log.LedgerLost;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogLoss;
 import io.ackrecovery.log.LogPosition;
-import io.ackrecovery.log.LogUnavailable;
-import io.ackrecovery.log.PendingAckLog;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
+import io.ackrecovery.log.bookkeeper.SnapshotDamage.Part;
+import io.ackrecovery.log.bookkeeper.SnapshotDecoder.Snapshot;
+import io.ackrecovery.log.bookkeeper.SnapshotTopics.Content;
+import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Listing;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.bookkeeper.client.api.BookKeeper;
-import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
 
 /**
  * The snapshots of transaction buffers. A broker writes them to a system topic of each namespace, and replays a topic from its last
@@ -29,22 +31,21 @@ public final class BufferSnapshots {
      */
     public static final String HAD_TRANSACTIONS = "ackRecoveryTransactions";
 
-    private static final String SNAPSHOTS = "/__transaction_buffer_snapshot";
-
-    /** Used instead with {@code transactionBufferSegmentedSnapshotEnabled}. */
-    private static final String INDEXES = "/__transaction_buffer_snapshot_indexes";
-
-    private static final String COMPACTION_CURSOR = "__compaction";
-    private static final String COMPACTED_LEDGER = "CompactedTopicLedger";
-
-    private static final int READ_ENTRIES = 1_000;
-    private static final int READ_BYTES = 1 << 20;
+    /** The system topics to which Pulsar gives no transaction buffer. */
+    private static final Pattern WITHOUT_BUFFER = Pattern.compile(
+            ".*/(__change_events|__transaction_buffer_snapshot(_indexes|_segments)?)(-partition-\\d+)?");
 
     private final StoredMetadata stored;
-    private final Map<String, CompletableFuture<Map<String, LogPosition>>> namespaces = new ConcurrentHashMap<>();
+    private final SnapshotFormat format;
+    private final Map<String, CompletableFuture<List<Content>>> namespaces = new ConcurrentHashMap<>();
 
     public BufferSnapshots(StoredMetadata stored) {
+        this(stored, SnapshotFormat.UNKNOWN);
+    }
+
+    public BufferSnapshots(StoredMetadata stored, SnapshotFormat format) {
         this.stored = stored;
+        this.format = format;
     }
 
     /**
@@ -53,25 +54,30 @@ public final class BufferSnapshots {
      * @param topic the name of its managed ledger
      */
     CompletableFuture<LogPosition> replayedAfter(String topic) {
-        return ofNamespace(topic).thenApply(snapshots -> snapshots.getOrDefault(topic, LogPosition.EARLIEST));
+        return of(topic).thenApply(snapshot -> snapshot.position().orElse(LogPosition.EARLIEST));
     }
 
-    /** Whether the topic has, or had, transactions. */
+    /** Whether the topic has, or had, transactions. True for every topic whose snapshot may be lost. */
     public CompletableFuture<Boolean> hasTransactions(String topic) {
-        return ofNamespace(topic)
-                .exceptionally(unavailable -> Map.of())
-                .thenCombine(
-                        stored.listing(topic),
-                        (snapshots, listing) -> snapshots.containsKey(topic)
-                                || listing.properties().containsKey(HAD_TRANSACTIONS));
+        return isMarked(topic)
+                .thenCompose(marked ->
+                        marked ? completedFuture(true) : mayHaveSnapshot(topic).exceptionally(unavailable -> false));
     }
 
     /** Like {@link #hasTransactions}, but fails if the answer depends on snapshots that are unavailable. */
     public CompletableFuture<Boolean> checkForTransactions(String topic) {
-        return stored.properties(topic)
-                .thenCompose(properties -> properties.containsKey(HAD_TRANSACTIONS)
-                        ? CompletableFuture.completedFuture(true)
-                        : ofNamespace(topic).thenApply(snapshots -> snapshots.containsKey(topic)));
+        return isMarked(topic).thenCompose(marked -> marked ? completedFuture(true) : mayHaveSnapshot(topic));
+    }
+
+    private CompletableFuture<Boolean> isMarked(String topic) {
+        return stored.properties(topic).thenApply(properties -> properties.containsKey(HAD_TRANSACTIONS));
+    }
+
+    private CompletableFuture<Boolean> mayHaveSnapshot(String topic) {
+        return contents(topic)
+                .thenApply(contents -> contents.stream()
+                        .anyMatch(content -> content.damage().isPresent()
+                                || content.snapshots().containsKey(topic)));
     }
 
     /**
@@ -81,102 +87,81 @@ public final class BufferSnapshots {
      * @param systemTopic the name of its managed ledger
      * @param compactor the client with which the broker writes compacted ledgers, whatever the topic's storage class
      * @param onEntry runs for each entry; an exception from it ends the check
+     * @deprecated {@link SnapshotTopics#findDamage} also finds the system topics
      */
+    @Deprecated
     public CompletableFuture<Void> checkReadable(String systemTopic, BookKeeper compactor, Runnable onEntry) {
-        return stored.cursor(systemTopic, COMPACTION_CURSOR).thenCompose(compaction -> {
-            Optional<Long> before = compaction.property(COMPACTED_LEDGER);
-            LogPosition horizon = before.isPresent() ? compaction.markDelete() : LogPosition.EARLIEST;
-            CompletableFuture<Void> read = before.map(ledger -> checkCompacted(ledger, compactor, onEntry))
-                    .orElse(CompletableFuture.completedFuture(null))
-                    .thenCompose(none -> logs(stored).open(systemTopic, Set.of()))
-                    .thenCompose(log -> readFrom(log, horizon.next(), entry -> onEntry.run())
-                            .whenComplete((none, failure) -> log.close()));
-            // A compaction deletes the ledgers that it has replaced.
-            return read.exceptionallyCompose(failure -> compactedLedger(systemTopic)
-                    .thenCompose(after -> after.equals(before) ? read : CompletableFuture.completedFuture(null)));
-        });
+        return new SnapshotTopics(stored, compactor, format)
+                .read(systemTopic, entry -> onEntry.run(), entry -> onEntry.run())
+                .thenCompose(damage -> damage.isPresent()
+                        ? CompletableFuture.failedFuture(damage.get().loss())
+                        : completedFuture(null));
     }
 
-    private CompletableFuture<Void> checkCompacted(long ledger, BookKeeper compactor, Runnable onEntry) {
-        StoredMetadata compacted = new StoredMetadata(stored.metaStore(), compactor, new ManagedLedgerConfig());
-        return compacted
-                .entries(ledger)
-                .thenCompose(found -> found.isPresent()
-                        ? readAll(logs(compacted).openLedger(ledger), entry -> onEntry.run())
-                        : CompletableFuture.failedFuture(
-                                new LedgerLost("compacted ledger " + ledger + " does not exist", null, null)));
+    /**
+     * Fails if a broker would wait for the snapshot.
+     *
+     * @param topic the name of its managed ledger
+     */
+    public CompletableFuture<TopicSnapshot> of(String topic) {
+        return contents(topic)
+                .thenCompose(contents -> stored.listing(topic).thenCompose(listing -> of(topic, listing, contents)));
     }
 
-    private CompletableFuture<Map<String, LogPosition>> ofNamespace(String topic) {
-        String namespace = topic.substring(0, topic.lastIndexOf('/'));
-        CompletableFuture<Map<String, LogPosition>> snapshots = namespaces.computeIfAbsent(namespace, this::read);
-        snapshots.exceptionally(unavailable -> {
-            namespaces.remove(namespace, snapshots);
-            return null;
-        });
-        return snapshots;
+    private CompletableFuture<TopicSnapshot> of(String topic, Listing listing, List<Content> contents) {
+        List<SnapshotDamage> damage =
+                contents.stream().flatMap(content -> content.damage().stream()).toList();
+        Optional<Snapshot> latest = contents.stream()
+                .flatMap(content -> Stream.ofNullable(content.snapshots().get(topic)))
+                .max(Comparator.comparing(Snapshot::position))
+                .filter(snapshot -> damage.stream().noneMatch(lost -> lost.part() == Part.MESSAGES));
+        return latest.map(snapshot -> checkSegments(topic, listing, snapshot))
+                .orElse(completedFuture(Optional.empty()))
+                .thenApply(segment -> new TopicSnapshot(
+                        latest.filter(snapshot -> segment.isEmpty()).map(Snapshot::position),
+                        listing.properties().containsKey(HAD_TRANSACTIONS),
+                        listing.isTerminated(),
+                        Stream.concat(damage.stream(), segment.stream()).toList()));
     }
 
-    private CompletableFuture<Map<String, LogPosition>> read(String namespace) {
-        Map<String, LogPosition> found = new ConcurrentHashMap<>();
-        return read(namespace + SNAPSHOTS, new SnapshotDecoder(false, found))
-                .thenCompose(none -> read(namespace + INDEXES, new SnapshotDecoder(true, found)))
-                .thenApply(none -> found);
+    /** Pulsar does without a segment whose aborts were trimmed from the topic. */
+    private CompletableFuture<Optional<SnapshotDamage>> checkSegments(
+            String topic, Listing listing, Snapshot snapshot) {
+        String systemTopic = SnapshotTopics.namespaceOf(topic) + SnapshotTopics.SEGMENTS;
+        List<LogGap> needed = snapshot.segments().stream()
+                .filter(segment -> listing.ledgers().stream().anyMatch(ledger -> ledger.id() == segment.abortLedger()))
+                .map(segment -> new LogGap(segment.entry(), segment.entry().next(), 1))
+                .toList();
+        return SnapshotTopics.damage(
+                systemTopic,
+                Part.SEGMENT,
+                Stages.forEach(
+                        needed,
+                        1,
+                        entry -> Stages.classified(
+                                stored.entry(entry.first()).thenAccept(read -> {}),
+                                FailureContext.reading(systemTopic, entry, entry))));
     }
 
-    /** Reads once more if the topic was compacted in the meantime, because its owner then deletes the ledgers that we were reading. */
-    private CompletableFuture<Void> read(String systemTopic, SnapshotDecoder decoder) {
-        CompletableFuture<Void> read = compactedLedger(systemTopic)
-                .thenCompose(before -> read(systemTopic, before, decoder)
-                        .thenCompose(none -> compactedLedger(systemTopic))
-                        .thenCompose(after -> after.equals(before)
-                                ? CompletableFuture.completedFuture(null)
-                                : read(systemTopic, after, decoder)));
-        return ignoringLoss(systemTopic, read);
-    }
-
-    private CompletableFuture<Optional<Long>> compactedLedger(String systemTopic) {
-        return stored.cursor(systemTopic, COMPACTION_CURSOR)
-                .thenApply(compaction -> compaction.property(COMPACTED_LEDGER));
-    }
-
-    private CompletableFuture<Void> read(String systemTopic, Optional<Long> compacted, SnapshotDecoder decoder) {
-        CompletableFuture<Void> read = compacted
-                .map(ledger -> readAll(compactedLedgers().openLedger(ledger), decoder::addCompacted))
-                .orElse(CompletableFuture.completedFuture(null))
-                .thenCompose(none -> readAll(logs(stored).open(systemTopic, Set.of()), decoder::add));
-        return ignoringLoss(systemTopic, read);
-    }
-
-    /** Like the plug-in, ignores snapshots that are lost: their topics are read from the first message. */
-    private static CompletableFuture<Void> ignoringLoss(String systemTopic, CompletableFuture<Void> read) {
-        return Stages.orElse(
-                Stages.classified(read, FailureContext.of(systemTopic, "read the snapshots of transactions")),
-                failure -> !(failure instanceof LogUnavailable),
-                null);
-    }
-
-    /** Their password is always empty. */
-    private ReadOnlyLogs compactedLedgers() {
-        return logs(new StoredMetadata(stored.metaStore(), stored.client(), new ManagedLedgerConfig()));
-    }
-
-    private static ReadOnlyLogs logs(StoredMetadata metadata) {
-        return new ReadOnlyLogs(
-                metadata, new BatchReads(ReadSettings.DEFAULT.withoutBatches(), CompletableFuture::new));
-    }
-
-    private static CompletableFuture<Void> readAll(CompletionStage<PendingAckLog> opened, Consumer<ByteBuf> entries) {
-        return opened.toCompletableFuture()
-                .thenCompose(log -> readFrom(log, log.first(), entries).whenComplete((none, failure) -> log.close()));
-    }
-
-    private static CompletableFuture<Void> readFrom(PendingAckLog log, LogPosition from, Consumer<ByteBuf> entries) {
-        return log.read(from, READ_ENTRIES, READ_BYTES).toCompletableFuture().thenCompose(batch -> {
-            batch.entries().forEach(entry -> entries.accept(Unpooled.wrappedBuffer(entry.payload())));
-            return batch.entries().isEmpty()
-                    ? CompletableFuture.completedFuture(null)
-                    : readFrom(log, batch.next(), entries);
-        });
+    /** The system topics that a broker reads for this topic. */
+    private CompletableFuture<List<Content>> contents(String topic) {
+        if (WITHOUT_BUFFER.matcher(topic).matches()) {
+            return completedFuture(List.of());
+        }
+        String namespace = SnapshotTopics.namespaceOf(topic);
+        CompletableFuture<List<Content>> read =
+                namespaces.computeIfAbsent(namespace, new SnapshotTopics(stored, stored.client(), format)::decodeAll);
+        return read.whenComplete((all, failure) -> {
+                    if (failure != null) {
+                        namespaces.remove(namespace, read);
+                    }
+                })
+                .thenApply(all -> {
+                    List<Content> indexes =
+                            all.stream().filter(Content::indexes).toList();
+                    boolean isIndexed = indexes.stream()
+                            .anyMatch(content -> content.snapshots().containsKey(topic));
+                    return format == SnapshotFormat.SEGMENTED && isIndexed ? indexes : all;
+                });
     }
 }

@@ -3,6 +3,8 @@ package io.ackrecovery.log.bookkeeper;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.TopicNames;
 import io.netty.buffer.ByteBuf;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.apache.pulsar.common.api.proto.MessageMetadata;
 import org.apache.pulsar.common.protocol.Commands;
@@ -11,14 +13,18 @@ import org.apache.pulsar.common.protocol.Commands;
  * Decodes the messages of a system topic with the snapshots of transaction buffers, which brokers encode with Avro.
  *
  * @param indexes whether the topic has {@code TransactionBufferSnapshotIndexes}, otherwise {@code TransactionBufferSnapshot}
- * @param snapshots receives the position of the last snapshot of each topic, by the name of the topic's managed ledger
+ * @param snapshots receives the last snapshot of each topic, by the name of the topic's managed ledger
  */
-record SnapshotDecoder(boolean indexes, Map<String, LogPosition> snapshots) {
+record SnapshotDecoder(boolean indexes, Map<String, Snapshot> snapshots) {
+
+    record Snapshot(LogPosition position, List<Segment> segments) {}
+
+    /** @param abortLedger the ledger of the topic with the segment's last abort */
+    record Segment(LogPosition entry, long abortLedger) {}
 
     /** Ledger, entry and the two parts of the transaction id. */
     private static final int NUMBERS_PER_ABORT = 4;
 
-    private static final int NUMBERS_PER_INDEX = 5;
     private static final int NUMBERS_PER_TRANSACTION_ID = 2;
 
     /** An entry of a compacted ledger: the length of the message's id, this id, the length of the message and the message. */
@@ -29,23 +35,47 @@ record SnapshotDecoder(boolean indexes, Map<String, LogPosition> snapshots) {
 
     void add(ByteBuf message) {
         MessageMetadata metadata = Commands.parseMessageMetadata(message);
+        // Pulsar ignores a message without a key, and scalable topics are not examined.
+        if (!metadata.hasPartitionKey() || !metadata.getPartitionKey().startsWith("persistent://")) {
+            return;
+        }
         String topic = TopicNames.managedLedgerOf(metadata.getPartitionKey());
         if (metadata.isNullValue() || !message.isReadable()) {
             snapshots.remove(topic);
         } else {
-            snapshots.put(topic, position(message));
+            snapshots.put(topic, decode(message));
         }
     }
 
     /** The fields are in alphabetical order. Those after the position are not needed. */
-    private LogPosition position(ByteBuf snapshot) {
+    private Snapshot decode(ByteBuf snapshot) {
+        List<Segment> segments = indexes ? segments(snapshot) : List.of();
         if (indexes) {
-            skipList(snapshot, NUMBERS_PER_INDEX);
             number(snapshot); // The snapshot is optional, but always present.
         }
         skipList(snapshot, indexes ? NUMBERS_PER_TRANSACTION_ID : NUMBERS_PER_ABORT);
-        long entry = number(snapshot);
-        return new LogPosition(number(snapshot), entry);
+        return new Snapshot(position(snapshot), segments);
+    }
+
+    private static LogPosition position(ByteBuf in) {
+        long entry = number(in);
+        return new LogPosition(number(in), entry);
+    }
+
+    private static List<Segment> segments(ByteBuf in) {
+        List<Segment> segments = new ArrayList<>();
+        boolean present = number(in) != 0;
+        for (long records = present ? number(in) : 0; records != 0; records = number(in)) {
+            if (records < 0) {
+                number(in); // The size of the block.
+            }
+            for (long i = 0; i < Math.abs(records); i++) {
+                long abortLedger = position(in).ledgerId();
+                segments.add(new Segment(position(in), abortLedger));
+                number(in); // The sequence id.
+            }
+        }
+        return segments;
     }
 
     /** Skips an optional list of records that consist of numbers only. It is stored in blocks; the last has no records. */

@@ -157,10 +157,12 @@ class ReadOnlyLogsTest {
         long compacted = compactedLedger("persistent://t/n/idle", idle.get(4));
         try (Writer snapshots = logs.writer("t/n/persistent/__transaction_buffer_snapshot")) {
             ManagedCursor compaction = snapshots.managedLedger().openCursor("__compaction");
+            compaction.markDelete(
+                    Positions.toManagedLedger(snapshots.append(
+                            ByteBufUtil.getBytes(SnapshotMessages.snapshot("persistent://t/n/idle", idle.get(4))))),
+                    Map.of("CompactedTopicLedger", compacted));
             for (LogPosition position : List.of(busy.get(3), busy.get(12))) {
-                LogPosition written = snapshots.append(
-                        ByteBufUtil.getBytes(SnapshotMessages.snapshot("persistent://t/n/busy", position)));
-                compaction.markDelete(Positions.toManagedLedger(written), Map.of("CompactedTopicLedger", compacted));
+                snapshots.append(ByteBufUtil.getBytes(SnapshotMessages.snapshot("persistent://t/n/busy", position)));
             }
 
             assertThat(transactionsOf("busy")).isEqualTo(busy.subList(13, 20));

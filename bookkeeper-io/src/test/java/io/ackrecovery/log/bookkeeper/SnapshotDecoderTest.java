@@ -3,9 +3,11 @@ package io.ackrecovery.log.bookkeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.bookkeeper.SnapshotDecoder.Snapshot;
 import io.netty.buffer.ByteBuf;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -13,7 +15,7 @@ class SnapshotDecoderTest {
 
     private static final String TOPIC = "t/n/persistent/orders";
 
-    private final Map<String, LogPosition> snapshots = new HashMap<>();
+    private final Map<String, Snapshot> snapshots = new HashMap<>();
 
     private static ByteBuf message(String hex) {
         return SnapshotMessages.message(
@@ -27,11 +29,13 @@ class SnapshotDecoderTest {
         String snapshot = "0204a006060402100e0c0a00aab4de75f80a022e70657273697374656e743a2f2f742f6e2f6f7264657273";
 
         decoder.add(message(snapshot));
-        assertThat(snapshots).containsExactly(Map.entry(TOPIC, new LogPosition(700, 123_456_789)));
+        assertThat(snapshots)
+                .containsExactly(Map.entry(TOPIC, new Snapshot(new LogPosition(700, 123_456_789), List.of())));
 
         snapshots.clear();
         decoder.addCompacted(SnapshotMessages.compacted(message(snapshot)));
-        assertThat(snapshots).containsExactly(Map.entry(TOPIC, new LogPosition(700, 123_456_789)));
+        assertThat(snapshots)
+                .containsExactly(Map.entry(TOPIC, new Snapshot(new LogPosition(700, 123_456_789), List.of())));
     }
 
     /** Encoded by Pulsar 4.2.4. */
@@ -40,7 +44,7 @@ class SnapshotDecoderTest {
         new SnapshotDecoder(false, snapshots)
                 .add(message("020001f80a022e70657273697374656e743a2f2f742f6e2f6f7264657273"));
 
-        assertThat(snapshots).containsExactly(Map.entry(TOPIC, new LogPosition(700, -1)));
+        assertThat(snapshots).containsExactly(Map.entry(TOPIC, new Snapshot(new LogPosition(700, -1), List.of())));
     }
 
     /** Encoded by Pulsar 4.2.4, with one segment and one aborted transaction. */
@@ -50,12 +54,17 @@ class SnapshotDecoderTest {
                 .add(message(
                         "020206040a080200020202040200aab4de75f80a022e70657273697374656e743a2f2f742f6e2f6f7264657273"));
 
-        assertThat(snapshots).containsExactly(Map.entry(TOPIC, new LogPosition(700, 123_456_789)));
+        assertThat(snapshots)
+                .containsExactly(Map.entry(
+                        TOPIC,
+                        new Snapshot(
+                                new LogPosition(700, 123_456_789),
+                                List.of(new SnapshotDecoder.Segment(new LogPosition(4, 5), 2)))));
     }
 
     @Test
     void forgetsADeletedSnapshot() {
-        snapshots.put(TOPIC, new LogPosition(1, 1));
+        snapshots.put(TOPIC, new Snapshot(new LogPosition(1, 1), List.of()));
 
         new SnapshotDecoder(false, snapshots).add(message(""));
 

@@ -1,10 +1,12 @@
 package io.ackrecovery.pulsar.buffer;
 
 import io.ackrecovery.log.bookkeeper.BufferSnapshots;
+import io.ackrecovery.log.bookkeeper.SnapshotDamage;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.buffer.BufferStart.Source;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.apache.bookkeeper.mledger.Position;
@@ -24,6 +26,9 @@ final class BufferSnapshot {
 
     private static final BufferStart SKIPPED = new BufferStart(Source.SKIPPED_SNAPSHOT, PositionFactory.EARLIEST);
 
+    /** How long the next read waits for the search after a failed one. At a loss, it would block for 30 seconds. */
+    private static final long SEARCH_HEAD_START_SECONDS = 2;
+
     private final PersistentTopic topic;
     private final Supplier<AbortedTxnProcessor> processors;
     private final SnapshotReads reads;
@@ -36,10 +41,15 @@ final class BufferSnapshot {
     /**
      * @param claimed by the first of {@link #load} and {@link #skip}
      * @param unused completes when it is certain that this read leaves nothing in the processor
+     * @param lost whether the search after a failure of Pulsar's reader has found a loss
      */
-    private record Read(CompletableFuture<BufferStart> start, AtomicBoolean claimed, CompletableFuture<Void> unused) {
+    private record Read(
+            CompletableFuture<BufferStart> start,
+            AtomicBoolean claimed,
+            CompletableFuture<Void> unused,
+            CompletableFuture<Boolean> lost) {
         Read(CompletableFuture<BufferStart> start) {
-            this(start, new AtomicBoolean(), new CompletableFuture<>());
+            this(start, new AtomicBoolean(), new CompletableFuture<>(), new CompletableFuture<>());
         }
     }
 
@@ -76,7 +86,8 @@ final class BufferSnapshot {
                 reads.read(namespace().toString(), () -> load(read), () -> delayed.complete(null))
                         .thenApply(Optional::ofNullable)
                         .thenApply(this::startAt)
-                        .exceptionallyCompose(failure -> read.start().isDone() ? read.start() : onUnreadable(failure)),
+                        .exceptionallyCompose(
+                                failure -> read.start().isDone() ? read.start() : onUnreadable(read, failure)),
                 read.start());
         return read.start();
     }
@@ -108,15 +119,48 @@ final class BufferSnapshot {
 
     private CompletableFuture<Position> load(Read read) {
         if (closed || read.claimed().getAndSet(true)) {
+            read.lost().complete(false);
             return CompletableFuture.failedFuture(
                     new ServiceUnitNotReadyException("Topic " + topic.getName() + " no longer needs its snapshot"));
         }
-        return Stages.call(processor::recoverFromSnapshot).whenComplete((position, failure) -> {
-            if (failure != null && !closed) {
-                replaceProcessor();
-                read.unused().complete(null);
-            }
-        });
+        return losses.recheck(topic.getBrokerService(), TopicName.get(topic.getName()))
+                .thenCompose(damage -> {
+                    damage.ifPresent(this::failWaiting);
+                    return damage.isPresent()
+                            ? CompletableFuture.failedFuture(damage.get().loss())
+                            : Stages.call(processor::recoverFromSnapshot)
+                                    .exceptionallyCompose(failure -> onReaderFailed(read, failure));
+                });
+    }
+
+    /** Searches even if this topic was closed meanwhile, so that its next load does not wait for the reader again. */
+    private CompletableFuture<Position> onReaderFailed(Read read, Throwable failure) {
+        boolean needsSearch = !SnapshotLosses.isEvidence(failure) && (!closed || SnapshotReads.isOutage(failure));
+        CompletableFuture<Optional<SnapshotDamage>> search = needsSearch
+                ? losses.find(topic.getBrokerService(), TopicName.get(topic.getName()))
+                : CompletableFuture.completedFuture(Optional.empty());
+        Stages.forward(
+                search.thenApply(damage -> {
+                    damage.ifPresent(this::failWaiting);
+                    return damage.isPresent();
+                }),
+                read.lost());
+        if (!closed) {
+            replaceProcessor();
+            read.unused().complete(null);
+        }
+        return SnapshotReads.isOutage(failure)
+                ? read.lost()
+                        .copy()
+                        .completeOnTimeout(false, SEARCH_HEAD_START_SECONDS, TimeUnit.SECONDS)
+                        .thenCompose(lost -> CompletableFuture.failedFuture(failure))
+                : CompletableFuture.failedFuture(failure);
+    }
+
+    private void failWaiting(SnapshotDamage damage) {
+        if (!damage.sparesIndexed(SnapshotLosses.format(topic.getBrokerService()))) {
+            reads.failWaiting(namespace().toString(), damage.loss());
+        }
     }
 
     private BufferStart startAt(Optional<Position> snapshot) {
@@ -129,7 +173,7 @@ final class BufferSnapshot {
                         Source.NO_TRANSACTIONS, topic.getManagedLedger().getLastConfirmedEntry());
     }
 
-    private CompletableFuture<BufferStart> onUnreadable(Throwable failure) {
+    private CompletableFuture<BufferStart> onUnreadable(Read read, Throwable failure) {
         if (closed) {
             return CompletableFuture.failedFuture(failure);
         }
@@ -138,10 +182,7 @@ final class BufferSnapshot {
         if (SnapshotLosses.isEvidence(failure)) {
             return lost;
         }
-        return losses.find(topic.getBrokerService(), namespace()).thenCompose(loss -> {
-            loss.ifPresent(evidence -> reads.failWaiting(namespace().toString(), evidence));
-            return loss.isPresent() ? lost : CompletableFuture.failedFuture(failure);
-        });
+        return read.lost().thenCompose(isLost -> isLost ? lost : CompletableFuture.failedFuture(failure));
     }
 
     /** A failed read may have loaded some of the segments. */

@@ -1,8 +1,7 @@
 package io.ackrecovery.pulsar.buffer;
 
-import io.ackrecovery.log.LogLoss;
+import io.ackrecovery.log.bookkeeper.SnapshotDamage;
 import io.ackrecovery.log.bookkeeper.Stages;
-import io.ackrecovery.supervisor.policy.Causes;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -28,15 +27,11 @@ final class LossSearches {
     private final Map<String, Search> searches = new ConcurrentHashMap<>();
 
     interface Scan {
-        /**
-         * Fails with a {@link LogLoss} if it finds one.
-         *
-         * @param onProgress throws if the scan is no longer needed
-         */
-        CompletionStage<?> start(Runnable onProgress);
+        /** @param onProgress throws if the scan is no longer needed */
+        CompletionStage<Optional<SnapshotDamage>> start(Runnable onProgress);
     }
 
-    private record Search(CompletableFuture<Optional<LogLoss>> result, AtomicLong progress) {
+    private record Search(CompletableFuture<Optional<SnapshotDamage>> result, AtomicLong progress) {
         void onProgress() {
             if (result.isDone()) {
                 throw new CancellationException();
@@ -46,15 +41,15 @@ final class LossSearches {
     }
 
     /** Empty if no loss is known within the timeout. Never fails. */
-    CompletableFuture<Optional<LogLoss>> find(String namespace, Duration timeout, Scan scan) {
+    CompletableFuture<Optional<SnapshotDamage>> find(String namespace, Duration timeout, Scan scan) {
         Search fresh = new Search(new CompletableFuture<>(), new AtomicLong());
         Search search = searches.computeIfAbsent(namespace, absent -> fresh);
         long before = search.progress().get();
         if (search.equals(fresh)) {
-            Stages.call(() -> scan.start(search::onProgress)).whenComplete((none, failure) -> {
+            Stages.call(() -> scan.start(search::onProgress)).whenComplete((damage, failure) -> {
                 LOG.debug("Checked the snapshots of transaction buffers: namespace={}", namespace, failure);
-                if (Causes.unwrap(failure) instanceof LogLoss loss) {
-                    search.result().complete(Optional.of(loss));
+                if (failure == null && damage.isPresent()) {
+                    search.result().complete(damage);
                     CompletableFuture.delayedExecutor(KEPT_TIMEOUTS * timeout.toMillis(), TimeUnit.MILLISECONDS)
                             .execute(() -> end(namespace, search));
                 } else {

@@ -1,34 +1,70 @@
 package io.ackrecovery.pulsar.buffer;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.ackrecovery.log.LogLoss;
-import io.ackrecovery.log.bookkeeper.BufferSnapshots;
+import io.ackrecovery.log.bookkeeper.SnapshotDamage;
+import io.ackrecovery.log.bookkeeper.SnapshotFormat;
+import io.ackrecovery.log.bookkeeper.SnapshotTopics;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.bookkeeper.StoredMetadata;
 import java.time.Duration;
-import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.bookkeeper.mledger.ManagedLedgerException.NonRecoverableLedgerException;
 import org.apache.bookkeeper.mledger.ManagedLedgerFactory;
 import org.apache.bookkeeper.mledger.impl.ManagedLedgerFactoryImpl;
-import org.apache.pulsar.broker.ServiceConfiguration;
 import org.apache.pulsar.broker.service.BrokerService;
 import org.apache.pulsar.common.naming.NamespaceName;
 import org.apache.pulsar.common.naming.SystemTopicNames;
 import org.apache.pulsar.common.naming.TopicName;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Looks for evidence that the snapshots of a namespace are lost. Pulsar's reader only times out, whether they are lost
  * or unavailable. Read-only and thread-safe.
  */
-final class SnapshotLosses {
+public final class SnapshotLosses {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotLosses.class);
+
+    /** After this time, a load asks Pulsar's reader although it has failed before. */
+    private static final long RECHECK_SECONDS = 5;
 
     private static final int MAX_CAUSES = 20;
 
     private final LossSearches searches = new LossSearches();
+
+    /**
+     * The damage at which Pulsar's reader has failed. Damage alone is no reason to bypass the reader: it may have passed
+     * the ledger before the loss, or skip it.
+     */
+    private final Map<NamespaceName, SnapshotDamage> known = new ConcurrentHashMap<>();
+
+    SnapshotLosses() {}
+
+    /**
+     * Reads the snapshots of the topic's namespace now, and returns the damage that concerns the topic. Works with any
+     * buffer provider. Fails if the snapshots are unavailable, or after the timeout.
+     */
+    public static CompletableFuture<Optional<SnapshotDamage>> check(
+            BrokerService broker, TopicName topic, Duration timeout) {
+        CompletableFuture<Optional<SnapshotDamage>> answer = new CompletableFuture<>();
+        Runnable onEntry = () -> {
+            if (answer.isDone()) {
+                throw new CancellationException();
+            }
+        };
+        Stages.forward(search(broker, topic, onEntry).thenCompose(found -> unlessSpared(broker, topic, found)), answer);
+        return answer.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    }
 
     /** Pulsar reads the segments of a snapshot without that reader, and reports their loss. */
     static boolean isEvidence(Throwable failure) {
@@ -37,49 +73,85 @@ final class SnapshotLosses {
                 .anyMatch(cause -> cause instanceof LogLoss || cause instanceof NonRecoverableLedgerException);
     }
 
-    /** Empty in case of doubt; never fails. Topics that ask at the same time share one search. */
-    CompletableFuture<Optional<LogLoss>> find(BrokerService broker, NamespaceName namespace) {
-        ServiceConfiguration conf = broker.getPulsar().getConfiguration();
-        // Without an index, Pulsar looks for a snapshot in the older format.
-        List<String> topics = conf.isTransactionBufferSegmentedSnapshotEnabled()
-                ? List.of(
-                        SystemTopicNames.TRANSACTION_BUFFER_SNAPSHOT_INDEXES,
-                        SystemTopicNames.TRANSACTION_BUFFER_SNAPSHOT)
-                : List.of(SystemTopicNames.TRANSACTION_BUFFER_SNAPSHOT);
-        return searches.find(
-                namespace.toString(),
-                Duration.ofSeconds(conf.getMetadataStoreOperationTimeoutSeconds()),
-                onEntry -> Stages.forEach(
-                        topics,
-                        1,
-                        name -> readPartitions(broker, TopicName.get("persistent", namespace, name), onEntry)));
+    /**
+     * To be called after Pulsar's reader has failed. Empty in case of doubt; never fails. Topics that ask at the same
+     * time share one search.
+     */
+    CompletableFuture<Optional<SnapshotDamage>> find(BrokerService broker, TopicName topic) {
+        Duration timeout =
+                Duration.ofSeconds(broker.getPulsar().getConfiguration().getMetadataStoreOperationTimeoutSeconds());
+        return searches.find(topic.getNamespace(), timeout, onEntry -> search(broker, topic, onEntry))
+                .thenApply(found -> {
+                    found.ifPresent(damage -> remember(topic.getNamespaceObject(), damage));
+                    return found;
+                });
     }
 
-    private static CompletableFuture<List<Void>> readPartitions(
+    private void remember(NamespaceName namespace, SnapshotDamage damage) {
+        if (known.put(namespace, damage) == null) {
+            LOG.warn(
+                    "Snapshot topic is damaged, so topics are read whole at each load: topic={} ledger={}",
+                    damage.topic(),
+                    damage.ledger());
+        }
+    }
+
+    /**
+     * The damage at which Pulsar's reader would fail again for this topic. Empty in case of doubt, and at once in a
+     * healthy namespace. Never fails.
+     */
+    CompletableFuture<Optional<SnapshotDamage>> recheck(BrokerService broker, TopicName topic) {
+        SnapshotDamage damage = known.get(topic.getNamespaceObject());
+        if (damage == null) {
+            return completedFuture(Optional.empty());
+        }
+        return open(broker, topic)
+                .thenCompose(snapshots -> snapshots.persists(damage))
+                .thenCompose(persists -> {
+                    if (persists) {
+                        return unlessSpared(broker, topic, Optional.of(damage));
+                    }
+                    known.remove(topic.getNamespaceObject(), damage);
+                    return completedFuture(Optional.<SnapshotDamage>empty());
+                })
+                .orTimeout(RECHECK_SECONDS, TimeUnit.SECONDS)
+                .exceptionally(unavailable -> Optional.empty());
+    }
+
+    static SnapshotFormat format(BrokerService broker) {
+        return SnapshotFormat.of(broker.getPulsar().getConfiguration().isTransactionBufferSegmentedSnapshotEnabled());
+    }
+
+    private static CompletableFuture<Optional<SnapshotDamage>> unlessSpared(
+            BrokerService broker, TopicName topic, Optional<SnapshotDamage> damage) {
+        return damage.isPresent() && damage.get().sparesIndexed(format(broker))
+                ? open(broker, topic)
+                        .thenCompose(snapshots -> snapshots.hasIndex(topic.getPersistenceNamingEncoding()))
+                        .thenApply(indexed -> indexed ? Optional.empty() : damage)
+                : completedFuture(damage);
+    }
+
+    private static CompletableFuture<Optional<SnapshotDamage>> search(
             BrokerService broker, TopicName topic, Runnable onEntry) {
-        return broker.fetchPartitionedTopicMetadataAsync(topic)
-                .thenApply(metadata -> metadata.partitions == 0
-                        ? List.of(topic)
-                        : IntStream.range(0, metadata.partitions)
-                                .mapToObj(topic::getPartition)
-                                .toList())
-                .thenCompose(
-                        partitions -> Stages.forEach(partitions, 1, partition -> read(broker, partition, onEntry)));
+        return open(broker, topic)
+                .thenCompose(snapshots -> snapshots.findDamage(topic.getPersistenceNamingEncoding(), onEntry));
     }
 
-    private static CompletableFuture<Void> read(BrokerService broker, TopicName topic, Runnable onEntry) {
-        return broker.getManagedLedgerConfig(topic).thenCompose(config -> {
-            ManagedLedgerFactory storage = broker.getManagedLedgerFactoryForTopic(topic, config.getStorageClassName());
+    /** Takes the storage of one snapshot topic for all, since it comes from the policies of their namespace. */
+    private static CompletableFuture<SnapshotTopics> open(BrokerService broker, TopicName topic) {
+        TopicName system =
+                TopicName.get("persistent", topic.getNamespaceObject(), SystemTopicNames.TRANSACTION_BUFFER_SNAPSHOT);
+        return Stages.call(() -> broker.getManagedLedgerConfig(system)).thenCompose(config -> {
+            ManagedLedgerFactory storage = broker.getManagedLedgerFactoryForTopic(system, config.getStorageClassName());
             if (!(storage instanceof ManagedLedgerFactoryImpl factory)) {
-                return CompletableFuture.completedFuture(null);
+                return CompletableFuture.failedFuture(
+                        new IllegalStateException("the snapshots are not stored in BookKeeper"));
             }
             return factory.getBookKeeper()
-                    .thenApply(
-                            client -> new BufferSnapshots(new StoredMetadata(factory.getMetaStore(), client, config)))
-                    .thenCompose(snapshots -> snapshots.checkReadable(
-                            topic.getPersistenceNamingEncoding(),
+                    .thenApply(client -> new SnapshotTopics(
+                            new StoredMetadata(factory.getMetaStore(), client, config),
                             broker.getPulsar().getBookKeeperClient(),
-                            onEntry));
+                            format(broker)));
         });
     }
 }

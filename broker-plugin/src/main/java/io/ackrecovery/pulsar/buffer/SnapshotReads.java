@@ -72,7 +72,7 @@ final class SnapshotReads {
     }
 
     /** Whether the namespace's reader has failed. A closed topic or a damaged segment concerns only one read. */
-    private static boolean isOutage(Throwable failure) {
+    static boolean isOutage(Throwable failure) {
         return ExceptionUtils.getThrowableList(failure).stream()
                 .anyMatch(cause -> cause instanceof TimeoutException || cause instanceof PulsarClientException);
     }

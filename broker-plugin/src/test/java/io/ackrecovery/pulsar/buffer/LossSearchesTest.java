@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ackrecovery.log.LedgerLost;
-import io.ackrecovery.log.LogLoss;
+import io.ackrecovery.log.bookkeeper.SnapshotDamage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,15 +16,16 @@ import org.junit.jupiter.api.Test;
 class LossSearchesTest {
 
     private final LossSearches searches = new LossSearches();
-    private final CompletableFuture<Void> scanned = new CompletableFuture<>();
+    private final CompletableFuture<Optional<SnapshotDamage>> scanned = new CompletableFuture<>();
     private final List<Runnable> scans = new ArrayList<>();
 
     @Test
     void aLongSearchKeepsItsLossForTheNextCaller() {
-        LogLoss loss = new LedgerLost("ledger 5", null, null);
+        SnapshotDamage loss =
+                new SnapshotDamage("snapshots", SnapshotDamage.Part.MESSAGES, new LedgerLost("ledger 5", null, null));
         assertThat(find()).isEmpty();
 
-        scanned.completeExceptionally(loss);
+        scanned.complete(Optional.of(loss));
 
         assertThat(find()).contains(loss);
         assertThat(scans).hasSize(1);
@@ -43,7 +44,7 @@ class LossSearchesTest {
         assertThat(scans).hasSize(2);
     }
 
-    private Optional<LogLoss> find() {
+    private Optional<SnapshotDamage> find() {
         return searches.find("t/n", Duration.ofMillis(200), onProgress -> {
                     scans.add(onProgress);
                     onProgress.run();
