@@ -226,6 +226,7 @@
                 <artifactItem><groupId>org.apache.pulsar</groupId><artifactId>pulsar-broker</artifactId><version>${pulsar40.version}</version></artifactItem>
                 <artifactItem><groupId>org.apache.pulsar</groupId><artifactId>pulsar-broker-common</artifactId><version>${pulsar40.version}</version></artifactItem>
                 <artifactItem><groupId>org.apache.pulsar</groupId><artifactId>pulsar-client-admin-api</artifactId><version>${pulsar40.version}</version></artifactItem>
+                <artifactItem><groupId>org.apache.pulsar</groupId><artifactId>pulsar-client-admin-original</artifactId><version>${pulsar40.version}</version></artifactItem>
                 <artifactItem><groupId>org.apache.pulsar</groupId><artifactId>pulsar-client-api</artifactId><version>${pulsar40.version}</version></artifactItem>
                 <artifactItem><groupId>org.apache.pulsar</groupId><artifactId>pulsar-client-original</artifactId><version>${pulsar40.version}</version></artifactItem>
                 <artifactItem><groupId>org.apache.pulsar</groupId><artifactId>pulsar-common</artifactId><version>${pulsar40.version}</version></artifactItem>
@@ -257,6 +258,7 @@
                 <artifactItem><groupId>org.apache.pulsar</groupId><artifactId>pulsar-broker</artifactId><version>${pulsar50.version}</version></artifactItem>
                 <artifactItem><groupId>org.apache.pulsar</groupId><artifactId>pulsar-broker-common</artifactId><version>${pulsar50.version}</version></artifactItem>
                 <artifactItem><groupId>org.apache.pulsar</groupId><artifactId>pulsar-client-admin-api</artifactId><version>${pulsar50.version}</version></artifactItem>
+                <artifactItem><groupId>org.apache.pulsar</groupId><artifactId>pulsar-client-admin-original</artifactId><version>${pulsar50.version}</version></artifactItem>
                 <artifactItem><groupId>org.apache.pulsar</groupId><artifactId>pulsar-client-api</artifactId><version>${pulsar50.version}</version></artifactItem>
                 <artifactItem><groupId>org.apache.pulsar</groupId><artifactId>pulsar-client-original</artifactId><version>${pulsar50.version}</version></artifactItem>
                 <artifactItem><groupId>org.apache.pulsar</groupId><artifactId>pulsar-common</artifactId><version>${pulsar50.version}</version></artifactItem>

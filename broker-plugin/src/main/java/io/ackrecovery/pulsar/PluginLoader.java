@@ -14,13 +14,14 @@ import java.util.List;
  */
 final class PluginLoader extends ClassLoader {
 
-    /** The types in the broker's interfaces, its logging, metrics and web server, and our access to its internals. */
+    /** The types in the broker's interfaces, its logging, metrics, web server and HTTP client, and our access to its internals. */
     private static final List<String> SHARED = List.of(
             "io.ackrecovery.pulsar.compat.",
             "org.apache.pulsar.",
             "org.apache.bookkeeper.",
             "org.apache.commons.lang3.",
             "io.netty.",
+            "org.asynchttpclient.",
             "com.google.common.",
             "com.google.protobuf.",
             "io.opentelemetry.",

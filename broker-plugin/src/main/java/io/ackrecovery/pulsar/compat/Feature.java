@@ -8,6 +8,7 @@ public enum Feature {
     PENDING_ACK_RECOVERY("recovery of subscriptions", null),
     CHECKPOINTS("checkpoints", PENDING_ACK_RECOVERY),
     PENDING_ACK_METRICS("metrics of batched pending-ack writes", PENDING_ACK_RECOVERY),
+    GATHERING("requests to other brokers", PENDING_ACK_RECOVERY),
     COORDINATOR_RECOVERY("recovery of coordinators", null),
     COORDINATOR_METRICS("metrics of batched coordinator writes", COORDINATOR_RECOVERY),
     BUFFER_RECOVERY("recovery of transaction buffers", null);

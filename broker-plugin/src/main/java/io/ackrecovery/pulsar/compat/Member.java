@@ -4,6 +4,7 @@ import static io.ackrecovery.pulsar.compat.Feature.BUFFER_RECOVERY;
 import static io.ackrecovery.pulsar.compat.Feature.CHECKPOINTS;
 import static io.ackrecovery.pulsar.compat.Feature.COORDINATOR_METRICS;
 import static io.ackrecovery.pulsar.compat.Feature.COORDINATOR_RECOVERY;
+import static io.ackrecovery.pulsar.compat.Feature.GATHERING;
 import static io.ackrecovery.pulsar.compat.Feature.PENDING_ACK_METRICS;
 import static io.ackrecovery.pulsar.compat.Feature.PENDING_ACK_RECOVERY;
 
@@ -15,6 +16,8 @@ import org.apache.bookkeeper.mledger.Position;
 import org.apache.commons.lang3.tuple.Pair;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.TransactionMetadataStoreService;
+import org.apache.pulsar.client.admin.PulsarAdminBuilder;
+import org.apache.pulsar.client.admin.internal.http.AsyncHttpConnector;
 import org.apache.pulsar.transaction.coordinator.impl.TxnLogBufferedWriter;
 import org.apache.pulsar.transaction.coordinator.impl.TxnLogBufferedWriterMetricsStats;
 
@@ -44,6 +47,9 @@ enum Member {
             Owner.STORE_PROVIDER,
             "static TxnLogBufferedWriterMetricsStats bufferedWriterMetrics",
             TxnLogBufferedWriterMetricsStats.class),
+
+    ADMIN_BUILDER(GATHERING, Owner.BROKER, "getCreateAdminClientBuilder()", PulsarAdminBuilder.class),
+    ADMIN_CONNECTOR(GATHERING, Owner.ADMIN, "AsyncHttpConnector asyncHttpConnector", AsyncHttpConnector.class),
 
     COORDINATORS(
             COORDINATOR_RECOVERY,
@@ -75,6 +81,8 @@ enum Member {
             BUFFER_RECOVERY, Owner.BUFFER, "internalAppendBufferToTxn(TxnID, ByteBuf, long)", CompletableFuture.class);
 
     private static final class Owner {
+        static final String BROKER = "org.apache.pulsar.broker.PulsarService";
+        static final String ADMIN = "org.apache.pulsar.client.admin.internal.PulsarAdminImpl";
         static final String TRANSACTION = "org.apache.pulsar.broker.transaction.";
         static final String HANDLE = TRANSACTION + "pendingack.impl.PendingAckHandleImpl";
         static final String STORE = TRANSACTION + "pendingack.impl.MLPendingAckStore";

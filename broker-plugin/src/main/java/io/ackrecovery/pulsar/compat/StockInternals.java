@@ -14,6 +14,9 @@ import org.apache.pulsar.broker.transaction.buffer.impl.TopicTransactionBuffer;
 import org.apache.pulsar.broker.transaction.pendingack.impl.MLPendingAckStore;
 import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl;
 import org.apache.pulsar.broker.transaction.recover.TransactionRecoverTrackerImpl;
+import org.apache.pulsar.client.admin.PulsarAdminBuilder;
+import org.apache.pulsar.client.admin.internal.PulsarAdminImpl;
+import org.apache.pulsar.client.admin.internal.http.AsyncHttpConnector;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.transaction.coordinator.impl.DisabledTxnLogBufferedWriterMetricsStats;
 import org.apache.pulsar.transaction.coordinator.impl.TxnLogBufferedWriter;
@@ -110,6 +113,16 @@ public final class StockInternals {
     /** Fails and releases one of {@link #waitingMessages}. */
     public static void fail(Object waitingMessage, Throwable failure) {
         call(Member.FAIL_WAITING_MESSAGE, waitingMessage, failure);
+    }
+
+    /** A new builder with the TLS settings and credentials that the broker uses for its own admin client. */
+    public static PulsarAdminBuilder adminBuilder(PulsarService broker) {
+        return (PulsarAdminBuilder) call(Member.ADMIN_BUILDER, broker);
+    }
+
+    /** An admin client has no public method for other hosts and paths. */
+    public static AsyncHttpConnector connector(PulsarAdminImpl admin) {
+        return (AsyncHttpConnector) read(Member.ADMIN_CONNECTOR, admin);
     }
 
     private static Object read(Member field, @Nullable Object owner) {

@@ -7,6 +7,7 @@ import io.ackrecovery.admin.RecoveryFeed;
 import io.ackrecovery.admin.RecoveryHistory;
 import io.ackrecovery.admin.http.AdminServlet;
 import io.ackrecovery.log.bookkeeper.BatchReads;
+import io.ackrecovery.pulsar.brokers.WebLink;
 import io.ackrecovery.pulsar.cluster.BrokerPeers;
 import io.ackrecovery.pulsar.hanging.BrokerTransactions;
 import io.ackrecovery.pulsar.logs.BrokerLogs;
@@ -83,10 +84,13 @@ record BrokerAdmin(RecoveryFeed feed, RecoveryHistory history, LossBook losses) 
                 peers.map(ClusterPeers.class::cast));
         hanging.start(settings.replayOnly(), meters);
         system.getWhenTerminated().thenRun(hanging::close);
+        WebLink link = new WebLink(broker, settings.gather(), API_BASE);
+        system.getWhenTerminated().thenRun(link::close);
         return new AdminServlet(
                 settings.admin(),
                 operations,
                 Optional.of(hanging),
+                Optional.of(link),
                 API_BASE,
                 request -> BrokerCaller.of(broker, request));
     }

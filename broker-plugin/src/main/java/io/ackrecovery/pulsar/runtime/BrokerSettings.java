@@ -3,6 +3,7 @@ package io.ackrecovery.pulsar.runtime;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ackrecovery.admin.AdminSettings;
+import io.ackrecovery.admin.brokers.GatherSettings;
 import io.ackrecovery.log.bookkeeper.Failover;
 import io.ackrecovery.pulsar.checkpoint.CheckpointSettings;
 import io.ackrecovery.pulsar.cluster.DiscoverySettings;
@@ -44,6 +45,7 @@ public record BrokerSettings(
         DiscoverySettings discovery,
         CheckpointSettings checkpoints,
         HangingSettings hanging,
+        GatherSettings gather,
         Duration watchInterval,
         Duration bookieProbeInterval,
         Failover failover,
@@ -119,6 +121,7 @@ public record BrokerSettings(
                 plugin.discovery,
                 mayCheckpoint ? checkpoints : checkpoints.disabled(),
                 SettingsBinder.read(config, HangingSettings.class),
+                SettingsBinder.read(config, GatherSettings.class),
                 plugin.watchInterval,
                 plugin.bookieProbeInterval,
                 new Failover(plugin.slowReadAfter, clientTimeout),

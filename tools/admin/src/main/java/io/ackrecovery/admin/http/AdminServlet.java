@@ -2,6 +2,8 @@ package io.ackrecovery.admin.http;
 
 import io.ackrecovery.admin.AdminContext;
 import io.ackrecovery.admin.AdminSettings;
+import io.ackrecovery.admin.brokers.BrokerLink;
+import io.ackrecovery.admin.brokers.Brokers;
 import io.ackrecovery.admin.hanging.HangingTransactions;
 import io.ackrecovery.admin.recoveries.Caller;
 import io.ackrecovery.admin.recoveries.Refusal;
@@ -58,6 +60,17 @@ public final class AdminServlet extends GenericServlet {
             Optional<HangingTransactions> hanging,
             String base,
             Function<HttpServletRequest, Caller> callers) {
+        this(settings, operations, hanging, Optional.empty(), base, callers);
+    }
+
+    /** With a link to the other brokers. */
+    public AdminServlet(
+            AdminSettings settings,
+            AdminContext operations,
+            Optional<HangingTransactions> hanging,
+            Optional<BrokerLink> link,
+            String base,
+            Function<HttpServletRequest, Caller> callers) {
         this.settings = settings;
         this.base = base;
         this.callers = callers;
@@ -71,7 +84,12 @@ public final class AdminServlet extends GenericServlet {
                 new ThreadPoolExecutor.DiscardPolicy());
         timer.setRemoveOnCancelPolicy(true);
         this.exchanges = new Exchanges(settings.maxRequests());
-        this.api = new Api(settings, operations, hanging, new EventHub(settings, operations, timer));
+        this.api = new Api(
+                settings,
+                operations,
+                hanging,
+                local -> link.map(others -> new Brokers(others, timer, local)),
+                new EventHub(settings, operations, timer));
     }
 
     @Override

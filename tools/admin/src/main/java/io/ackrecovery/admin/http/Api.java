@@ -2,6 +2,9 @@ package io.ackrecovery.admin.http;
 
 import io.ackrecovery.admin.AdminContext;
 import io.ackrecovery.admin.AdminSettings;
+import io.ackrecovery.admin.brokers.BrokerLink;
+import io.ackrecovery.admin.brokers.Brokers;
+import io.ackrecovery.admin.brokers.Forwarding;
 import io.ackrecovery.admin.hanging.HangingTransactions;
 import io.ackrecovery.admin.recoveries.Answer;
 import io.ackrecovery.admin.recoveries.Caller.Need;
@@ -16,28 +19,60 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /** Routes requests to their endpoints after checking access, and turns every failure into an answer. */
 final class Api {
+    /** A request waits for the list of brokers, for their recoveries and for their answers to a command. */
+    private static final int WAITS_FOR_BROKERS = 3;
+
     private final List<Route> routes;
+    private final Optional<Brokers> brokers;
     private final Duration answerTimeout;
     private final Duration transactionTimeout;
     private final LegacyApi legacy = new LegacyApi();
 
+    /** Connects the API of this broker with the others; empty outside a broker. */
+    interface Connector {
+        Optional<Brokers> connect(Function<Request, CompletionStage<Answer>> local);
+    }
+
     Api(AdminSettings settings, AdminContext operations, EventHub events) {
-        this(settings, operations, Optional.empty(), events);
+        this(settings, operations, Optional.empty(), local -> Optional.empty(), events);
     }
 
     /** Also begins to answer the requests of other nodes. */
-    Api(AdminSettings settings, AdminContext operations, Optional<HangingTransactions> hanging, EventHub events) {
+    Api(
+            AdminSettings settings,
+            AdminContext operations,
+            Optional<HangingTransactions> hanging,
+            Connector connector,
+            EventHub events) {
+        brokers = connector.connect(this::route);
         operations.peers().ifPresent(others -> others.answer(new LocalRecoveries(operations)::answerNode));
-        routes = Routes.of(settings, operations, new HangingRequests(hanging), events);
+        routes = Routes.of(settings, operations, new HangingRequests(hanging), brokers, events);
         answerTimeout = settings.answerTimeout();
         transactionTimeout = hanging.map(HangingTransactions::timeout).orElse(answerTimeout);
     }
 
-    /** A command for a transaction loads topics and reads logs, which takes longer than an answer of the supervisor. */
+    /** Ends after the waits for other brokers, so that the answer can name a broker that hangs. */
     Duration timeout(Request request) {
+        Optional<Forwarding> forwarding;
+        try {
+            forwarding = Forwarding.parse(request);
+        } catch (Refusal malformed) {
+            return answerTimeout;
+        }
+        Duration own = ownTimeout(forwarding.map(Forwarding::request).orElse(request));
+        return brokers.map(Brokers::link)
+                .filter(link ->
+                        forwarding.map(named -> named.leaves(link)).orElseGet(() -> Routes.asksBrokers(request)))
+                .map(link -> own.plus(link.settings().timeout().multipliedBy(WAITS_FOR_BROKERS)))
+                .orElse(own);
+    }
+
+    /** A command for a transaction loads topics and reads logs, which takes longer than an answer of the supervisor. */
+    private Duration ownTimeout(Request request) {
         return Routes.examinesTransactions(String.join("/", request.path())) ? transactionTimeout : answerTimeout;
     }
 
@@ -47,42 +82,64 @@ final class Api {
     }
 
     private CompletionStage<Answer> route(Request request) {
+        try {
+            Optional<Forwarding> forwarding = brokers.flatMap(any -> Forwarding.parse(request));
+            return route(forwarding.map(Forwarding::request).orElse(request), forwarding);
+        } catch (Refusal malformed) {
+            return done(malformed.answer());
+        }
+    }
+
+    private CompletionStage<Answer> route(Request request, Optional<Forwarding> forwarding) {
         List<Route> matching =
                 routes.stream().filter(route -> route.matches(request.path())).toList();
         return matching.stream()
                 .filter(route -> route.accepts(request.method()))
                 .findFirst()
                 .or(() -> matching.stream().findFirst())
-                .map(route -> answer(route, request))
-                .orElseGet(() -> done(Answer.error(404, "no such path")));
+                .map(route -> answer(route, request, forwarding))
+                .orElseGet(() -> done(Answer.NO_SUCH_PATH));
     }
 
-    private static CompletionStage<Answer> answer(Route route, Request request) {
+    private CompletionStage<Answer> answer(Route route, Request request, Optional<Forwarding> forwarding) {
         if (!route.accepts(request.method())) {
             return done(Answer.error(405, "this path only accepts " + route.methods())
                     .with("Allow", route.methods()));
         }
         String id = route.id(request.path());
-        CompletionStage<Answer> answer = attempt(route, request, id)
+        Optional<Forwarding> leaving = forwarding.filter(named -> named.leaves(link()));
+        CompletionStage<Request> accepted = checkRights(route, request)
+                .thenApply(allowed -> forwarding.isEmpty() || leaving.isPresent()
+                        ? request
+                        : forwarding.get().accept(link(), route.need()));
+        CompletionStage<Answer> answer = accepted.thenCompose(allowed -> leaving.isPresent()
+                        ? brokers.orElseThrow().ask(leaving.get().broker(), allowed, ownTimeout(allowed))
+                        : route.endpoint().answer(allowed, id))
                 .exceptionally(failure -> Answer.failed(route.method() + " " + route.name(), failure));
-        return route.need() == Need.COMMAND
-                ? answer.whenComplete((result, never) -> CommandAudit.command(
-                        route.name(),
-                        id.isEmpty() ? "all " + request.parameters() : id,
-                        request.caller().name(),
-                        result))
-                : answer;
+        if (route.need() != Need.COMMAND) {
+            return answer;
+        }
+        return answer.thenCombine(accepted.exceptionally(refused -> request), (result, logged) -> {
+            CommandAudit.command(
+                    route.name(),
+                    id.isEmpty() ? "all " + request.parameters() : id,
+                    logged.caller().name(),
+                    result);
+            return result;
+        });
     }
 
-    private static CompletionStage<Answer> attempt(Route route, Request request, String id) {
+    private BrokerLink link() {
+        return brokers.orElseThrow().link();
+    }
+
+    private static CompletionStage<Void> checkRights(Route route, Request request) {
         if (route.need() == Need.COMMAND && request.forgeable()) {
             return CompletableFuture.failedStage(
                     new Refusal(403, "a command from a web page must have the Content-Type application/json"));
         }
         try {
-            return request.caller()
-                    .require(route.need())
-                    .thenCompose(allowed -> route.endpoint().answer(request, id));
+            return request.caller().require(route.need());
         } catch (RuntimeException thrown) {
             return CompletableFuture.failedStage(thrown);
         }

@@ -4,6 +4,7 @@ import static java.util.Map.entry;
 
 import io.ackrecovery.admin.AdminContext;
 import io.ackrecovery.admin.AdminSettings;
+import io.ackrecovery.admin.brokers.Brokers;
 import io.ackrecovery.admin.http.Route.Endpoint;
 import io.ackrecovery.admin.recoveries.Answer;
 import io.ackrecovery.admin.recoveries.Caller.Need;
@@ -16,6 +17,7 @@ import io.ackrecovery.supervisor.Recoveries;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -47,7 +49,12 @@ final class Routes {
 
     private Routes() {}
 
-    static List<Route> of(AdminSettings settings, AdminContext operations, HangingRequests hanging, EventHub events) {
+    static List<Route> of(
+            AdminSettings settings,
+            AdminContext operations,
+            HangingRequests hanging,
+            Optional<Brokers> brokers,
+            EventHub events) {
         RecoveryRequests recoveries = new RecoveryRequests(operations, settings);
         Recoveries supervised = operations.recoveries();
         List<Route> routes = new ArrayList<>();
@@ -80,6 +87,11 @@ final class Routes {
         routes.add(command(TRANSACTIONS + "{id}/commit", (request, id) -> hanging.end(request, id, true)));
         routes.add(command(TRANSACTIONS + "{id}/abort", (request, id) -> hanging.end(request, id, false)));
         return List.copyOf(routes);
+    }
+
+    /** Whether the answer waits for other brokers. */
+    static boolean asksBrokers(Request request) {
+        return request.parameter("scope").equals("brokers");
     }
 
     static boolean examinesTransactions(String path) {

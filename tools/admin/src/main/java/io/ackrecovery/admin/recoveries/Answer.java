@@ -20,6 +20,9 @@ public record Answer(int status, Object body, Map<String, String> headers, Strin
     public static final Answer TIMED_OUT =
             error(503, "the supervisor did not answer within ack-recovery.api.answer-timeout; try again later");
 
+    /** Other brokers and the tools recognize an earlier version by this text. */
+    public static final Answer NO_SUCH_PATH = error(404, "no such path");
+
     private static final Logger LOG = LoggerFactory.getLogger(Answer.class);
     private static final int ACCEPTED = 202;
 
@@ -92,7 +95,7 @@ public record Answer(int status, Object body, Map<String, String> headers, Strin
     }
 
     /** Why the request has failed; empty if it has not. */
-    Optional<String> error() {
+    public Optional<String> error() {
         return body instanceof Failure failure ? Optional.of(failure.error()) : Optional.empty();
     }
 

@@ -35,7 +35,7 @@ public final class Json {
         return new String(bytes(value), StandardCharsets.UTF_8);
     }
 
-    static JsonNode tree(Object value) {
+    public static JsonNode tree(Object value) {
         return MAPPER.valueToTree(value);
     }
 
@@ -45,7 +45,7 @@ public final class Json {
     }
 
     /** Parses a message from another node, possibly of a later version; empty if it is malformed. */
-    static <T> Optional<T> read(String text, Class<T> type) {
+    public static <T> Optional<T> read(String text, Class<T> type) {
         try {
             return Optional.ofNullable(LENIENT.readValue(text, type));
         } catch (JsonProcessingException malformed) {

@@ -3,6 +3,7 @@ package io.ackrecovery.admin.recoveries;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ackrecovery.admin.AdminContext;
 import io.ackrecovery.admin.AdminSettings;
+import io.ackrecovery.admin.brokers.Addressed;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -130,7 +131,9 @@ public final class RecoveryRequests {
             return answer(node, remote);
         }
         return local.answer(remote)
-                .thenCompose(answer -> answer == LocalRecoveries.NOT_FOUND && peers.isPresent()
+                .thenCompose(answer -> answer == LocalRecoveries.NOT_FOUND
+                                && peers.isPresent()
+                                && !(request.caller() instanceof Addressed)
                         ? peers.get().answer(remote)
                         : CompletableFuture.completedStage(answer));
     }

@@ -34,7 +34,7 @@ public record Request(
     }
 
     /** Empty if absent. */
-    String parameter(String name) {
+    public String parameter(String name) {
         return parameters.getOrDefault(name, List.of("")).get(0);
     }
 }

@@ -29,7 +29,7 @@ class RoutesTest {
     private static final Pattern LINK = Pattern.compile("(?:href|src)=\"([^\"]+)\"|from \"\\./([^\"]+)\"");
     private final AdminContext operations = TestNode.of(new ScriptedRecoveries());
     private final List<Route> routes =
-            Routes.of(Settings.read(""), operations, new HangingRequests(Optional.empty()), null);
+            Routes.of(Settings.read(""), operations, new HangingRequests(Optional.empty()), Optional.empty(), null);
 
     @Test
     void describesEveryPath() {

@@ -1,4 +1,4 @@
-package io.ackrecovery.pulsar.hanging;
+package io.ackrecovery.pulsar.brokers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package io.ackrecovery.pulsar.hanging;
+package io.ackrecovery.pulsar.brokers;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -12,17 +12,17 @@ import org.apache.pulsar.metadata.api.GetResult;
 import org.apache.pulsar.metadata.api.MetadataStore;
 
 /** The running brokers, as each of Pulsar's load managers registers them in the metadata store. */
-record BrokerDirectory(MetadataStore store) {
+public record BrokerDirectory(MetadataStore store) {
 
     private static final String ROOT = "/loadbalance/brokers";
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    CompletableFuture<List<String>> ids() {
+    public CompletableFuture<List<String>> ids() {
         return store.getChildren(ROOT);
     }
 
     /** Never leads a client from TLS to a port without it, because the client sends its credentials there. */
-    CompletableFuture<String> webUrl(String id, boolean secure) {
+    public CompletableFuture<String> webUrl(String id, boolean secure) {
         return ids().thenCompose(ids -> ids.contains(id)
                         ? store.get(ROOT + "/" + id)
                         : CompletableFuture.completedFuture(Optional.<GetResult>empty()))

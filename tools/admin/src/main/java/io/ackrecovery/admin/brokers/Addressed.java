@@ -1,0 +1,14 @@
+package io.ackrecovery.admin.brokers;
+
+import io.ackrecovery.admin.recoveries.Caller;
+import io.ackrecovery.admin.recoveries.Caller.Need;
+import java.util.concurrent.CompletionStage;
+
+/** The caller of a request that is addressed to this broker. Such a request is never passed on, so none can loop. */
+public record Addressed(Caller sender, String name) implements Caller {
+
+    @Override
+    public CompletionStage<Void> require(Need need) {
+        return sender.require(need);
+    }
+}
