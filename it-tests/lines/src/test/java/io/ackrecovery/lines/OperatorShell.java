@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** A shell in an ASCII locale, in which {@code pulsar-admin} has our commands and addresses one broker. Blocking. */
 final class OperatorShell {
@@ -21,13 +22,19 @@ final class OperatorShell {
     private final Path folder;
 
     OperatorShell(Path folder, String webServiceUrl) throws IOException {
+        this(folder, List.of("webServiceUrl=" + webServiceUrl));
+    }
+
+    /** With these lines in client.conf. */
+    OperatorShell(Path folder, List<String> clientConf) throws IOException {
         this.folder = folder;
         Files.copy(
                 EXTENSION,
                 Files.createDirectory(folder.resolve("cliextensions")).resolve(ARCHIVE));
         Files.write(
                 folder.resolve("client.conf"),
-                List.of("webServiceUrl=" + webServiceUrl, "customCommandFactories=ack-recovery"));
+                Stream.concat(clientConf.stream(), Stream.of("customCommandFactories=ack-recovery"))
+                        .toList());
         Path script = Files.writeString(folder.resolve("pulsar-admin"), """
                 #!/bin/sh
                 exec "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 --add-opens=java.base/java.lang=ALL-UNNAMED \\

@@ -23,7 +23,7 @@ import org.apache.zookeeper.server.ServerCnxnFactory;
 /** A bookie and a ZooKeeper that support TLS, with a certificate for 127.0.0.1. Blocking. */
 public final class TlsCluster implements AutoCloseable {
 
-    private static final String PASSWORD = "test-password";
+    static final String PASSWORD = "test-password";
 
     private final Path folder;
     private final Path key;
@@ -73,7 +73,7 @@ public final class TlsCluster implements AutoCloseable {
         keytool("-importcert", "-noprompt", "-alias", "it", "-file", certificate.toString(), trust);
     }
 
-    private static void keytool(Object... arguments) throws IOException, InterruptedException {
+    static void keytool(Object... arguments) throws IOException, InterruptedException {
         List<String> command = Stream.of(arguments).map(Object::toString).collect(Collectors.toList());
         command.add(
                 0, Path.of(System.getProperty("java.home"), "bin", "keytool").toString());

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.pulsar.broker.PulsarService;
+import org.apache.pulsar.client.api.ClientBuilder;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.ConsumerBuilder;
 import org.apache.pulsar.client.api.Message;
@@ -47,13 +48,22 @@ public final class TransactionClient implements AutoCloseable {
 
     /** @param timeout of subscribe and other operations */
     public TransactionClient(PulsarService broker, Duration timeout) throws PulsarClientException {
-        this(broker.getBrokerServiceUrl(), timeout);
+        this(
+                PulsarClient.builder()
+                        .serviceUrl(broker.getBrokerServiceUrl())
+                        .authentication(
+                                broker.getConfiguration().getBrokerClientAuthenticationPlugin(),
+                                broker.getConfiguration().getBrokerClientAuthenticationParameters()),
+                timeout);
     }
 
     /** @param timeout of subscribe and other operations */
     public TransactionClient(String serviceUrl, Duration timeout) throws PulsarClientException {
-        ClientBuilderImpl builder = (ClientBuilderImpl) PulsarClient.builder()
-                .serviceUrl(serviceUrl)
+        this(PulsarClient.builder().serviceUrl(serviceUrl), timeout);
+    }
+
+    private TransactionClient(ClientBuilder connection, Duration timeout) throws PulsarClientException {
+        ClientBuilderImpl builder = (ClientBuilderImpl) connection
                 .enableTransaction(true)
                 .operationTimeout((int) timeout.toSeconds(), TimeUnit.SECONDS)
                 // By default, a client whose attempts were refused during unloads pauses for up to a minute.

@@ -1,0 +1,184 @@
+package io.ackrecovery.it.support;
+
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+import org.apache.pulsar.broker.PulsarService;
+import org.apache.pulsar.broker.ServiceConfiguration;
+import org.apache.pulsar.client.impl.auth.AuthenticationToken;
+import org.apache.pulsar.common.util.FieldParser;
+
+/**
+ * Two brokers with the plug-in, the tokens of {@link Roles} and TLS, behind a balancer that passes each connection to the
+ * next broker. The first broker owns the coordinator and {@link #FIRST}, the second {@link #SECOND}. Blocking.
+ */
+public final class SecuredBrokers implements AutoCloseable {
+
+    public static final String FIRST = "persistent://public/default/";
+    public static final String SECOND = "persistent://public/second/";
+
+    /** The superuser as which the brokers call each other. */
+    public static final String BROKER_ROLE = "broker";
+
+    private static final String PATH = "/admin/v3/ack-recovery";
+
+    private final Path certificate;
+    private final Path key;
+    private final HttpClient http;
+    private final BrokerCluster cluster;
+    private final RunningBroker first;
+    private final RunningBroker second;
+    private final TcpRelay balancer;
+    private final TcpRelay plainBalancer;
+
+    /** Keeps its keys in the folder. */
+    public SecuredBrokers(Path folder, int bookies, Consumer<ServiceConfiguration> change) throws Exception {
+        certificate = folder.resolve("broker.crt");
+        key = folder.resolve("broker.key");
+        http = HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .sslContext(makeKeys(folder.resolve("broker.p12")))
+                .build();
+        cluster = new BrokerCluster(bookies);
+        Consumer<ServiceConfiguration> secured = this::configure;
+        first = cluster.run(BrokerCluster.OURS, secured.andThen(change));
+        HangingCases.own(first.broker(), "public/default");
+        second = cluster.run(BrokerCluster.OURS, secured.andThen(change));
+        second.own("public/second");
+        balancer = balance(PulsarService::getListenPortHTTPS);
+        plainBalancer = balance(PulsarService::getListenPortHTTP);
+    }
+
+    private SSLContext makeKeys(Path file) throws Exception {
+        TlsCluster.keytool(
+                "-genkeypair",
+                "-alias",
+                "it",
+                "-keyalg",
+                "RSA",
+                "-keysize",
+                "2048",
+                "-dname",
+                "CN=127.0.0.1",
+                "-ext",
+                "SAN=ip:127.0.0.1,dns:localhost",
+                file);
+        char[] password = TlsCluster.PASSWORD.toCharArray();
+        KeyStore store = KeyStore.getInstance(file.toFile(), password);
+        writePem(certificate, "CERTIFICATE", store.getCertificate("it").getEncoded());
+        writePem(key, "PRIVATE KEY", store.getKey("it", password).getEncoded());
+        TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        trust.init(store);
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(null, trust.getTrustManagers(), null);
+        return context;
+    }
+
+    private static void writePem(Path file, String type, byte[] content) throws IOException {
+        Files.write(
+                file,
+                List.of(
+                        "-----BEGIN " + type + "-----",
+                        Base64.getMimeEncoder().encodeToString(content),
+                        "-----END " + type + "-----"));
+    }
+
+    /** The settings of both brokers, for a further one. */
+    public void configure(ServiceConfiguration conf) {
+        BrokerCluster.serveApi(conf);
+        conf.getProperties().putAll(Roles.settings());
+        FieldParser.update(Roles.settings(), conf);
+        conf.setSuperUserRoles(Set.of(Roles.ADMIN, Roles.PROXY, BROKER_ROLE));
+        conf.setBrokerClientAuthenticationParameters("token:" + Roles.token(BROKER_ROLE));
+        conf.setWebServicePortTls(Optional.of(0));
+        conf.setBrokerServicePortTls(Optional.of(0));
+        conf.setTlsCertificateFilePath(certificate.toString());
+        conf.setTlsKeyFilePath(key.toString());
+        conf.setTlsTrustCertsFilePath(certificate.toString());
+        conf.setBrokerClientTlsEnabled(true);
+        conf.setBrokerClientTrustCertsFilePath(certificate.toString());
+        conf.setTlsHostnameVerificationEnabled(true);
+        conf.setBrokerDeleteInactiveTopicsEnabled(false);
+        // Each port takes threads of this pool for its connections.
+        conf.setNumHttpServerThreads(Math.max(16, conf.getNumHttpServerThreads()));
+    }
+
+    private TcpRelay balance(Function<PulsarService, Optional<Integer>> port) throws IOException {
+        return new TcpRelay(
+                Stream.of(first, second)
+                        .map(running -> port.apply(running.broker()).orElseThrow())
+                        .toList(),
+                Duration.ZERO);
+    }
+
+    public BrokerCluster cluster() {
+        return cluster;
+    }
+
+    public RunningBroker first() {
+        return first;
+    }
+
+    public RunningBroker second() {
+        return second;
+    }
+
+    /** The lines of a client.conf that leads this role to the balancer. */
+    public List<String> clientConf(String role) {
+        return List.of(
+                "webServiceUrl=https://" + balancer.address(),
+                "tlsTrustCertsFilePath=" + certificate,
+                "authPlugin=" + AuthenticationToken.class.getName(),
+                "authParams=token:" + Roles.token(role));
+    }
+
+    /** Through a balancer without TLS, because a browser does not trust the certificate. */
+    public String dashboard() {
+        return "http://" + plainBalancer.address() + PATH + "/";
+    }
+
+    /** Reads a path below {@code /api/v1/} over TLS. */
+    public HttpResponse<String> get(PulsarService asked, String role, String path) throws Exception {
+        return http.send(request(asked, role, path).build(), HttpResponse.BodyHandlers.ofString());
+    }
+
+    /** Like {@link #get}, for a command. The headers are names and values in turn. */
+    public HttpResponse<String> post(PulsarService asked, String role, String path, String body, String... headers)
+            throws Exception {
+        HttpRequest.Builder request = request(asked, role, path).POST(HttpRequest.BodyPublishers.ofString(body));
+        return http.send(
+                (headers.length == 0 ? request : request.headers(headers)).build(),
+                HttpResponse.BodyHandlers.ofString());
+    }
+
+    private static HttpRequest.Builder request(PulsarService asked, String role, String path) {
+        return HttpRequest.newBuilder(URI.create(asked.getWebServiceAddressTls() + PATH + "/api/v1/" + path))
+                .timeout(Duration.ofMinutes(2))
+                .header("Authorization", "Bearer " + Roles.token(role));
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (cluster;
+                first;
+                second;
+                balancer) {
+            plainBalancer.close();
+        }
+    }
+}
