@@ -9,6 +9,7 @@ public enum Feature {
     CHECKPOINTS("checkpoints", PENDING_ACK_RECOVERY),
     PENDING_ACK_METRICS("metrics of batched pending-ack writes", PENDING_ACK_RECOVERY),
     GATHERING("requests to other brokers", PENDING_ACK_RECOVERY),
+    DISPATCHER_DIAGNOSIS("diagnosis of dispatchers", PENDING_ACK_RECOVERY),
     COORDINATOR_RECOVERY("recovery of coordinators", null),
     COORDINATOR_METRICS("metrics of batched coordinator writes", COORDINATOR_RECOVERY),
     BUFFER_RECOVERY("recovery of transaction buffers", null);

@@ -4,6 +4,7 @@ import static io.ackrecovery.pulsar.compat.Feature.BUFFER_RECOVERY;
 import static io.ackrecovery.pulsar.compat.Feature.CHECKPOINTS;
 import static io.ackrecovery.pulsar.compat.Feature.COORDINATOR_METRICS;
 import static io.ackrecovery.pulsar.compat.Feature.COORDINATOR_RECOVERY;
+import static io.ackrecovery.pulsar.compat.Feature.DISPATCHER_DIAGNOSIS;
 import static io.ackrecovery.pulsar.compat.Feature.GATHERING;
 import static io.ackrecovery.pulsar.compat.Feature.PENDING_ACK_METRICS;
 import static io.ackrecovery.pulsar.compat.Feature.PENDING_ACK_RECOVERY;
@@ -16,6 +17,7 @@ import org.apache.bookkeeper.mledger.Position;
 import org.apache.commons.lang3.tuple.Pair;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.TransactionMetadataStoreService;
+import org.apache.pulsar.broker.service.Dispatcher;
 import org.apache.pulsar.client.admin.PulsarAdminBuilder;
 import org.apache.pulsar.client.admin.internal.http.AsyncHttpConnector;
 import org.apache.pulsar.transaction.coordinator.impl.TxnLogBufferedWriter;
@@ -50,6 +52,8 @@ enum Member {
 
     ADMIN_BUILDER(GATHERING, Owner.BROKER, "getCreateAdminClientBuilder()", PulsarAdminBuilder.class),
     ADMIN_CONNECTOR(GATHERING, Owner.ADMIN, "AsyncHttpConnector asyncHttpConnector", AsyncHttpConnector.class),
+
+    DISPATCHER(DISPATCHER_DIAGNOSIS, Owner.SUBSCRIPTION, "Dispatcher dispatcher", Dispatcher.class),
 
     COORDINATORS(
             COORDINATOR_RECOVERY,
@@ -90,6 +94,7 @@ enum Member {
         static final String TRACKER = TRANSACTION + "recover.TransactionRecoverTrackerImpl";
         static final String BUFFER = TRANSACTION + "buffer.impl.TopicTransactionBuffer";
         static final String WAITING_MESSAGE = BUFFER + "$PendingAppendingTxnBufferTask";
+        static final String SUBSCRIPTION = "org.apache.pulsar.broker.service.persistent.PersistentSubscription";
         static final String COORDINATORS = "org.apache.pulsar.broker.TransactionMetadataStoreService";
         static final String COORDINATOR_PROVIDER =
                 "org.apache.pulsar.transaction.coordinator.impl.MLTransactionMetadataStoreProvider";

@@ -10,6 +10,8 @@ import java.util.stream.Stream;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.commons.lang3.tuple.Pair;
 import org.apache.pulsar.broker.PulsarService;
+import org.apache.pulsar.broker.service.Dispatcher;
+import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
 import org.apache.pulsar.broker.transaction.buffer.impl.TopicTransactionBuffer;
 import org.apache.pulsar.broker.transaction.pendingack.impl.MLPendingAckStore;
 import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl;
@@ -78,7 +80,7 @@ public final class StockInternals {
                 .allMatch(member -> PULSAR.supports(member.feature));
     }
 
-    /** The individual acknowledgements of the open transactions. The caller must hold the lock of the handle. */
+    /** The individual acknowledgements of the open transactions. Consistent only under the lock of the handle. */
     public static Map<TxnID, Map<Position, Position>> individualAcks(PendingAckHandleImpl handle) {
         // The handle creates the map with the first one.
         Object acks = readNullable(Member.INDIVIDUAL_ACKS, handle);
@@ -90,12 +92,19 @@ public final class StockInternals {
         return (Pair<TxnID, Position>) readNullable(Member.CUMULATIVE_ACK, handle);
     }
 
+    /** Without the lock that Pulsar's getter takes. Null before the first consumer, or if that feature is off. */
+    public static @Nullable Dispatcher dispatcher(PersistentSubscription subscription) {
+        return PULSAR.supports(Member.DISPATCHER.feature)
+                ? (Dispatcher) readNullable(Member.DISPATCHER, subscription)
+                : null;
+    }
+
     /** The broker whose coordinator is recovered. */
     public static PulsarService broker(TransactionRecoverTrackerImpl tracker) {
         return (PulsarService) read(Member.BROKER, read(Member.COORDINATORS, tracker));
     }
 
-    /** The first message of each open transaction, in the order of insertion. Needs the lock of the buffer. */
+    /** The first message of each open transaction, oldest first. Consistent only under the lock of the buffer. */
     public static Map<TxnID, Position> ongoingTransactions(TopicTransactionBuffer buffer) {
         return (Map<TxnID, Position>) read(Member.ONGOING_TRANSACTIONS, buffer);
     }
