@@ -37,6 +37,10 @@ record Coordinators(PulsarService broker, Calls calls, CoordinatorLoader loader)
 
     /** Those that are ready, by id. Does not call {@code getTxnMeta}, which a guard takes for an attempt to end. */
     Map<Long, Local> local() {
+        return local(broker);
+    }
+
+    static Map<Long, Local> local(PulsarService broker) {
         Map<Long, Local> ready = new HashMap<>();
         broker.getTransactionMetadataStoreService().getStores().forEach((id, store) -> {
             if (store instanceof MLTransactionMetadataStore) {

@@ -52,7 +52,7 @@ record EvidenceSearch(
                 : CompletableFuture.completedFuture(found);
     }
 
-    private CompletableFuture<Boolean> isInDoubt(TxnID transaction, Presence presence) {
+    CompletableFuture<Boolean> isInDoubt(TxnID transaction, Presence presence) {
         return presence instanceof Presence.Here here && here.status() == Status.OPEN
                 ? inDoubt(transaction.getMostSigBits()).thenApply(all -> all.contains(transaction.toString()))
                 : CompletableFuture.completedFuture(false);
@@ -85,7 +85,7 @@ record EvidenceSearch(
     }
 
     /** Returns what it has found within one timeout. */
-    private CompletableFuture<Set<Fact>> inListed(TxnID transaction, Evidence found) {
+    CompletableFuture<Set<Fact>> inListed(TxnID transaction, Evidence found) {
         List<Participant> others = found.listed().stream()
                 .filter(each -> !each.deleted() && found.logs(search -> true).noneMatch(each::hasNameOf))
                 .toList();

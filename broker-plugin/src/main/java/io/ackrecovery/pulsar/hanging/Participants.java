@@ -33,6 +33,11 @@ record Participants(PulsarService broker, Calls calls, UnloadedLogs unloaded) {
 
     /** Says why they may keep the transaction from ending. Loads no topic. */
     CompletableFuture<List<Participant>> of(TxnMeta transaction) {
+        return of(transaction, MAX_ASKED);
+    }
+
+    /** Of the participants that it does not ask, finds out only whether they are deleted or terminated. */
+    CompletableFuture<List<Participant>> of(TxnMeta transaction, int maxAsked) {
         List<Participant> all = Stream.concat(
                         transaction.producedPartitions().stream()
                                 .map(topic -> new Participant(fullName(topic), null, NOT_ASKED, false)),
@@ -44,7 +49,7 @@ record Participants(PulsarService broker, Calls calls, UnloadedLogs unloaded) {
         return Stages.forEach(
                 IntStream.range(0, all.size()).boxed().toList(),
                 Calls.AT_ONCE,
-                index -> describe(transaction.id(), all.get(index), index < MAX_ASKED));
+                index -> describe(transaction.id(), all.get(index), index < maxAsked));
     }
 
     /** A coordinator keeps the spelling of the client, and accepts any text. */

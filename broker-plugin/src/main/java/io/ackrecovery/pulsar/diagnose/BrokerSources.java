@@ -1,0 +1,170 @@
+package io.ackrecovery.pulsar.diagnose;
+
+import io.ackrecovery.admin.brokers.Brokers;
+import io.ackrecovery.admin.diagnose.DiagnosisRequests;
+import io.ackrecovery.admin.hanging.Participant;
+import io.ackrecovery.admin.recoveries.Caller;
+import io.ackrecovery.admin.recoveries.Json;
+import io.ackrecovery.admin.recoveries.Refusal;
+import io.ackrecovery.admin.recoveries.Request;
+import io.ackrecovery.log.TopicNames;
+import io.ackrecovery.log.bookkeeper.SnapshotDamage;
+import io.ackrecovery.log.bookkeeper.SnapshotFormat;
+import io.ackrecovery.log.bookkeeper.SnapshotTopics;
+import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.pulsar.hanging.TransactionLookup;
+import io.ackrecovery.store.hanging.Fact;
+import io.ackrecovery.store.record.TxnId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.apache.bookkeeper.discover.RegistrationClient;
+import org.apache.pulsar.broker.PulsarService;
+import org.apache.pulsar.common.naming.TopicName;
+import org.jspecify.annotations.Nullable;
+
+/** The sources of one diagnosis in a broker. Its stages complete on the given thread, never on one of Pulsar. */
+record BrokerSources(
+        PulsarService broker,
+        TransactionLookup transactions,
+        Brokers brokers,
+        Caller caller,
+        Executor thread,
+        Duration timeout)
+        implements Sources {
+
+    private static final Duration PAUSE = Duration.ofSeconds(1);
+
+    /** The body of an answer about a topic. */
+    record Partitions(List<TopicFacts> partitions) {}
+
+    /** Reads only the metadata store. */
+    static CompletableFuture<List<String>> partitions(PulsarService broker, String topic) {
+        TopicName name = TopicName.get(topic);
+        return broker.getBrokerService()
+                .fetchPartitionedTopicMetadataAsync(TopicName.get(name.getPartitionedTopicName()))
+                .thenCompose(metadata -> {
+                    if (name.getPartitionIndex() < metadata.partitions && metadata.partitions > 0) {
+                        // One more than is examined shows that some are left out.
+                        return CompletableFuture.completedFuture(
+                                name.isPartitioned()
+                                        ? List.of(topic)
+                                        : IntStream.range(
+                                                        0,
+                                                        Math.min(metadata.partitions, Investigation.MAX_PARTITIONS + 1))
+                                                .mapToObj(index ->
+                                                        name.getPartition(index).toString())
+                                                .toList());
+                    }
+                    return broker.getPulsarResources()
+                            .getTopicResources()
+                            .persistentTopicExists(name)
+                            .thenApply(exists -> exists ? List.of(topic) : List.<String>of());
+                });
+    }
+
+    @Override
+    public CompletableFuture<List<String>> partitions(String topic) {
+        return fromMetadata(() -> partitions(broker, topic));
+    }
+
+    @Override
+    public CompletableFuture<Optional<String>> owner(String topic) {
+        return fromMetadata(() -> brokers.owner(topic));
+    }
+
+    @Override
+    public CompletableFuture<List<TopicFacts>> topic(String owner, String topic, @Nullable String subscription) {
+        return ask(owner, DiagnosisRequests.aboutTopic(topic, subscription, caller), Partitions.class)
+                .thenApply(Partitions::partitions);
+    }
+
+    @Override
+    public CompletableFuture<CoordinatorFacts> coordinators(String owner, List<TxnId> open) {
+        return ask(
+                owner,
+                DiagnosisRequests.aboutCoordinators(
+                        open.stream().map(TxnId::toString).toList(), caller),
+                CoordinatorFacts.class);
+    }
+
+    private <T> CompletableFuture<T> ask(String owner, Request request, Class<T> type) {
+        return brokers.ask(owner, request, Duration.ZERO)
+                .toCompletableFuture()
+                .thenApplyAsync(
+                        answer -> {
+                            if (answer.error().isPresent()) {
+                                throw new Refusal(answer);
+                            }
+                            return Json.read(answer.body().toString(), type)
+                                    .orElseThrow(() -> new Refusal(
+                                            502, "broker " + owner + " answers in another format; finish the upgrade"));
+                        },
+                        thread);
+    }
+
+    @Override
+    public CompletableFuture<Set<Fact>> recorded(TxnId transaction, List<Participant> logs) {
+        return transactions.recorded(transaction, logs);
+    }
+
+    @Override
+    public CompletableFuture<List<String>> bookiesDown() {
+        return fromMetadata(() -> {
+            RegistrationClient bookies =
+                    broker.getBookKeeperClient().getMetadataClientDriver().getRegistrationClient();
+            return bookies.getAllBookies()
+                    .thenCompose(all -> bookies.getWritableBookies()
+                            .thenCombine(
+                                    bookies.getReadOnlyBookies(),
+                                    (writable, readOnly) -> all.getValue().stream()
+                                            .filter(bookie -> !writable.getValue()
+                                                            .contains(bookie)
+                                                    && !readOnly.getValue().contains(bookie))
+                                            .map(Object::toString)
+                                            .sorted()
+                                            .toList()));
+        });
+    }
+
+    @Override
+    public CompletableFuture<Optional<SnapshotDamage>> snapshotDamage(String topic) {
+        SnapshotFormat format =
+                SnapshotFormat.of(broker.getConfiguration().isTransactionBufferSegmentedSnapshotEnabled());
+        CompletableFuture<Optional<SnapshotDamage>> answer = new CompletableFuture<>();
+        Runnable onEntry = () -> {
+            if (answer.isDone()) {
+                throw new CancellationException();
+            }
+        };
+        Stages.forward(
+                transactions
+                        .storage()
+                        .thenCompose(storage -> new SnapshotTopics(storage, broker.getBookKeeperClient(), format)
+                                .findDamage(TopicNames.managedLedgerOf(topic), onEntry)),
+                answer);
+        return answer.orTimeout(timeout.toMillis() / 2, TimeUnit.MILLISECONDS)
+                .whenCompleteAsync((damage, failure) -> {}, thread);
+    }
+
+    @Override
+    public CompletableFuture<Void> pause() {
+        return CompletableFuture.runAsync(
+                () -> {}, CompletableFuture.delayedExecutor(PAUSE.toMillis(), TimeUnit.MILLISECONDS, thread));
+    }
+
+    private <T> CompletableFuture<T> fromMetadata(Supplier<CompletionStage<T>> call) {
+        return Stages.withTimeout(
+                        timeout, Stages.call(call), () -> new TimeoutException("the metadata store does not answer"))
+                .whenCompleteAsync((result, failure) -> {}, thread);
+    }
+}

@@ -1,0 +1,15 @@
+package io.ackrecovery.pulsar.diagnose;
+
+import io.ackrecovery.pulsar.hanging.TransactionLookup;
+import java.util.List;
+
+/**
+ * What the coordinators of one broker say. Brokers exchange this as JSON.
+ *
+ * @param recoveries the unfinished ones
+ * @param transactions those of the question whose coordinator is ready
+ */
+record CoordinatorFacts(List<RecoveryFacts> recoveries, List<TransactionLookup.Known> transactions) {
+
+    static final CoordinatorFacts NONE = new CoordinatorFacts(List.of(), List.of());
+}

@@ -1,0 +1,169 @@
+package io.ackrecovery.pulsar.diagnose;
+
+import io.ackrecovery.admin.TermNames;
+import io.ackrecovery.admin.diagnose.Diagnosis;
+import io.ackrecovery.store.record.TxnId;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** A finding while it is written. Times are milliseconds since 1970. Not thread-safe. */
+final class Draft {
+
+    private static final int MAX_NAMED = 10;
+
+    final Cause cause;
+    private final String summary;
+    private final Set<String> topics = new LinkedHashSet<>();
+    private final List<String> details = new ArrayList<>();
+    private final Set<Diagnosis.Step> steps = new LinkedHashSet<>();
+    private @Nullable String subscription;
+    private @Nullable String transaction;
+    private @Nullable Long since;
+    private @Nullable Long entries;
+    private @Nullable Boolean endsByItself;
+    private @Nullable Long endsAt;
+    private String end = "It is not known whether this ends by itself.";
+
+    Draft(Cause cause, String summary) {
+        this.cause = cause;
+        this.summary = summary;
+    }
+
+    /** Adds a partition with the entries that wait there. */
+    Draft in(String topic, @Nullable Long waiting) {
+        topics.add(topic);
+        if (waiting != null) {
+            entries = Objects.requireNonNullElse(entries, 0L) + waiting;
+        }
+        return this;
+    }
+
+    Draft subscription(@Nullable String name) {
+        subscription = name;
+        return this;
+    }
+
+    Draft transaction(TxnId id) {
+        transaction = id.toString();
+        return this;
+    }
+
+    Draft since(@Nullable Long time) {
+        since = time;
+        return this;
+    }
+
+    Draft detail(String sentence) {
+        details.add(sentence);
+        return this;
+    }
+
+    Draft ends(String when, @Nullable Long at) {
+        endsByItself = true;
+        endsAt = at;
+        end = "This ends by itself " + when + ".";
+        return this;
+    }
+
+    Draft lasts() {
+        endsByItself = false;
+        endsAt = null;
+        end = "This does not end by itself.";
+        return this;
+    }
+
+    Draft step(String text) {
+        steps.add(new Diagnosis.Step(text, null));
+        return this;
+    }
+
+    Draft step(String text, String command) {
+        steps.add(new Diagnosis.Step(text, command));
+        return this;
+    }
+
+    /** Continues the chain with a finding that must end first. */
+    Draft because(Draft deeper) {
+        details.add(deeper.summary);
+        details.addAll(deeper.details);
+        steps.addAll(deeper.steps);
+        if (!Boolean.FALSE.equals(endsByItself)) {
+            endsByItself = deeper.endsByItself;
+            end = deeper.end;
+        }
+        return this;
+    }
+
+    /** The same for findings that differ only in their partition. */
+    List<Object> key() {
+        return List.of(summary, details, steps);
+    }
+
+    Draft merge(Draft same) {
+        topics.addAll(same.topics);
+        return in(topics.iterator().next(), same.entries);
+    }
+
+    Diagnosis.Finding finish(String asked, long now) {
+        List<String> lines = new ArrayList<>();
+        String prefix = asked + "-partition-";
+        List<String> partitions = topics.stream()
+                .filter(topic -> topic.startsWith(prefix))
+                .map(topic -> topic.substring(prefix.length()))
+                .toList();
+        if (!partitions.isEmpty()) {
+            lines.add((partitions.size() == 1 ? "In partition " : "In partitions ") + list(partitions) + ".");
+        }
+        lines.addAll(details);
+        String extent = (since == null ? "" : "Since " + time(since) + ", for " + span(now - since) + ". ")
+                + (entries == null
+                        ? ""
+                        : "Waiting: up to " + count(entries, "message or batch", "messages or batches") + ".");
+        if (!extent.isEmpty()) {
+            lines.add(extent.strip());
+        }
+        lines.add(end);
+        return new Diagnosis.Finding(
+                TermNames.of(cause),
+                List.copyOf(topics),
+                subscription,
+                transaction,
+                summary,
+                lines,
+                since == null ? null : time(since),
+                entries,
+                endsByItself,
+                endsAt == null ? null : time(endsAt),
+                List.copyOf(steps));
+    }
+
+    static String list(List<String> names) {
+        return names.stream().limit(MAX_NAMED).collect(Collectors.joining(", "))
+                + (names.size() > MAX_NAMED ? " and " + (names.size() - MAX_NAMED) + " more" : "");
+    }
+
+    static String count(long number, String one, String many) {
+        return number + " " + (number == 1 ? one : many);
+    }
+
+    static String time(long millis) {
+        return Instant.ofEpochMilli(millis).truncatedTo(ChronoUnit.SECONDS).toString();
+    }
+
+    /** Never negative, although the clocks of brokers and clients differ. */
+    static String span(long millis) {
+        Duration span = Duration.ofMillis(Math.max(0, millis));
+        if (span.toHours() > 0) {
+            return span.toHours() + " h " + span.toMinutesPart() + " min";
+        }
+        return (span.toMinutes() > 0 ? span.toMinutes() + " min " : "") + span.toSecondsPart() + " s";
+    }
+}

@@ -1,0 +1,161 @@
+package io.ackrecovery.pulsar.diagnose;
+
+import com.google.common.collect.Range;
+import io.ackrecovery.pulsar.compat.StockInternals;
+import io.ackrecovery.pulsar.diagnose.TopicFacts.Hold;
+import io.ackrecovery.pulsar.logs.TxnIds;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.apache.bookkeeper.mledger.ManagedLedger;
+import org.apache.bookkeeper.mledger.Position;
+import org.apache.bookkeeper.mledger.PositionFactory;
+import org.apache.commons.lang3.tuple.Pair;
+import org.apache.pulsar.broker.service.AbstractDispatcherSingleActiveConsumer;
+import org.apache.pulsar.broker.service.Consumer;
+import org.apache.pulsar.broker.service.Dispatcher;
+import org.apache.pulsar.broker.service.persistent.AbstractPersistentDispatcherMultipleConsumers;
+import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
+import org.apache.pulsar.broker.service.persistent.PersistentTopic;
+import org.apache.pulsar.broker.transaction.buffer.impl.SupervisedTransactionBuffer;
+import org.apache.pulsar.broker.transaction.buffer.impl.TopicTransactionBuffer;
+import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl;
+import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.compaction.Compactor;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the facts of a loaded topic from the fields behind Pulsar's statistics, because those take its locks. */
+record LoadedTopic(PersistentTopic topic) {
+
+    /** Later transactions appear when these have ended. */
+    private static final int HOLDS_PER_LOG = 5;
+
+    /** All that applications use, unless one is named. */
+    List<PersistentSubscription> subscriptions(@Nullable String only) {
+        return only != null
+                ? Stream.ofNullable(topic.getSubscription(only)).toList()
+                : topic.getSubscriptions().values().stream()
+                        .filter(each -> !each.getName().equals(Compactor.COMPACTION_SUBSCRIPTION))
+                        .sorted(Comparator.comparing(PersistentSubscription::getName))
+                        .toList();
+    }
+
+    /** The largest of these subscriptions. */
+    long backlog(@Nullable String only) {
+        return subscriptions(only).stream().mapToLong(this::backlogOf).max().orElse(0);
+    }
+
+    private long backlogOf(PersistentSubscription subscription) {
+        return entries(subscription.getCursor().getMarkDeletedPosition(), topic.getLastPosition());
+    }
+
+    private long entries(Position after, Position last) {
+        return after.compareTo(last) >= 0
+                ? 0
+                : topic.getManagedLedger().getNumberOfEntries(Range.openClosed(after, last));
+    }
+
+    private static Position before(Position position) {
+        return PositionFactory.create(position.getLedgerId(), position.getEntryId() - 1);
+    }
+
+    boolean isRecovered() {
+        return !(topic.getTransactionBuffer() instanceof TopicTransactionBuffer buffer && buffer.checkIfInitializing());
+    }
+
+    private static boolean isRecovered(PersistentSubscription subscription) {
+        CompletableFuture<?> recovered = subscription.getPendingAckHandle().pendingAckHandleFuture();
+        return recovered.isDone() && !recovered.isCompletedExceptionally();
+    }
+
+    List<CompletableFuture<Hold>> heldMessages(EntryReads reads) {
+        Set<TxnID> inDoubt =
+                topic.getTransactionBuffer() instanceof SupervisedTransactionBuffer ours ? ours.inDoubt() : Set.of();
+        List<CompletableFuture<Hold>> holds = new ArrayList<>();
+        OpenTransactions.in(topic, HOLDS_PER_LOG).forEach((id, first) -> {
+            long entries = entries(before(first), topic.getLastPosition());
+            holds.add(reads.publishTime(topic.getManagedLedger(), first)
+                    .thenApply(since -> new Hold(
+                            TxnIds.fromPulsar(id),
+                            topic.getName(),
+                            null,
+                            first.toString(),
+                            entries,
+                            since.orElse(null),
+                            inDoubt.contains(id),
+                            topic.getManagedLedger().isTerminated())));
+        });
+        return holds;
+    }
+
+    List<Hold> heldAcknowledgements(PersistentSubscription subscription) {
+        List<Hold> holds = new ArrayList<>();
+        if (subscription.getPendingAckHandle() instanceof PendingAckHandleImpl handle
+                && handle.checkIfReady()
+                && StockInternals.showsOpenTransactions()) {
+            Pair<TxnID, Position> cumulative = StockInternals.cumulativeAck(handle);
+            if (cumulative != null) {
+                Position last = PositionFactory.create(
+                        cumulative.getValue().getLedgerId(),
+                        cumulative.getValue().getEntryId());
+                holds.add(hold(
+                        cumulative.getKey(),
+                        subscription,
+                        last.toString(),
+                        entries(subscription.getCursor().getMarkDeletedPosition(), last)));
+            }
+            OpenTransactions.oldest(StockInternals.individualAcks(handle), HOLDS_PER_LOG)
+                    .forEach((id, acknowledged) -> holds.add(hold(id, subscription, null, acknowledged.size())));
+        }
+        return holds;
+    }
+
+    private Hold hold(TxnID id, PersistentSubscription subscription, @Nullable String position, long entries) {
+        return new Hold(
+                TxnIds.fromPulsar(id), topic.getName(), subscription.getName(), position, entries, null, false, false);
+    }
+
+    CompletableFuture<TopicFacts.Subscription> delivery(PersistentSubscription subscription, EntryReads reads) {
+        ManagedLedger log = topic.getManagedLedger();
+        Position read = before(subscription.getCursor().getReadPosition());
+        TopicFacts.Consumers consumers = consumers(subscription);
+        long backlog = backlogOf(subscription);
+        long unread = entries(read, topic.getMaxReadPosition());
+        String progress = read + " "
+                + subscription.getConsumers().stream()
+                        .mapToLong(Consumer::getMsgOutCounter)
+                        .sum();
+        CompletableFuture<Optional<TopicFacts.Unreadable>> next = unread > 0 && consumers.ready() > 0
+                ? reads.failure(log, log.getNextValidPosition(read))
+                : CompletableFuture.completedFuture(Optional.empty());
+        return next.thenApply(failure -> new TopicFacts.Subscription(
+                subscription.getName(),
+                isRecovered(subscription),
+                consumers,
+                backlog,
+                unread,
+                progress,
+                failure.orElse(null)));
+    }
+
+    private static TopicFacts.Consumers consumers(PersistentSubscription subscription) {
+        Dispatcher dispatcher = StockInternals.dispatcher(subscription);
+        List<Consumer> connected = List.copyOf(subscription.getConsumers());
+        List<Consumer> active = dispatcher instanceof AbstractDispatcherSingleActiveConsumer single
+                ? Stream.ofNullable(single.getActiveConsumer()).toList()
+                : connected;
+        return new TopicFacts.Consumers(
+                connected.size(),
+                (int) active.stream()
+                        .filter(each -> each.getAvailablePermits() > 0 && !each.isBlocked())
+                        .count(),
+                (int) active.stream().filter(Consumer::isBlocked).count(),
+                dispatcher instanceof AbstractPersistentDispatcherMultipleConsumers shared
+                        && shared.isBlockedDispatcherOnUnackedMsgs(),
+                active.stream().mapToLong(Consumer::getUnackedMessages).sum());
+    }
+}

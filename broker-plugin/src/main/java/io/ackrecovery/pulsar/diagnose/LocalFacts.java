@@ -1,0 +1,130 @@
+package io.ackrecovery.pulsar.diagnose;
+
+import io.ackrecovery.admin.AdminContext;
+import io.ackrecovery.admin.SubscriptionNames.Name;
+import io.ackrecovery.log.LogKind;
+import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.pulsar.compat.StockInternals;
+import io.ackrecovery.pulsar.diagnose.TopicFacts.Hold;
+import io.ackrecovery.pulsar.diagnose.TopicFacts.State;
+import io.ackrecovery.pulsar.hanging.TransactionLookup;
+import io.ackrecovery.store.record.TxnId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.pulsar.broker.PulsarService;
+import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
+import org.apache.pulsar.broker.service.persistent.PersistentTopic;
+import org.apache.pulsar.common.naming.TopicName;
+import org.jspecify.annotations.Nullable;
+
+/** Collects what this broker knows of its topics and coordinators. */
+record LocalFacts(
+        PulsarService broker, AdminContext node, UnfinishedRecoveries unfinished, TransactionLookup transactions) {
+
+    /** In one answer, for all partitions together. */
+    private static final int MAX_SUBSCRIPTIONS = Investigation.MAX_PARTITIONS;
+
+    private record Log(String id, Name name) {}
+
+    /** Omits the partitions that this broker neither has nor recovers. */
+    CompletableFuture<List<TopicFacts>> topic(String topic, List<String> partitions, @Nullable String subscription) {
+        String namespace = TopicName.get(topic).getNamespace() + "/";
+        Map<String, List<Log>> recovering = logs(id -> id.startsWith(namespace))
+                .filter(log -> subscription == null
+                        || log.name().subscription() == null
+                        || log.name().subscription().equals(subscription))
+                .collect(Collectors.groupingBy(log -> log.name().topic()));
+        List<String> here = partitions.stream()
+                .limit(Investigation.MAX_PARTITIONS)
+                .filter(name -> recovering.containsKey(name)
+                        || broker.getBrokerService().getTopics().containsKey(name))
+                .toList();
+        EntryReads reads = new EntryReads(broker.getBookKeeperClient());
+        return all(here.stream()
+                .map(name -> partition(
+                        name,
+                        subscription,
+                        recovering.getOrDefault(name, List.of()),
+                        MAX_SUBSCRIPTIONS / here.size(),
+                        reads))
+                .toList());
+    }
+
+    private CompletableFuture<TopicFacts> partition(
+            String name, @Nullable String only, List<Log> logs, int max, EntryReads reads) {
+        Owner self = Owner.answering(broker.getBrokerId());
+        List<Log> listed = logs.stream().limit(max + 1L).toList();
+        CompletableFuture<?> load = broker.getBrokerService().getTopics().get(name);
+        State unloaded = load == null || load.isDone() ? State.NOT_LOADED : State.LOADING;
+        if (!(broker.getBrokerService().getTopicReference(name).orElse(null) instanceof PersistentTopic topic)) {
+            return recoveries(listed, log -> Optional.empty())
+                    .thenApply(found -> new TopicFacts(name, self, unloaded, found, List.of(), List.of(), List.of()));
+        }
+        LoadedTopic loaded = new LoadedTopic(topic);
+        State state = topic.isClosingOrDeleting() ? State.CLOSING : loaded.isRecovered() ? State.LOADED : State.LOADING;
+        List<PersistentSubscription> all = loaded.subscriptions(only);
+        List<PersistentSubscription> subscriptions = all.stream().limit(max).toList();
+        List<String> omitted = new ArrayList<>();
+        if (all.size() > max) {
+            omitted.add("the subscriptions after the first " + max + "; name one of them");
+        }
+        if (!StockInternals.showsOpenTransactions()) {
+            omitted.add("open transactions, which this version of Pulsar does not show");
+        }
+        CompletableFuture<List<TopicFacts.Subscription>> delivery = all(
+                subscriptions.stream().map(each -> loaded.delivery(each, reads)).toList());
+        List<Hold> acknowledged = subscriptions.stream()
+                .flatMap(each -> loaded.heldAcknowledgements(each).stream())
+                .toList();
+        CompletableFuture<List<Hold>> holds = all(loaded.heldMessages(reads))
+                .thenApply(sent ->
+                        Stream.concat(sent.stream(), acknowledged.stream()).toList());
+        return recoveries(
+                        listed,
+                        log -> Optional.of(loaded.backlog(log.subscription() == null ? only : log.subscription())))
+                .thenCompose(found -> holds.thenCombine(
+                        delivery,
+                        (held, delivered) -> new TopicFacts(name, self, state, found, held, delivered, omitted)));
+    }
+
+    CompletableFuture<CoordinatorFacts> coordinators(List<TxnId> asked, long now) {
+        return recoveries(logs(id -> LogKind.of(id) == LogKind.COORDINATOR).toList(), log -> Optional.empty())
+                .thenCombine(transactions.inCoordinators(asked, now), CoordinatorFacts::new);
+    }
+
+    /** A topic's own log comes before those of its subscriptions. */
+    private Stream<Log> logs(Predicate<String> isWanted) {
+        return unfinished
+                .logs()
+                .filter(isWanted)
+                .flatMap(id -> node.subscriptions().find(id).map(name -> new Log(id, name)).stream())
+                .sorted(Comparator.comparing((Log log) -> log.name().subscription() != null)
+                        .thenComparing(Log::id));
+    }
+
+    private CompletableFuture<List<RecoveryFacts>> recoveries(List<Log> logs, Function<Name, Optional<Long>> backlog) {
+        return all(logs.stream()
+                        .map(log -> recovery(log, backlog.apply(log.name()).orElse(null)))
+                        .toList())
+                .thenApply(found -> found.stream().flatMap(Optional::stream).toList());
+    }
+
+    private CompletableFuture<Optional<RecoveryFacts>> recovery(Log log, @Nullable Long backlog) {
+        return node.recoveries()
+                .find(log.id())
+                .toCompletableFuture()
+                .thenApply(found -> found.flatMap(status -> unfinished.describe(status, log.name(), backlog)));
+    }
+
+    private static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> running) {
+        return Stages.forEach(running, running.size(), each -> each);
+    }
+}

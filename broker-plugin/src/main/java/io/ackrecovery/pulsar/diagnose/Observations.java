@@ -1,0 +1,45 @@
+package io.ackrecovery.pulsar.diagnose;
+
+import io.ackrecovery.log.bookkeeper.SnapshotDamage;
+import io.ackrecovery.pulsar.hanging.TransactionLookup;
+import io.ackrecovery.store.hanging.Fact;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All that was collected about one topic.
+ *
+ * @param earlier the first look at the partitions
+ * @param partitions the second look, which came after the answers of the coordinators
+ * @param transactions those that both looks have found
+ * @param coordinators the unfinished recoveries of the coordinators that were asked
+ * @param bookiesDown the bookies that have a cookie and are not registered
+ * @param omitted what a limit or a failure has left out, as clauses
+ */
+record Observations(
+        String topic,
+        @Nullable String subscription,
+        List<TopicFacts> earlier,
+        List<TopicFacts> partitions,
+        List<Transaction> transactions,
+        List<RecoveryFacts> coordinators,
+        List<String> bookiesDown,
+        Optional<SnapshotDamage> snapshots,
+        List<String> omitted) {
+
+    /**
+     * A transaction that holds back messages.
+     *
+     * @param known has no facts if the coordinator gave no answer
+     * @param recorded the facts of the logs and of the stored decision
+     * @param participants the topics that its coordinator waits for, if it is ending
+     */
+    record Transaction(
+            TransactionLookup.Known known,
+            Owner coordinator,
+            Set<Fact> recorded,
+            List<TopicFacts.Hold> holds,
+            List<TopicFacts> participants) {}
+}

@@ -1,0 +1,60 @@
+package io.ackrecovery.pulsar.diagnose;
+
+import io.ackrecovery.pulsar.compat.StockInternals;
+import java.util.ConcurrentModificationException;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.Objects;
+import org.apache.bookkeeper.mledger.Position;
+import org.apache.pulsar.broker.service.persistent.PersistentTopic;
+import org.apache.pulsar.broker.transaction.buffer.impl.TopicTransactionBuffer;
+import org.apache.pulsar.client.api.transaction.TxnID;
+
+/**
+ * Reads the oldest open transactions without the lock of their buffer or handle. Pulsar keeps them in linked maps,
+ * which an iterator does not change. A concurrent change can only shorten the result, or leave an ended one in it.
+ */
+final class OpenTransactions {
+
+    private static final int ATTEMPTS = 8;
+    private static final int ATTEMPTS_FOR_THE_OLDEST = 256;
+
+    private OpenTransactions() {}
+
+    /** With their first messages. Empty until the buffer is recovered. */
+    static Map<TxnID, Position> in(PersistentTopic topic, int max) {
+        return topic.getTransactionBuffer() instanceof TopicTransactionBuffer buffer
+                        && buffer.getOngoingTxnCount() > 0
+                        && buffer.checkIfReady()
+                        && StockInternals.showsOpenTransactions()
+                ? oldest(StockInternals.ongoingTransactions(buffer), max)
+                : Map.of();
+    }
+
+    static <K, V> Map<K, V> oldest(Map<K, V> changing, int max) {
+        Map<K, V> found = new LinkedHashMap<>();
+        // Only the oldest is worth many attempts: without it, a blocked topic would look healthy.
+        int attempts = 1;
+        while (!copy(changing, max, found) && attempts < (found.isEmpty() ? ATTEMPTS_FOR_THE_OLDEST : ATTEMPTS)) {
+            attempts++;
+        }
+        return found;
+    }
+
+    /** Returns false if the map has changed meanwhile. Counts its steps, because the links may be inconsistent. */
+    private static <K, V> boolean copy(Map<K, V> changing, int max, Map<K, V> found) {
+        try {
+            Iterator<Map.Entry<K, V>> entries = changing.entrySet().iterator();
+            for (int step = 0; step < max && found.size() < max && entries.hasNext(); step++) {
+                Map.Entry<K, V> entry = entries.next();
+                // The map clears the key, value and links of an entry that it removes.
+                found.put(Objects.requireNonNull(entry.getKey()), Objects.requireNonNull(entry.getValue()));
+            }
+            return true;
+        } catch (ConcurrentModificationException | NoSuchElementException | NullPointerException changed) {
+            return false;
+        }
+    }
+}

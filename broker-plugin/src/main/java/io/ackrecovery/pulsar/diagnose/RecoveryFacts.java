@@ -1,0 +1,43 @@
+package io.ackrecovery.pulsar.diagnose;
+
+import io.ackrecovery.supervisor.status.RecoveryPhase;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A recovery that has not succeeded yet. Brokers exchange this as JSON.
+ *
+ * @param topic for a coordinator, the partition that assigns it
+ * @param since milliseconds since 1970
+ * @param entries the backlog that waits for it
+ */
+record RecoveryFacts(
+        String log,
+        String topic,
+        @Nullable String subscription,
+        RecoveryPhase phase,
+        long since,
+        @Nullable Long entries,
+        long applied,
+        long expected,
+        @Nullable Long timeLeftInMillis,
+        @Nullable Failure failure) {
+
+    /** The failures that need different remedies. */
+    enum Problem {
+        LOST,
+        DAMAGED,
+        MALFORMED,
+        REFUSED,
+        UNAVAILABLE,
+        SNAPSHOT_UNAVAILABLE,
+        OTHER
+    }
+
+    /**
+     * The last failure.
+     *
+     * @param bookies those that store the unavailable entries, if known
+     */
+    record Failure(Problem problem, String text, @Nullable Long ledger, List<String> bookies, boolean skippable) {}
+}

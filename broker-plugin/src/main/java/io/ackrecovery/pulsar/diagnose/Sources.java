@@ -1,0 +1,37 @@
+package io.ackrecovery.pulsar.diagnose;
+
+import io.ackrecovery.admin.hanging.Participant;
+import io.ackrecovery.log.bookkeeper.SnapshotDamage;
+import io.ackrecovery.store.hanging.Fact;
+import io.ackrecovery.store.record.TxnId;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Where an {@link Investigation} gets its facts. No method blocks or changes anything, and each stage has a timeout. */
+interface Sources {
+
+    /** The partitions, or the topic itself if it has none. Empty if it does not exist. */
+    CompletableFuture<List<String>> partitions(String topic);
+
+    /** The id of the broker that owns the topic's bundle now. */
+    CompletableFuture<Optional<String>> owner(String topic);
+
+    /** The topic or its partitions, as far as that broker has them. */
+    CompletableFuture<List<TopicFacts>> topic(String broker, String topic, @Nullable String subscription);
+
+    CompletableFuture<CoordinatorFacts> coordinators(String broker, List<TxnId> transactions);
+
+    /** See {@link TransactionLookup#recorded}. */
+    CompletableFuture<Set<Fact>> recorded(TxnId transaction, List<Participant> logs);
+
+    CompletableFuture<List<String>> bookiesDown();
+
+    /** Reads the snapshot topic of the topic's namespace from the bookies. */
+    CompletableFuture<Optional<SnapshotDamage>> snapshotDamage(String topic);
+
+    /** Lasts longer than a healthy end of a transaction. */
+    CompletableFuture<Void> pause();
+}

@@ -1,0 +1,81 @@
+package io.ackrecovery.pulsar.diagnose;
+
+import io.ackrecovery.store.record.TxnId;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One look of its owner at a topic or partition. Brokers exchange this as JSON.
+ *
+ * @param recoveries the unfinished ones of the topic and its subscriptions
+ * @param holds the oldest of each log
+ * @param omitted what a limit has left out, as clauses
+ */
+record TopicFacts(
+        String topic,
+        Owner owner,
+        State state,
+        List<RecoveryFacts> recoveries,
+        List<Hold> holds,
+        List<Subscription> subscriptions,
+        List<String> omitted) {
+
+    enum State {
+        LOADED,
+        LOADING,
+        CLOSING,
+        /** Also if the owner has not answered. */
+        NOT_LOADED
+    }
+
+    /**
+     * An open transaction in one log.
+     *
+     * @param subscription null for messages in the topic
+     * @param position its first message, or the end of its cumulative acknowledgement; null for individual ones
+     * @param since the publish time of that first message, in milliseconds since 1970
+     * @param inDoubt whether skipped entries of the topic may have ended it
+     */
+    record Hold(
+            TxnId transaction,
+            String topic,
+            @Nullable String subscription,
+            @Nullable String position,
+            long entries,
+            @Nullable Long since,
+            boolean inDoubt,
+            boolean terminated) {}
+
+    /**
+     * The state of delivery.
+     *
+     * @param backlog the entries after the mark-delete position
+     * @param unread those after the read position that no transaction holds back
+     * @param progress changes whenever the subscription reads or delivers
+     * @param unreadable null if the next entry can be read, or no consumer waits for it
+     */
+    record Subscription(
+            String name,
+            boolean recovered,
+            Consumers consumers,
+            long backlog,
+            long unread,
+            String progress,
+            @Nullable Unreadable unreadable) {}
+
+    /**
+     * The consumers of a subscription. Those on standby count only as connected.
+     *
+     * @param ready those that have permits and are below their limit of unacknowledged messages
+     * @param atLimit those that have reached that limit
+     * @param allAtLimit whether the limit of the subscription or the broker is reached
+     */
+    record Consumers(int connected, int ready, int atLimit, boolean allAtLimit, long unacknowledged) {}
+
+    /** The failed read of a topic's entry. */
+    record Unreadable(long ledger, long entry, boolean lost, String error, List<String> bookies) {}
+
+    static TopicFacts notLoaded(String topic, Owner owner) {
+        return new TopicFacts(topic, owner, State.NOT_LOADED, List.of(), List.of(), List.of(), List.of());
+    }
+}

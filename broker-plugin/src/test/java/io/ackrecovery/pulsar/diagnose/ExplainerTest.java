@@ -1,0 +1,357 @@
+package io.ackrecovery.pulsar.diagnose;
+
+import static io.ackrecovery.pulsar.diagnose.FakeSources.NOW;
+import static io.ackrecovery.pulsar.diagnose.FakeSources.TOPIC;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ackrecovery.admin.diagnose.Diagnosis;
+import io.ackrecovery.admin.diagnose.Diagnosis.Finding;
+import io.ackrecovery.admin.hanging.Participant;
+import io.ackrecovery.admin.recoveries.Refusal;
+import io.ackrecovery.log.LogKind;
+import io.ackrecovery.pulsar.diagnose.RecoveryFacts.Failure;
+import io.ackrecovery.pulsar.diagnose.RecoveryFacts.Problem;
+import io.ackrecovery.pulsar.diagnose.TopicFacts.Consumers;
+import io.ackrecovery.pulsar.diagnose.TopicFacts.Hold;
+import io.ackrecovery.pulsar.diagnose.TopicFacts.State;
+import io.ackrecovery.pulsar.diagnose.TopicFacts.Subscription;
+import io.ackrecovery.pulsar.hanging.TransactionLookup;
+import io.ackrecovery.store.hanging.AdminCommands;
+import io.ackrecovery.store.hanging.Decision;
+import io.ackrecovery.store.hanging.Fact;
+import io.ackrecovery.store.hanging.Ruling;
+import io.ackrecovery.store.record.TxnId;
+import io.ackrecovery.supervisor.status.RecoveryPhase;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What an investigation of scripted facts explains. */
+class ExplainerTest {
+
+    private static final TxnId ID = new TxnId(0, 17);
+    private static final Owner OWNER = Owner.answering("a:1");
+    private static final Consumers READY = new Consumers(1, 1, 0, false, 0);
+    private static final Consumers FULL = new Consumers(1, 0, 0, false, 0);
+    private static final Consumers NONE = new Consumers(0, 0, 0, false, 0);
+    private static final Subscription IDLE = new Subscription("s", true, READY, 0, 0, "", null);
+    private static final String BUFFER = LogKind.bufferOf("t/n/persistent/orders");
+
+    private final FakeSources cluster = new FakeSources();
+
+    @Test
+    void saysWhatItCheckedIfNothingIsWrong() {
+        loaded(TOPIC, IDLE);
+        Diagnosis diagnosis = cluster.diagnose();
+        assertThat(diagnosis.findings()).isEmpty();
+        assertThat(diagnosis.incomplete()).isEmpty();
+        assertThat(diagnosis.checked().toString()).contains("loaded on a:1", "1 of 1 consumers", "Not checked");
+        assertThat(cluster.requests).containsExactly("a:1", "a:1");
+    }
+
+    @Test
+    void aRunningTransactionHasItsTimesAndAWarningBeforeItsAbort() {
+        open(Fact.RUNNING);
+        Finding found = only("transaction_running");
+        assertThat(found.since()).isEqualTo("2026-01-01T11:59:00Z");
+        assertThat(found.endsAt()).isEqualTo("2026-01-01T15:00:00Z");
+        assertThat(found.entries()).isEqualTo(269);
+        assertThat(found.endsByItself()).isTrue();
+        assertThat(found.steps().get(0).text()).contains("LOSE");
+        assertThat(commands(found))
+                .containsExactly("pulsar-admin transactions abort-transaction --most-sig-bits 0 --least-sig-bits 17");
+        assertThat(cluster.requests).doesNotContain("logs");
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, Long.MAX_VALUE})
+    void aWrongClockOfTheProducerIsIgnored(long published) {
+        open(Fact.RUNNING);
+        loaded(TOPIC, IDLE, new Hold(ID, TOPIC, null, "5:1", 1, published, false, false));
+        assertThat(only("transaction_running").since()).isEqualTo("2026-01-01T11:58:00Z");
+    }
+
+    @Test
+    void aTransactionThatEndsOrBeginsBetweenTheLooksIsNoFinding() {
+        open(Fact.FORGOTTEN);
+        cluster.betweenLooks = () -> loaded(TOPIC, IDLE, hold(new TxnId(0, 18), TOPIC));
+        assertThat(cluster.diagnose().findings()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "COMMITTING,transaction_ending",
+        "ABORTING,transaction_ending",
+        "IN_DOUBT,transaction_in_doubt",
+        "TIMED_OUT,transaction_hanging",
+        "ERASED,transaction_hanging",
+        "FORGOTTEN,transaction_hanging",
+        "NEVER_ASSIGNED,transaction_hanging"
+    })
+    void everyEndAndItsConsequenceComeFromTheRuling(Fact coordinator, String cause) {
+        open(coordinator);
+        for (Fact recorded : EnumSet.range(Fact.OPERATOR_COMMIT, Fact.MESSAGES_OPEN)) {
+            cluster.recorded = CompletableFuture.completedFuture(Set.of(recorded));
+            Ruling ruling = Ruling.of(EnumSet.of(coordinator, recorded, Fact.MESSAGES_OPEN));
+            Finding found = only(cause);
+            assertThat(commands(found)).isEqualTo(ruling.commands(ID, List.of(TOPIC), false));
+            assertThat(found.steps())
+                    .filteredOn(step -> step.command() != null)
+                    .allSatisfy(step -> assertThat(step.text())
+                            .contains(ruling.end(step.command().contains("--commit") ? Decision.COMMIT : Decision.ABORT)
+                                    .effect()));
+        }
+    }
+
+    @Test
+    void anIdOfACoordinatorThatDoesNotExistHangs() {
+        loaded(TOPIC, IDLE, hold(new TxnId(7, 1), TOPIC));
+        assertThat(only("transaction_hanging").details().get(0)).contains("No coordinator");
+    }
+
+    @Test
+    void noEndIsAdvisedWithoutAnAnswerOfTheCoordinator() {
+        loaded(TOPIC, IDLE, hold(ID, TOPIC));
+        assertThat(commands(only("coordinator_unavailable"))).isEmpty();
+        cluster.silent.add("tc:1");
+        assertThat(commands(only("coordinator_unavailable")))
+                .singleElement()
+                .asString()
+                .contains("transaction-metadata");
+        assertThat(cluster.diagnose().incomplete()).containsExactly("Not examined: broker tc:1.");
+    }
+
+    @Test
+    void followsTheChainFromTheTopicToTheBookie() {
+        loaded(TOPIC, IDLE, hold(ID, TOPIC));
+        cluster.coordinators.add(recovery(
+                LogKind.logOfCoordinator(0),
+                FakeSources.COORDINATOR,
+                null,
+                RecoveryPhase.BACKING_OFF,
+                Problem.UNAVAILABLE));
+        Finding found = only("coordinator_unavailable");
+        assertThat(found.summary() + found.details())
+                .containsSubsequence("(0,17)", "coordinator 0", "ledger 44", "bk1:3181 (registered), bk2:3181 (down)");
+        assertThat(found.endsByItself()).isTrue();
+    }
+
+    @Test
+    void aStoppedCoordinatorExplainsOnlyAMissingConsumer() {
+        cluster.coordinators.add(recovery(
+                LogKind.logOfCoordinator(0), FakeSources.COORDINATOR, null, RecoveryPhase.STOPPED, Problem.LOST));
+        loaded(TOPIC, IDLE);
+        assertThat(cluster.diagnose().findings()).isEmpty();
+        loaded(TOPIC, waiting(NONE, ""));
+        List<Finding> findings = cluster.diagnose().findings();
+        assertThat(findings).extracting(Finding::cause).containsExactly("recovery_stopped", "no_consumer");
+        assertThat(findings.get(0).steps().get(1).text()).contains("STOP TRANSACTIONAL CLIENTS");
+    }
+
+    @Test
+    void anEndThatWaitsForAStoppedParticipantLeadsToItsRepair() {
+        String input = "persistent://t/n/input";
+        open(Fact.COMMITTING, new Participant(input, "s", "", false));
+        recovering(recovery("log", input, "s", RecoveryPhase.STOPPED, Problem.LOST));
+        assertThat(commands(only("transaction_ending"))).endsWith(AdminCommands.skip(input, "s"));
+        recovering(recovery("log", input, "unrelated", RecoveryPhase.STOPPED, Problem.LOST));
+        assertThat(commands(only("transaction_ending")))
+                .singleElement()
+                .asString()
+                .contains("--commit");
+    }
+
+    @Test
+    void aDeletedParticipantIsGivenUp() {
+        open(Fact.ABORTING, new Participant("persistent://t/n/gone", null, "was deleted", true));
+        assertThat(commands(only("transaction_ending")))
+                .singleElement()
+                .asString()
+                .contains("--abort --give-up");
+    }
+
+    @Test
+    void noCommandIsRepeatedForATerminatedTopic() {
+        open(Fact.FORGOTTEN);
+        loaded(TOPIC, IDLE, new Hold(ID, TOPIC, null, "5:1", 1, null, false, true));
+        cluster.recorded = CompletableFuture.completedFuture(Set.of(Fact.OPERATOR_ABORT));
+        assertThat(commands(only("transaction_hanging"))).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "STOPPED,LOST,recovery_stopped,false,--kind transaction_buffer --yes",
+        "STOPPED,DAMAGED,recovery_stopped,false,Repair the bookies of ledger 44",
+        "STOPPED,MALFORMED,recovery_stopped,false,upgrade",
+        "STOPPED,REFUSED,recovery_stopped,false,managedLedgerPassword",
+        "STOPPED,OTHER,recovery_stopped,false,report a bug",
+        "BACKING_OFF,SNAPSHOT_UNAVAILABLE,snapshot_unavailable,true,skip --snapshot",
+        "OPENING,UNAVAILABLE,storage_unavailable,true,Start the bookies",
+        "BACKING_OFF,OTHER,recovering,,thread dump",
+        "AWAITING_PERMIT,,recovering,true,MaxPermits",
+        "RECOVERING,,recovering,true,Wait"
+    })
+    void aRecoveryHidesItsMissingConsumersAndHasItsOwnRemedy(
+            RecoveryPhase phase, Problem problem, String cause, Boolean ends, String remedy) {
+        recovering(recovery(BUFFER, TOPIC, null, phase, problem));
+        Finding found = only(cause);
+        assertThat(found.endsByItself()).isEqualTo(ends);
+        assertThat(found.steps().toString()).contains(remedy);
+        assertThat(commands(found).contains(AdminCommands.skipInTopic(TOPIC))).isEqualTo(problem == Problem.LOST);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0,0,0,false,no_consumer",
+        "2,0,0,false,no_permits",
+        "2,0,1,false,unacked_limit",
+        "2,2,0,true,unacked_limit",
+        "2,1,1,false,not_dispatched"
+    })
+    void namesTheReasonsOfPulsar(int connected, int ready, int atLimit, boolean allAtLimit, String cause) {
+        loaded(TOPIC, waiting(new Consumers(connected, ready, atLimit, allAtLimit, 5), ""));
+        assertThat(only(cause).subscription()).isEqualTo("s");
+    }
+
+    @Test
+    void aBusyConsumerAndAFreshMessageAreNoFindings() {
+        loaded(TOPIC, waiting(FULL, "5:1"));
+        cluster.betweenLooks = () -> loaded(TOPIC, waiting(FULL, "5:9"));
+        assertThat(cluster.diagnose().findings()).isEmpty();
+        loaded(TOPIC, IDLE);
+        cluster.betweenLooks = () -> loaded(TOPIC, waiting(READY, ""));
+        assertThat(cluster.diagnose().findings()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true,messages_lost,3", "false,messages_unavailable,0"})
+    void onlyLostMessagesAreSkipped(boolean lost, String cause, int commands) {
+        loaded(
+                TOPIC,
+                new Subscription(
+                        "s", true, READY, 9, 9, "", new TopicFacts.Unreadable(44, 0, lost, "error", List.of())));
+        assertThat(commands(only(cause))).hasSize(commands);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"LOADED,no_subscription,0", "LOADING,loading,1", "CLOSING,closing,1", "NOT_LOADED,not_loaded,1"})
+    void unreadSnapshotsMatterOnlyUntilTheTopicIsLoaded(State state, String cause, int incomplete) {
+        cluster.snapshots = CompletableFuture.failedFuture(new TimeoutException());
+        cluster.put(new TopicFacts(TOPIC, OWNER, state, List.of(), List.of(), List.of(), List.of()));
+        only(cause);
+        assertThat(cluster.diagnose().incomplete()).hasSize(incomplete);
+    }
+
+    @Test
+    void partitionsShareTheirFindingsAndASilentOwnerIsAskedOnce() {
+        cluster.known.add(new TransactionLookup.Known(ID, Set.of(Fact.RUNNING), null, null, List.of()));
+        for (int i = 0; i < 50; i++) {
+            loaded(TOPIC + "-partition-" + i, waiting(FULL, ""), hold(ID, TOPIC + "-partition-" + i));
+        }
+        cluster.put(TopicFacts.notLoaded(TOPIC + "-partition-50", Owner.answering("b:1")));
+        cluster.silent.add("b:1");
+        Diagnosis diagnosis = cluster.diagnose();
+        assertThat(diagnosis.findings())
+                .extracting(each -> each.cause() + " " + each.entries())
+                .containsExactly("owner_not_examined null", "transaction_running 13450", "no_permits 450");
+        assertThat(diagnosis.findings().get(2).details().get(0)).endsWith("8, 9 and 40 more.");
+        assertThat(diagnosis.incomplete()).containsExactly("Not examined: broker b:1.");
+        assertThat(cluster.requests).containsExactly("a:1", "b:1", "tc:1", "a:1");
+    }
+
+    @Test
+    void anOwnerThatHasLeftTheListIsNamed() {
+        loaded(TOPIC, IDLE);
+        cluster.owners.put(TOPIC, CompletableFuture.failedFuture(new Refusal(503, "the owner at x is not listed")));
+        assertThat(only("owner_not_examined").details()).contains("Reason: the owner at x is not listed.");
+    }
+
+    @Test
+    void theLimitKeepsTheTransactionsThatHoldBackMost() {
+        loaded(
+                TOPIC,
+                IDLE,
+                IntStream.range(0, 12)
+                        .mapToObj(i -> new Hold(new TxnId(0, i), TOPIC, null, "5:1", i, null, false, false))
+                        .toArray(Hold[]::new));
+        Diagnosis diagnosis = cluster.diagnose();
+        assertThat(diagnosis.findings())
+                .extracting(Finding::transaction)
+                .hasSize(10)
+                .startsWith("(0,11)");
+        assertThat(diagnosis.incomplete()).containsExactly("Not examined: the open transactions after the first 10.");
+    }
+
+    private Finding only(String cause) {
+        List<Finding> findings = cluster.diagnose().findings();
+        assertThat(findings).extracting(Finding::cause).containsExactly(cause);
+        return findings.get(0);
+    }
+
+    private static List<String> commands(Finding finding) {
+        return finding.steps().stream()
+                .map(Diagnosis.Step::command)
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    private void open(Fact coordinator, Participant... listed) {
+        loaded(TOPIC, IDLE, hold(ID, TOPIC));
+        cluster.known.add(
+                new TransactionLookup.Known(ID, Set.of(coordinator), NOW - 120_000, NOW + 10_800_000, List.of(listed)));
+    }
+
+    private static Hold hold(TxnId id, String topic) {
+        return new Hold(id, topic, null, "5:31", 269, NOW - 60_000, false, false);
+    }
+
+    private static Subscription waiting(Consumers consumers, String progress) {
+        return new Subscription("s", true, consumers, 9, 9, progress, null);
+    }
+
+    private void loaded(String topic, Subscription subscription, Hold... holds) {
+        cluster.put(new TopicFacts(
+                topic, OWNER, State.LOADED, List.of(), List.of(holds), List.of(subscription), List.of()));
+    }
+
+    private void recovering(RecoveryFacts recovery) {
+        cluster.put(new TopicFacts(
+                recovery.topic(),
+                OWNER,
+                State.LOADED,
+                List.of(recovery),
+                List.of(),
+                List.of(waiting(NONE, "")),
+                List.of()));
+    }
+
+    private static RecoveryFacts recovery(
+            String log, String topic, String subscription, RecoveryPhase phase, Problem problem) {
+        return new RecoveryFacts(
+                log,
+                topic,
+                subscription,
+                phase,
+                NOW,
+                9L,
+                1,
+                2,
+                null,
+                problem == null
+                        ? null
+                        : new Failure(
+                                problem,
+                                "cannot read ledger 44",
+                                44L,
+                                List.of("bk1:3181", "bk2:3181"),
+                                problem == Problem.LOST));
+    }
+}

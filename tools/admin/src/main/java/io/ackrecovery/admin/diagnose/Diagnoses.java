@@ -1,0 +1,21 @@
+package io.ackrecovery.admin.diagnose;
+
+import io.ackrecovery.admin.brokers.Brokers;
+import io.ackrecovery.admin.recoveries.Caller;
+import io.ackrecovery.admin.recoveries.Refusal;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/** The diagnoses of one broker. No method blocks or changes anything; each may throw or fail with a {@link Refusal}. */
+public interface Diagnoses {
+
+    /** Asks the owners of the topic and of its coordinators for the facts of the other two methods. */
+    CompletionStage<Diagnosis> diagnose(String topic, @Nullable String subscription, Brokers brokers, Caller caller);
+
+    /** What this broker has of a topic or its partitions, in a format for brokers only. */
+    CompletionStage<?> topicFacts(String topic, @Nullable String subscription);
+
+    /** The same for the coordinators of this broker. */
+    CompletionStage<?> coordinatorFacts(List<String> transactions);
+}

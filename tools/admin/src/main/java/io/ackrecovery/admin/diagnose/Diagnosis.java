@@ -1,0 +1,46 @@
+package io.ackrecovery.admin.diagnose;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Why the consumers of a topic get nothing, as JSON; openapi.json explains the fields.
+ *
+ * @param findings the most urgent first
+ * @param incomplete what should have been examined and was not, as sentences
+ */
+public record Diagnosis(
+        String topic,
+        @Nullable String subscription,
+        String checkedAt,
+        List<Finding> findings,
+        List<String> checked,
+        List<String> incomplete) {
+
+    /**
+     * One reason, which several partitions can share.
+     *
+     * @param details sentences that follow the chain of causes, and repeat the fields after it for people
+     * @param entries an upper bound
+     * @param endsByItself null if that is not known
+     */
+    public record Finding(
+            String cause,
+            List<String> topics,
+            @Nullable String subscription,
+            @Nullable String transaction,
+            String summary,
+            List<String> details,
+            @Nullable String since,
+            @Nullable Long entries,
+            @Nullable Boolean endsByItself,
+            @Nullable String endsAt,
+            List<Step> steps) {}
+
+    /**
+     * What an operator can do. The steps of a finding can be alternatives.
+     *
+     * @param text when to do it, and its consequence
+     */
+    public record Step(String text, @Nullable String command) {}
+}
