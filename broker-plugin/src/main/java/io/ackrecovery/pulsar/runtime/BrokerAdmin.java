@@ -9,6 +9,8 @@ import io.ackrecovery.admin.http.AdminServlet;
 import io.ackrecovery.log.bookkeeper.BatchReads;
 import io.ackrecovery.pulsar.brokers.WebLink;
 import io.ackrecovery.pulsar.cluster.BrokerPeers;
+import io.ackrecovery.pulsar.diagnose.BrokerDiagnoses;
+import io.ackrecovery.pulsar.diagnose.UnfinishedRecoveries;
 import io.ackrecovery.pulsar.hanging.BrokerTransactions;
 import io.ackrecovery.pulsar.logs.BrokerLogs;
 import io.ackrecovery.pulsar.logs.ReloadingRecoveries;
@@ -30,7 +32,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pulsar.broker.PulsarService;
 
 /** What the admin API of a broker remembers of its recoveries. Thread-safe. */
-record BrokerAdmin(RecoveryFeed feed, RecoveryHistory history, LossBook losses) {
+record BrokerAdmin(RecoveryFeed feed, RecoveryHistory history, LossBook losses, UnfinishedRecoveries unfinished) {
 
     /** Where {@code AckRecoveryServlet} serves the API. */
     private static final String API_BASE = "/admin/v3/ack-recovery";
@@ -38,11 +40,15 @@ record BrokerAdmin(RecoveryFeed feed, RecoveryHistory history, LossBook losses) 
     private static final String RELOADS = "The topic is closed and loaded again. Its clients reconnect automatically.";
 
     BrokerAdmin(AdminSettings settings, InstantSource clock) {
-        this(new RecoveryFeed(), new RecoveryHistory(settings.maxHistory(), clock), new LossBook());
+        this(
+                new RecoveryFeed(),
+                new RecoveryHistory(settings.maxHistory(), clock),
+                new LossBook(),
+                new UnfinishedRecoveries(clock));
     }
 
     RecoveryObserver observer() {
-        return RecoveryObserver.all(losses, feed, history);
+        return RecoveryObserver.all(losses, unfinished, feed, history);
     }
 
     /** Also answers the other nodes of the cluster, and checks for hanging transactions until the system ends. */
@@ -86,11 +92,15 @@ record BrokerAdmin(RecoveryFeed feed, RecoveryHistory history, LossBook losses) 
         system.getWhenTerminated().thenRun(hanging::close);
         WebLink link = new WebLink(broker, settings.gather(), API_BASE);
         system.getWhenTerminated().thenRun(link::close);
+        BrokerDiagnoses diagnoses =
+                new BrokerDiagnoses(broker, settings.hanging(), operations, unfinished, clock, meters);
+        system.getWhenTerminated().thenRun(diagnoses::close);
         return new AdminServlet(
                 settings.admin(),
                 operations,
                 Optional.of(hanging),
                 Optional.of(link),
+                Optional.of(diagnoses),
                 API_BASE,
                 request -> BrokerCaller.of(broker, request));
     }

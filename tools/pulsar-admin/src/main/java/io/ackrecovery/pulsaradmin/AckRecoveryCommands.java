@@ -88,6 +88,15 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
     public List<CustomCommand> commands(CommandExecutionContext context) {
         return List.of(
                 new Command(
+                        "diagnose",
+                        "Says why the consumers of a topic get nothing, and what to do. Changes nothing",
+                        List.of(
+                                Diagnose.topic(),
+                                option("Only this subscription", SUBSCRIPTION, "-s"),
+                                flag("Print JSON", JSON)),
+                        out,
+                        (options, recoveries, output) -> new Diagnose(recoveries.api(), output).run(options)),
+                new Command(
                         "list",
                         "Lists recoveries",
                         parameters(option("Only this phase, for example stopped", PHASE)),

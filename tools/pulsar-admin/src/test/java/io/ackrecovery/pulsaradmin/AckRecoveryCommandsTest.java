@@ -296,6 +296,25 @@ class AckRecoveryCommandsTest {
         assertThat(ends()).containsExactly("commit");
     }
 
+    @Test
+    void aDiagnosisWrapsSentencesButNoCommand() throws Exception {
+        String words = "word ".repeat(40).strip();
+        broker.on("GET diagnosis?topic=orders&subscription=a%26b", 200, """
+                {"findings": [{"summary": "two\\nlines", "steps": [{"text": "%1$s", "command": "run %1$s"}]}]}
+                """.formatted(words));
+        String printed = run("diagnose", Map.of("TOPIC", "orders", "--subscription", "a&b"));
+        assertThat(printed).doesNotContain("two\nlines");
+        assertThat(printed.lines().filter(line -> line.length() > 110)).containsExactly("      run " + words);
+    }
+
+    @Test
+    void aDiagnosisFailsIfItIsIncompleteOrUnknownToTheBroker() {
+        broker.on("GET diagnosis?topic=a&subscription=", 200, "{\"incomplete\": [\"Not examined: broker b.\"]}")
+                .on("GET diagnosis?topic=b&subscription=", 404, "{\"error\": \"no such path\"}");
+        assertFails("Not examined: broker b.", "diagnose", Map.of("TOPIC", "a"));
+        assertFails("earlier version", "diagnose", Map.of("TOPIC", "b"));
+    }
+
     private void scriptHanging(String id, String fact) {
         String ruling = """
                 {"decision": "commit", "needsSearch": true, "abort": {"refusal": "the recorded decision is commit"}}

@@ -4,6 +4,7 @@ import io.ackrecovery.admin.AdminContext;
 import io.ackrecovery.admin.AdminSettings;
 import io.ackrecovery.admin.brokers.BrokerLink;
 import io.ackrecovery.admin.brokers.Brokers;
+import io.ackrecovery.admin.diagnose.Diagnoses;
 import io.ackrecovery.admin.hanging.HangingTransactions;
 import io.ackrecovery.admin.recoveries.Caller;
 import io.ackrecovery.admin.recoveries.Refusal;
@@ -71,6 +72,18 @@ public final class AdminServlet extends GenericServlet {
             Optional<BrokerLink> link,
             String base,
             Function<HttpServletRequest, Caller> callers) {
+        this(settings, operations, hanging, link, Optional.empty(), base, callers);
+    }
+
+    /** With diagnoses, which need the link. */
+    public AdminServlet(
+            AdminSettings settings,
+            AdminContext operations,
+            Optional<HangingTransactions> hanging,
+            Optional<BrokerLink> link,
+            Optional<Diagnoses> diagnoses,
+            String base,
+            Function<HttpServletRequest, Caller> callers) {
         this.settings = settings;
         this.base = base;
         this.callers = callers;
@@ -88,6 +101,7 @@ public final class AdminServlet extends GenericServlet {
                 settings,
                 operations,
                 hanging,
+                diagnoses,
                 local -> link.map(others -> new Brokers(others, timer, local)),
                 new EventHub(settings, operations, timer));
     }

@@ -5,6 +5,7 @@ import io.ackrecovery.admin.AdminSettings;
 import io.ackrecovery.admin.brokers.BrokerLink;
 import io.ackrecovery.admin.brokers.Brokers;
 import io.ackrecovery.admin.brokers.Forwarding;
+import io.ackrecovery.admin.diagnose.Diagnoses;
 import io.ackrecovery.admin.hanging.HangingTransactions;
 import io.ackrecovery.admin.recoveries.Answer;
 import io.ackrecovery.admin.recoveries.Caller.Need;
@@ -38,7 +39,7 @@ final class Api {
     }
 
     Api(AdminSettings settings, AdminContext operations, EventHub events) {
-        this(settings, operations, Optional.empty(), local -> Optional.empty(), events);
+        this(settings, operations, Optional.empty(), Optional.empty(), local -> Optional.empty(), events);
     }
 
     /** Also begins to answer the requests of other nodes. */
@@ -46,11 +47,12 @@ final class Api {
             AdminSettings settings,
             AdminContext operations,
             Optional<HangingTransactions> hanging,
+            Optional<Diagnoses> diagnoses,
             Connector connector,
             EventHub events) {
         brokers = connector.connect(this::route);
         operations.peers().ifPresent(others -> others.answer(new LocalRecoveries(operations)::answerNode));
-        routes = Routes.of(settings, operations, new HangingRequests(hanging), brokers, events);
+        routes = Routes.of(settings, operations, new HangingRequests(hanging), diagnoses, brokers, events);
         answerTimeout = settings.answerTimeout();
         transactionTimeout = hanging.map(HangingTransactions::timeout).orElse(answerTimeout);
     }

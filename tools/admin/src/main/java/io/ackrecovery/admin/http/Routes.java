@@ -5,6 +5,8 @@ import static java.util.Map.entry;
 import io.ackrecovery.admin.AdminContext;
 import io.ackrecovery.admin.AdminSettings;
 import io.ackrecovery.admin.brokers.Brokers;
+import io.ackrecovery.admin.diagnose.Diagnoses;
+import io.ackrecovery.admin.diagnose.DiagnosisRequests;
 import io.ackrecovery.admin.http.Route.Endpoint;
 import io.ackrecovery.admin.recoveries.Answer;
 import io.ackrecovery.admin.recoveries.Caller.Need;
@@ -25,6 +27,7 @@ import java.util.concurrent.CompletionStage;
 final class Routes {
     private static final String TRANSACTIONS = "api/v1/transactions/";
     private static final String LOOK = "api/v1/hanging/now";
+    private static final String DIAGNOSIS = "api/v1/diagnosis";
 
     private static final Answer NO_METRICS =
             Answer.error(404, "this node does not serve metrics; use the metrics exporter of the broker");
@@ -33,6 +36,8 @@ final class Routes {
     private static final Map<String, String> DASHBOARD = Map.ofEntries(
             entry("", Content.HTML),
             entry("assets/dashboard.css", Content.CSS),
+            entry("assets/diagnose.css", Content.CSS),
+            entry("assets/diagnose.js", Content.SCRIPT),
             entry("assets/icon.svg", Content.SVG),
             entry("assets/dashboard.js", Content.SCRIPT),
             entry("assets/feed.js", Content.SCRIPT),
@@ -53,6 +58,7 @@ final class Routes {
             AdminSettings settings,
             AdminContext operations,
             HangingRequests hanging,
+            Optional<Diagnoses> diagnoses,
             Optional<Brokers> brokers,
             EventHub events) {
         RecoveryRequests recoveries = new RecoveryRequests(operations, settings);
@@ -86,17 +92,23 @@ final class Routes {
         routes.add(command(TRANSACTIONS + "{id}/load-coordinator", hanging::loadCoordinator));
         routes.add(command(TRANSACTIONS + "{id}/commit", (request, id) -> hanging.end(request, id, true)));
         routes.add(command(TRANSACTIONS + "{id}/abort", (request, id) -> hanging.end(request, id, false)));
+        DiagnosisRequests diagnosis = new DiagnosisRequests(diagnoses, brokers);
+        routes.add(read(DIAGNOSIS, (request, none) -> diagnosis.diagnose(request)));
+        routes.add(read(DIAGNOSIS + "/topic", (request, none) -> diagnosis.topicFacts(request)));
+        routes.add(read(DIAGNOSIS + "/coordinators", (request, none) -> diagnosis.coordinatorFacts(request)));
         return List.copyOf(routes);
     }
 
     /** Whether the answer waits for other brokers. */
     static boolean asksBrokers(Request request) {
-        return request.parameter("scope").equals("brokers");
+        return request.parameter("scope").equals("brokers")
+                || String.join("/", request.path()).equals(DIAGNOSIS);
     }
 
     static boolean examinesTransactions(String path) {
         return path.startsWith(TRANSACTIONS)
                 || path.equals(LOOK)
+                || path.equals(DIAGNOSIS)
                 || path.endsWith("/commit")
                 || path.endsWith("/abort");
     }

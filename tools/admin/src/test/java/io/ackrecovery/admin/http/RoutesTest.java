@@ -10,6 +10,7 @@ import io.ackrecovery.admin.Settings;
 import io.ackrecovery.admin.SubscriptionNames;
 import io.ackrecovery.admin.TestNode;
 import io.ackrecovery.admin.TestRequests;
+import io.ackrecovery.admin.diagnose.Diagnosis;
 import io.ackrecovery.admin.recoveries.Answer;
 import io.ackrecovery.admin.recoveries.HangingRequests;
 import io.ackrecovery.admin.recoveries.Json;
@@ -28,8 +29,13 @@ import org.junit.jupiter.api.Test;
 class RoutesTest {
     private static final Pattern LINK = Pattern.compile("(?:href|src)=\"([^\"]+)\"|from \"\\./([^\"]+)\"");
     private final AdminContext operations = TestNode.of(new ScriptedRecoveries());
-    private final List<Route> routes =
-            Routes.of(Settings.read(""), operations, new HangingRequests(Optional.empty()), Optional.empty(), null);
+    private final List<Route> routes = Routes.of(
+            Settings.read(""),
+            operations,
+            new HangingRequests(Optional.empty()),
+            Optional.empty(),
+            Optional.empty(),
+            null);
 
     @Test
     void describesEveryPath() {
@@ -63,6 +69,13 @@ class RoutesTest {
                 assertThat(operation.path("security").toString()).isEqualTo(expected);
             }
         }
+    }
+
+    @Test
+    void describesADiagnosis() {
+        Description.assertHasFieldsOf("Diagnosis", Diagnosis.class);
+        Description.assertHasFieldsOf("Finding", Diagnosis.Finding.class);
+        Description.assertHasFieldsOf("Step", Diagnosis.Step.class);
     }
 
     @Test

@@ -3,6 +3,7 @@
 import {Details} from "./details.js";
 import {Feed} from "./feed.js";
 import {fullName, number, PHASES, plural, span} from "./format.js";
+import {offerDiagnosis} from "./diagnose.js";
 import {watchHanging} from "./hanging.js";
 import {showHistoryOnClick} from "./history.js";
 import {Nodes} from "./nodes.js";
@@ -199,6 +200,7 @@ document.addEventListener("keydown", (event) => {
     byId("search").focus();
   }
 });
+offerDiagnosis(access);
 byId("forget").addEventListener("click", () => useToken(null));
 byId("token-form").addEventListener("submit", (event) => {
   event.preventDefault();
