@@ -216,3 +216,20 @@ tests:
             exp_annotations:
               summary: "No coordinator answers about 3 old transactions on b"
               runbook: docs/operations.md#ackrecoveryhangingnotknown
+  - name: a transaction that stays open for twenty minutes, and a series of shorter ones
+    interval: 1m
+    input_series:
+      - series: 'ack_recovery_held_back_longest_seconds{instance="b"}'
+        values: '0+60x20 0'
+      - series: 'ack_recovery_held_back_longest_seconds{instance="c"}'
+        values: '0+60x10 0+60x10'
+    alert_rule_test:
+      - {alertname: AckRecoveryTopicHeldBack, eval_time: 15m, exp_alerts: []}
+      - alertname: AckRecoveryTopicHeldBack
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: {instance: b, severity: warning}
+            exp_annotations:
+              summary: "An open transaction has held back a topic on b for 16m 0s"
+              runbook: docs/operations.md#ackrecoverytopicheldback
+      - {alertname: AckRecoveryTopicHeldBack, eval_time: 21m, exp_alerts: []}

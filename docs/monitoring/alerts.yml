@@ -99,6 +99,14 @@ groups:
           summary: "{{ $value }} transactions hang on {{ $labels.instance }}; consumers may get nothing"
           runbook: docs/operations.md#ackrecoveryhangingtransactions
 
+      - alert: AckRecoveryTopicHeldBack
+        expr: max by (instance) (ack_recovery_held_back_longest_seconds) > 900
+        labels:
+          severity: warning
+        annotations:
+          summary: "An open transaction has held back a topic on {{ $labels.instance }} for {{ $value | humanizeDuration }}"
+          runbook: docs/operations.md#ackrecoverytopicheldback
+
       - alert: AckRecoveryHangingNotKnown
         expr: max by (instance) (ack_recovery_hanging_not_known) > 0
         for: 10m

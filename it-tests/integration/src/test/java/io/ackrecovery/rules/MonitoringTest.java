@@ -9,6 +9,7 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import io.ackrecovery.admin.ActiveMetric;
 import io.ackrecovery.admin.PrometheusText;
 import io.ackrecovery.admin.RecoveryMetrics;
+import io.ackrecovery.admin.diagnose.HeldBackMetric;
 import io.ackrecovery.admin.hanging.HangingMetrics;
 import io.ackrecovery.admin.hanging.HangingReport;
 import io.ackrecovery.supervisor.policy.Verdict;
@@ -103,7 +104,7 @@ class MonitoringTest {
                 .map(found -> found.group(1).replaceFirst("_(bucket|sum|count)$", ""))
                 .collect(Collectors.toCollection(TreeSet::new));
         assertThat(families)
-                .hasSize(15)
+                .hasSize(16)
                 .allSatisfy(family -> assertThat(dashboard).contains(family));
     }
 
@@ -141,6 +142,7 @@ class MonitoringTest {
             RecoveryMetrics metrics = RecoveryMetrics.create(text.meter());
             ActiveMetric.register(text.meter(), () -> true);
             HangingMetrics.register(text.meter(), () -> HangingReport.EMPTY);
+            HeldBackMetric.register(text.meter(), () -> 0);
             metrics.phaseChanged("a", null, RecoveryPhase.OPENING);
             metrics.attemptBegan("a", 1);
             metrics.attemptFailed(
