@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.apache.bookkeeper.client.BKException;
 import org.apache.bookkeeper.client.BookKeeper;
@@ -63,6 +64,31 @@ final class Bookies {
                             .thenApply(done -> copies);
                 })
                 .thenCompose(copies -> copies);
+    }
+
+    /**
+     * Whether so many bookies lack the entry that the others are no ack quorum. The recovery of a ledger ends before
+     * such an entry. Does not wait for the other bookies then, and never fails.
+     */
+    static CompletableFuture<Boolean> neverAcknowledged(BookKeeper client, LedgerMetadata metadata, LogPosition entry) {
+        AtomicInteger needed = new AtomicInteger(metadata.getWriteQuorumSize() - metadata.getAckQuorumSize() + 1);
+        CompletableFuture<Boolean> answer = new CompletableFuture<>();
+        // On a thread of the client, because connecting resolves a name.
+        CompletableFuture.completedFuture(of(metadata, entry.entryId()))
+                .thenComposeAsync(
+                        bookies -> Stages.forEach(
+                                bookies,
+                                bookies.size(),
+                                bookie -> copy(client, bookie, entry).thenAccept(copy -> {
+                                    if (copy == Copy.EXISTS) {
+                                        answer.complete(false);
+                                    } else if (copy == Copy.MISSING && needed.decrementAndGet() == 0) {
+                                        answer.complete(true);
+                                    }
+                                })),
+                        client.getMainWorkerPool())
+                .whenComplete((all, failure) -> answer.complete(false));
+        return answer;
     }
 
     private static CompletableFuture<Copy> copy(BookKeeper client, BookieId bookie, LogPosition entry) {

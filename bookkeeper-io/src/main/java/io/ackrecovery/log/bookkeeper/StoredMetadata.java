@@ -141,7 +141,8 @@ public record StoredMetadata(MetaStore metaStore, BookKeeper client, ManagedLedg
             return CompletableFuture.completedFuture(StoredCursor.of(cursor.state()));
         }
         return withHandle(
-                        cursor.ledgerId(), handle -> LastEntry.of(handle).thenCompose(entry -> stateAt(handle, entry)))
+                        cursor.ledgerId(),
+                        handle -> LastEntry.of(client, handle).thenCompose(entry -> stateAt(handle, entry)))
                 .thenApply(state -> StoredCursor.of(state.orElse(cursor.state())));
     }
 
@@ -154,7 +155,7 @@ public record StoredMetadata(MetaStore metaStore, BookKeeper client, ManagedLedg
     /** The current number of entries in a ledger, open or closed; empty if the ledger does not exist. */
     CompletableFuture<Optional<Long>> entries(long ledger) {
         return Stages.orElse(
-                withHandle(ledger, handle -> LastEntry.of(handle).thenApply(last -> Optional.of(last + 1))),
+                withHandle(ledger, handle -> LastEntry.of(client, handle).thenApply(last -> Optional.of(last + 1))),
                 StoredMetadata::isLedgerLost,
                 Optional.empty());
     }

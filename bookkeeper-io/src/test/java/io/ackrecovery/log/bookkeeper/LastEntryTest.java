@@ -11,6 +11,7 @@ import org.apache.bookkeeper.client.api.LedgerEntries;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LastEntryTest {
 
@@ -46,7 +47,7 @@ class LastEntryTest {
     void findsUnconfirmedEntries(long confirmed, long last) {
         OpenLedger ledger = new OpenLedger(Math.max(confirmed, last - 2_000), last);
 
-        assertThat(Answers.of(LastEntry.of(ledger))).isEqualTo(last);
+        assertThat(Answers.of(find(ledger))).isEqualTo(last);
         assertThat(ledger.calls).hasSizeLessThan(40);
         assertThat(ledger.buffers).allMatch(buffer -> buffer.refCnt() == 0);
     }
@@ -56,7 +57,7 @@ class LastEntryTest {
         OpenLedger ledger = new OpenLedger(3, 3);
         ledger.close();
 
-        assertThat(Answers.of(LastEntry.of(ledger))).isEqualTo(3);
+        assertThat(Answers.of(find(ledger))).isEqualTo(3);
         assertThat(ledger.calls).isEmpty();
     }
 
@@ -70,7 +71,7 @@ class LastEntryTest {
             }
         };
 
-        assertThat(Answers.of(LastEntry.of(ledger))).isEqualTo(-1);
+        assertThat(Answers.of(find(ledger))).isEqualTo(-1);
     }
 
     @Test
@@ -85,6 +86,25 @@ class LastEntryTest {
         Answers.failure(classified(ledger), LogUnavailable.class);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void doesWithoutABookieIfEnoughOthersLackTheEntry(boolean hangs) {
+        OpenLedger ledger = new OpenLedger(3, 5) {
+            @Override
+            public CompletableFuture<LedgerEntries> readUnconfirmedAsync(long first, long until) {
+                return hangs && until > 5 ? new CompletableFuture<>() : super.readUnconfirmedAsync(first, until);
+            }
+
+            @Override
+            Exception missing() {
+                return BKException.create(BKException.Code.BookieHandleNotAvailableException);
+            }
+        };
+
+        assertThat(Answers.of(LastEntry.of(ledger, entry -> CompletableFuture.completedFuture(entry > 5))))
+                .isEqualTo(5);
+    }
+
     @Test
     void countsADamagedEntry() {
         OpenLedger ledger = new OpenLedger(3, 9) {
@@ -96,7 +116,7 @@ class LastEntryTest {
             }
         };
 
-        assertThat(Answers.of(LastEntry.of(ledger))).isEqualTo(9);
+        assertThat(Answers.of(find(ledger))).isEqualTo(9);
     }
 
     @Test
@@ -107,6 +127,10 @@ class LastEntryTest {
     }
 
     private static CompletableFuture<Long> classified(OpenLedger ledger) {
-        return Stages.classified(LastEntry.of(ledger), FailureContext.of("log", "find its end"));
+        return Stages.classified(find(ledger), FailureContext.of("log", "find its end"));
+    }
+
+    private static CompletableFuture<Long> find(OpenLedger ledger) {
+        return LastEntry.of(ledger, entry -> CompletableFuture.completedFuture(false));
     }
 }
