@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogLoss;
 import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.bookkeeper.SnapshotDamage.Part;
 import io.ackrecovery.log.bookkeeper.SnapshotDecoder.Snapshot;
 import io.ackrecovery.log.bookkeeper.SnapshotTopics.Content;
@@ -111,10 +112,8 @@ public final class BufferSnapshots {
     private CompletableFuture<TopicSnapshot> of(String topic, Listing listing, List<Content> contents) {
         List<SnapshotDamage> damage =
                 contents.stream().flatMap(content -> content.damage().stream()).toList();
-        Optional<Snapshot> latest = contents.stream()
-                .flatMap(content -> Stream.ofNullable(content.snapshots().get(topic)))
-                .max(Comparator.comparing(Snapshot::position))
-                .filter(snapshot -> damage.stream().noneMatch(lost -> lost.part() == Part.MESSAGES));
+        Optional<Snapshot> latest =
+                source(topic, contents).map(content -> content.snapshots().get(topic));
         return latest.map(snapshot -> checkSegments(topic, listing, snapshot))
                 .orElse(completedFuture(Optional.empty()))
                 .thenApply(segment -> new TopicSnapshot(
@@ -122,6 +121,40 @@ public final class BufferSnapshots {
                         listing.properties().containsKey(HAD_TRANSACTIONS),
                         listing.isTerminated(),
                         Stream.concat(damage.stream(), segment.stream()).toList()));
+    }
+
+    /** The system topic with the snapshot that a broker uses. */
+    private static Optional<Content> source(String topic, List<Content> contents) {
+        boolean isUnreadable = contents.stream()
+                .flatMap(content -> content.damage().stream())
+                .anyMatch(lost -> lost.part() == Part.MESSAGES);
+        return contents.stream()
+                .filter(content -> !isUnreadable && content.snapshots().containsKey(topic))
+                .max(Comparator.comparing(
+                        content -> content.snapshots().get(topic).position()));
+    }
+
+    /**
+     * Fails only if the topic has a segmented snapshot and the system topic for segments is partitioned. Pulsar opens
+     * the managed ledger of that system topic without a partition, so it never loads such a snapshot.
+     */
+    public CompletableFuture<Void> checkSegmentsTopic(String topic) {
+        String segments = SnapshotTopics.namespaceOf(topic) + SnapshotTopics.SEGMENTS;
+        return stored.metaStore()
+                .asyncExists(segments)
+                .thenCombine(
+                        stored.metaStore().asyncExists(segments + "-partition-0"),
+                        (whole, partition) -> partition && !whole)
+                .thenCompose(partitioned -> partitioned ? contents(topic) : completedFuture(List.<Content>of()))
+                .thenApply(contents ->
+                        source(topic, contents).filter(Content::indexes).isPresent())
+                .exceptionally(unavailable -> false)
+                .thenCompose(unusable -> unusable
+                        ? CompletableFuture.failedFuture(new LogUnavailable(
+                                "Pulsar cannot load a segmented snapshot, because " + segments + " is partitioned:"
+                                        + " load the topic with pulsar-admin ack-recovery skip --snapshot",
+                                null))
+                        : completedFuture(null));
     }
 
     /** Pulsar does without a segment whose aborts were trimmed from the topic. */

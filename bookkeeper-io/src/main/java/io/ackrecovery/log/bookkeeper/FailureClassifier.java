@@ -44,6 +44,12 @@ public final class FailureClassifier {
      */
     private static final Set<String> NO_SUCH_OBJECT = Set.of("KeyNotFoundException", "NoSuchKeyException");
 
+    /**
+     * Pulsar's store for etcd passes on the exceptions of its client and of gRPC, where other stores throw a {@link
+     * MetadataStoreException}. Matched by name, because Pulsar shades some and not every line has them.
+     */
+    private static final Set<String> OF_ETCD = Set.of("EtcdException", "StatusRuntimeException", "StatusException");
+
     private static final int MAX_CAUSES = 20;
 
     private FailureClassifier() {}
@@ -89,7 +95,8 @@ public final class FailureClassifier {
             }
         }
         for (Class<?> type = failure.getClass(); type != null; type = type.getSuperclass()) {
-            FailureKind kind = FailureKind.CLASSES.get(type);
+            FailureKind kind =
+                    OF_ETCD.contains(type.getSimpleName()) ? FailureKind.UNAVAILABLE : FailureKind.CLASSES.get(type);
             if (kind != null) {
                 return kind;
             }
@@ -133,6 +140,18 @@ public final class FailureClassifier {
         return failure instanceof FileNotFoundException
                 || failure instanceof NoSuchFileException
                 || NO_SUCH_OBJECT.contains(failure.getClass().getSimpleName());
+    }
+
+    /**
+     * Whether etcd's client has refused a response for its size. To list the children of a path, Pulsar fetches all its
+     * descendants from etcd, and the client accepts 4 MiB.
+     */
+    public static boolean isTooLarge(Throwable failure) {
+        // The message of a gRPC exception begins with its status code.
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(MAX_CAUSES)
+                .anyMatch(cause -> OF_ETCD.contains(cause.getClass().getSimpleName())
+                        && String.valueOf(cause.getMessage()).startsWith("RESOURCE_EXHAUSTED"));
     }
 
     /** Whether the failure means that a ledger or an entry does not exist. */

@@ -1,5 +1,6 @@
 package io.ackrecovery.log.survey;
 
+import io.ackrecovery.log.bookkeeper.SnapshotFormat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -49,7 +50,21 @@ final class BrokerConf {
                 clientSettings(),
                 value("managedLedgerPassword").orElse(""),
                 connectTimeout,
-                ClusterAddress.READ_TIMEOUT);
+                ClusterAddress.READ_TIMEOUT,
+                storage());
+    }
+
+    private BrokerStorage storage() {
+        Optional<String> quorum = value("managedLedgerDefaultAckQuorum");
+        if (quorum.isPresent() && !quorum.get().matches("0*[1-9]\\d{0,8}")) {
+            throw new IllegalArgumentException(
+                    "managedLedgerDefaultAckQuorum '" + quorum.get() + "' must be a positive number");
+        }
+        return new BrokerStorage(
+                value("transactionBufferSegmentedSnapshotEnabled")
+                        .map(enabled -> SnapshotFormat.of(Boolean.parseBoolean(enabled)))
+                        .orElse(SnapshotFormat.UNKNOWN),
+                quorum.map(Integer::parseInt).orElse(BrokerStorage.UNKNOWN.ackQuorum()));
     }
 
     private String metadataUrl() {

@@ -33,7 +33,8 @@ public record ClusterAddress(
         Map<String, String> clientSettings,
         String ledgerPassword,
         Duration connectTimeout,
-        Duration readTimeout) {
+        Duration readTimeout,
+        BrokerStorage storage) {
 
     static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
 
@@ -53,6 +54,26 @@ public record ClusterAddress(
         metadataUrl = normalized(metadataUrl.strip());
         require(connectTimeout.toMillis() >= 100, "connectTimeout must be at least 100 ms, not " + connectTimeout);
         require(readTimeout.toSeconds() >= 1, "readTimeout must be at least 1 s, not " + readTimeout);
+    }
+
+    /** With {@link BrokerStorage#UNKNOWN}. */
+    public ClusterAddress(
+            String metadataUrl,
+            Optional<Path> metadataSettings,
+            Optional<String> bookkeeperUrl,
+            Map<String, String> clientSettings,
+            String ledgerPassword,
+            Duration connectTimeout,
+            Duration readTimeout) {
+        this(
+                metadataUrl,
+                metadataSettings,
+                bookkeeperUrl,
+                clientSettings,
+                ledgerPassword,
+                connectTimeout,
+                readTimeout,
+                BrokerStorage.UNKNOWN);
     }
 
     /** An address with defaults for everything but the URL. */

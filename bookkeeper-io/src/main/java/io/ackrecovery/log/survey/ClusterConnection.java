@@ -1,8 +1,11 @@
 package io.ackrecovery.log.survey;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.ackrecovery.log.LogException;
 import io.ackrecovery.log.LogRefused;
 import io.ackrecovery.log.LogUnavailable;
+import io.ackrecovery.log.bookkeeper.FailureClassifier;
 import io.ackrecovery.log.bookkeeper.FailureContext;
 import io.ackrecovery.log.bookkeeper.MetadataConnection;
 import io.ackrecovery.log.bookkeeper.Stages;
@@ -10,7 +13,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -35,8 +37,8 @@ import org.apache.pulsar.metadata.bookkeeper.PulsarMetadataClientDriver;
  */
 final class ClusterConnection {
 
-    /** A Pulsar cluster has at least one of these paths. A new one has no managed ledgers yet. */
-    private static final List<String> PULSAR_PATHS = List.of(LogDirectory.ROOT, "/admin", "/namespace", "/loadbalance");
+    /** A Pulsar cluster has at least one of these paths. The small ones come first. */
+    private static final List<String> PULSAR_PATHS = List.of("/loadbalance", "/namespace", "/admin", LogDirectory.ROOT);
 
     private static final String LEDGERS = "/ledgers";
 
@@ -86,17 +88,13 @@ final class ClusterConnection {
 
     private CompletableFuture<MetadataStoreExtended> check(MetadataStoreExtended store) {
         opened.push(store);
-        List<String> paths = new ArrayList<>(PULSAR_PATHS);
-        paths.add(LEDGERS);
-        return Stages.forEach(paths, paths.size(), path -> exists(store, path))
-                .orTimeout(address.connectTimeout().toMillis(), TimeUnit.MILLISECONDS)
-                .thenApply(found -> {
-                    int ledgers = found.size() - 1;
-                    if (!found.subList(0, ledgers).contains(true)) {
+        return anyExists(store, PULSAR_PATHS)
+                .thenCombine(anyExists(store, List.of(LEDGERS + "/LAYOUT", LEDGERS)), (isPulsar, hasLedgers) -> {
+                    if (!isPulsar) {
                         throw refused("does not belong to a Pulsar cluster, which has one of "
                                 + String.join(", ", PULSAR_PATHS) + ": correct the address");
                     }
-                    if (!found.get(ledgers) && address.bookkeeperUrl().isEmpty()) {
+                    if (!hasLedgers && address.bookkeeperUrl().isEmpty()) {
                         throw refused("has no " + LEDGERS
                                 + ": also set bookkeeperMetadataServiceUri, as in the brokers' broker.conf");
                     }
@@ -130,11 +128,18 @@ final class ClusterConnection {
         }
     }
 
-    private static CompletableFuture<Boolean> exists(MetadataStore store, String path) {
-        return store.exists(path)
-                .thenCompose(hasValue -> hasValue
-                        ? CompletableFuture.completedFuture(true)
-                        : store.getChildren(path).thenApply(children -> !children.isEmpty()));
+    /** Stops at the first path that exists. In etcd, a parent has no key, and listing it fetches all descendants. */
+    private static CompletableFuture<Boolean> anyExists(MetadataStore store, List<String> paths) {
+        CompletableFuture<Boolean> found = completedFuture(false);
+        for (String path : paths) {
+            found = found.thenCompose(exists -> exists ? completedFuture(true) : store.exists(path))
+                    .thenCompose(exists -> exists
+                            ? completedFuture(true)
+                            : store.getChildren(path).thenApply(children -> !children.isEmpty()));
+        }
+        return found.exceptionallyCompose(failure -> FailureClassifier.isTooLarge(failure)
+                ? completedFuture(true)
+                : CompletableFuture.failedFuture(failure));
     }
 
     private CompletionException refused(String reason) {
@@ -147,12 +152,14 @@ final class ClusterConnection {
             BookKeeper client = new BookKeeper(conf);
             ManagedLedgerConfig ledgers = new ManagedLedgerConfig();
             ledgers.setPassword(address.ledgerPassword());
+            ledgers.setAckQuorumSize(address.storage().ackQuorum());
             return new ReadOnlyCluster(
                     store,
                     client,
                     conf.getUseV2WireProtocol(),
                     () -> CompletableFuture.supplyAsync(() -> newClient(conf), Stages.BLOCKING),
                     ledgers,
+                    address.storage().snapshots(),
                     List.copyOf(opened));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -171,11 +178,12 @@ final class ClusterConnection {
         }
     }
 
-    /** Wire protocol v2 and no throttling, like a broker. The given settings take precedence. */
+    /** Like a broker: wire protocol v2, no throttling, running bookies first. The given settings take precedence. */
     private ClientConfiguration configuration(MetadataStoreExtended store) throws Exception {
         ClientConfiguration conf = new ClientConfiguration();
         conf.setUseV2WireProtocol(true);
         conf.setThrottleValue(0);
+        conf.setReorderReadSequenceEnabled(true);
         conf.setReadEntryTimeout((int) address.readTimeout().toSeconds());
         address.clientSettings().forEach(conf::setProperty);
         if (address.bookkeeperUrl().isPresent()) {

@@ -3,7 +3,9 @@ package io.ackrecovery.log.survey;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.LogNaming;
 import io.ackrecovery.log.LogNaming.Owner;
+import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.TopicNames;
+import io.ackrecovery.log.bookkeeper.FailureClassifier;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.bookkeeper.StoredMetadata;
 import io.ackrecovery.log.survey.FoundLog.Subscription;
@@ -15,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.pulsar.metadata.api.MetadataStore;
 
@@ -26,34 +29,69 @@ final class LogDirectory {
 
     static final String ROOT = "/managed-ledgers";
 
+    static final String POLICIES = "/admin/policies";
+
     private static final String DOMAIN = "persistent";
+
+    private static final Pattern PLAIN_NAME = Pattern.compile("[-=:\\w][-=:.\\w]*");
 
     /** Parallel reads from the metadata store. */
     private static final int MAX_PARALLEL = 64;
 
     private final MetadataStore store;
     private final StoredMetadata stored;
-    private final Predicate<String> tenants;
-    private final Predicate<String> namespaces;
+    private final LogFilter filter;
     private final Predicate<String> topics;
 
     LogDirectory(MetadataStore store, StoredMetadata stored, LogFilter filter) {
         this.store = store;
         this.stored = stored;
-        tenants = LogFilter.glob(filter.tenant());
-        namespaces = LogFilter.glob(filter.namespace());
+        this.filter = filter;
         topics = LogFilter.glob(filter.topic());
     }
 
     /** All matching logs of these kinds, ordered by name. Every other topic counts as the log of its transactions. */
     CompletableFuture<List<FoundLog>> find(Set<LogKind> kinds) {
-        return store.getChildren(ROOT)
-                .thenCompose(names -> Stages.forEach(
-                        names.stream().filter(tenants).toList(), MAX_PARALLEL, tenant -> children(tenant, namespaces)))
+        return matching("", filter.tenant())
+                .thenCompose(tenants -> Stages.forEach(
+                        tenants,
+                        MAX_PARALLEL,
+                        tenant -> matching("/" + tenant, filter.namespace())
+                                .thenApply(names -> names.stream()
+                                        .map(name -> tenant + "/" + name)
+                                        .toList())))
                 .thenApply(LogDirectory::flatten)
                 .thenCompose(
                         namespaces -> Stages.forEach(namespaces, MAX_PARALLEL, namespace -> logs(namespace, kinds)))
                 .thenApply(LogDirectory::flatten);
+    }
+
+    /** The tenants, or the namespaces of one. A plain name needs no listing, which in etcd fetches all descendants. */
+    private CompletableFuture<List<String>> matching(String parent, String glob) {
+        if (PLAIN_NAME.matcher(glob).matches()) {
+            return CompletableFuture.completedFuture(List.of(glob));
+        }
+        return store.getChildren(ROOT + parent)
+                .exceptionallyCompose(failure -> FailureClassifier.isTooLarge(failure)
+                        ? withPolicies(parent, failure)
+                        : CompletableFuture.failedFuture(failure))
+                .thenApply(names -> names.stream().filter(LogFilter.glob(glob)).toList());
+    }
+
+    /** Omits what is left of deleted namespaces, which no broker loads. */
+    private CompletableFuture<List<String>> withPolicies(String parent, Throwable tooLarge) {
+        return hasPolicies(store)
+                .thenCompose(has -> has
+                        ? store.getChildren(POLICIES + parent)
+                        : CompletableFuture.failedFuture(new LogUnavailable(
+                                "etcd cannot list " + ROOT + parent + " in one response, and the namespaces are in a"
+                                        + " separate configuration store: select one namespace at a time, as TENANT/NAMESPACE",
+                                tooLarge)));
+    }
+
+    /** Namespaces are in the configuration store. This is that store if it has the namespace of the coordinators. */
+    static CompletableFuture<Boolean> hasPolicies(MetadataStore store) {
+        return store.exists(POLICIES + "/pulsar/system");
     }
 
     /** The log with this name; empty if it does not exist, or if this is not the name of a log. */

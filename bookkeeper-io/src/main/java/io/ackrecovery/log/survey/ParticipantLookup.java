@@ -15,10 +15,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pulsar.metadata.api.MetadataStore;
 
-/** Finds the log of a topic or subscription. Unlike {@link LogDirectory}, does not list its namespace. */
+/** Finds the log of a topic or subscription. Unlike {@link LogDirectory}, does not examine other logs. */
 record ParticipantLookup(MetadataStore store, BufferSnapshots snapshots) {
-
-    private static final String POLICIES = "/admin/policies/";
 
     CompletableFuture<ParticipantLog> find(String topic, Optional<String> subscription) {
         String managedLedger = TopicNames.managedLedgerOf(topic);
@@ -36,11 +34,10 @@ record ParticipantLookup(MetadataStore store, BufferSnapshots snapshots) {
         return store.exists(LogDirectory.ROOT + "/" + managedLedger);
     }
 
-    /** Namespaces are in the configuration store. This is that store if it has the namespace of the coordinators. */
     private CompletableFuture<ParticipantLog> withoutTopic(String namespace) {
-        return store.exists(POLICIES + "pulsar/system")
+        return LogDirectory.hasPolicies(store)
                 .thenCombine(
-                        store.exists(POLICIES + namespace),
+                        store.exists(LogDirectory.POLICIES + "/" + namespace),
                         (hasNamespaces, exists) -> hasNamespaces && !exists ? Missing.NAMESPACE : Missing.TOPIC);
     }
 

@@ -15,10 +15,12 @@ import io.ackrecovery.log.bookkeeper.FailureContext;
 import io.ackrecovery.log.bookkeeper.RawCopy;
 import io.ackrecovery.log.bookkeeper.ReadOnlyLogs;
 import io.ackrecovery.log.bookkeeper.ReadSettings;
+import io.ackrecovery.log.bookkeeper.SnapshotFormat;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.bookkeeper.StoredCursor;
 import io.ackrecovery.log.bookkeeper.StoredMetadata;
 import io.ackrecovery.log.bookkeeper.TopicApprovals;
+import io.ackrecovery.log.bookkeeper.TopicSnapshot;
 import io.ackrecovery.log.survey.FoundLog.Subscription;
 import java.util.EnumSet;
 import java.util.List;
@@ -71,6 +73,7 @@ public final class ReadOnlyCluster implements AutoCloseable {
             boolean canBatch,
             Supplier<CompletableFuture<BookKeeper>> batchClient,
             ManagedLedgerConfig config,
+            SnapshotFormat format,
             List<AutoCloseable> parts) {
         this.store = store;
         this.client = client;
@@ -82,7 +85,7 @@ public final class ReadOnlyCluster implements AutoCloseable {
                 .numThreads(1)
                 .build();
         stored = new StoredMetadata(new MetaStoreImpl(store, executor), client, config);
-        snapshots = new BufferSnapshots(stored);
+        snapshots = new BufferSnapshots(stored, format);
     }
 
     /**
@@ -123,11 +126,15 @@ public final class ReadOnlyCluster implements AutoCloseable {
         CompletionStage<List<FoundLog>> found = find(
                 filter,
                 EnumSet.allOf(LogKind.class),
-                log -> snapshots.checkForTransactions(LogKind.topicOf(log)).exceptionally(failure -> {
-                    undecided.put(
-                            log, FailureClassifier.classify(failure, FailureContext.of(log, "read its snapshot")));
-                    return true;
-                }));
+                log -> snapshots
+                        .checkSegmentsTopic(LogKind.topicOf(log))
+                        .thenCompose(usable -> snapshots.checkForTransactions(LogKind.topicOf(log)))
+                        .exceptionally(failure -> {
+                            undecided.put(
+                                    log,
+                                    FailureClassifier.classify(failure, FailureContext.of(log, "read its snapshot")));
+                            return true;
+                        }));
         return Stages.classified(found.thenApply(logs -> new LogListing(logs, undecided)), LISTING);
     }
 
@@ -202,6 +209,12 @@ public final class ReadOnlyCluster implements AutoCloseable {
         return Stages.classified(
                 Stages.call(() -> new Surveyor(stored).survey(log, subscription)),
                 FailureContext.of(log, "read its metadata"));
+    }
+
+    /** @param log the transactions of a topic */
+    public CompletionStage<TopicSnapshot> snapshot(String log) {
+        return Stages.classified(
+                Stages.call(() -> snapshots.of(LogKind.topicOf(log))), FailureContext.of(log, "read its snapshot"));
     }
 
     /** Whether the managed ledger of this log exists. */

@@ -189,6 +189,35 @@ class ReadOnlyLogsTest {
                 .isEqualTo(snapshot);
     }
 
+    @Test
+    void lostSingleSnapshotsSpareATopicWithAnIndexOnlyIfBrokersUseSegments() throws Exception {
+        String topic = "t/both/persistent/topic";
+        String single = "t/both/persistent" + SnapshotTopics.SINGLE;
+        long lost = logs.write(single, 2, 1).get(0).ledgerId();
+        logs.deleteLedger(lost);
+        try (Writer indexes = logs.writer("t/both/persistent" + SnapshotTopics.INDEXES)) {
+            // No segments, no aborts, position 3:4.
+            indexes.append(ByteBufUtil.getBytes(
+                    SnapshotMessages.message("persistent://t/both/topic", new byte[] {0, 2, 0, 8, 6})));
+        }
+        StoredMetadata stored = new StoredMetadata(logs.factory.getMetaStore(), logs.client, logs.config());
+        SnapshotTopics topics = new SnapshotTopics(stored, logs.client, SnapshotFormat.SEGMENTED);
+        SnapshotDamage damage = Answers.of(topics.findDamage(topic, () -> {})).orElseThrow();
+
+        assertThat(damage.ledger()).isEqualTo(lost);
+        assertThat(Answers.of(topics.hasIndex(topic))).isTrue();
+        assertThat(Answers.of(topics.hasIndex(topic + "2"))).isFalse();
+        for (SnapshotFormat format : SnapshotFormat.values()) {
+            boolean spared = format == SnapshotFormat.SEGMENTED;
+            assertThat(damage.sparesIndexed(format)).isEqualTo(spared);
+            assertThat(Answers.of(new BufferSnapshots(stored, format).replayedAfter(topic)))
+                    .isEqualTo(spared ? new LogPosition(3, 4) : LogPosition.EARLIEST);
+        }
+        assertThat(Answers.of(topics.persists(damage))).isTrue();
+        logs.factory.delete(single);
+        assertThat(Answers.of(topics.persists(damage))).isFalse();
+    }
+
     private static long compactedLedger(String topic, LogPosition snapshot) throws Exception {
         LedgerHandle compacted = logs.client.createLedger(1, 1, DigestType.CRC32, new byte[0]);
         compacted.addEntry(

@@ -3,8 +3,10 @@ package io.ackrecovery.log.survey;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ackrecovery.log.bookkeeper.SnapshotFormat;
 import java.io.IOException;
 import java.io.StringReader;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,6 +38,16 @@ class BrokerConfTest {
         assertThat(address.bookkeeperUrl()).contains("zk+hierarchical://c:2181/ledgers");
         assertThat(address.ledgerPassword()).isEqualTo("secret");
         assertThat(address.clientSettings()).isEmpty();
+    }
+
+    @Test
+    void readsHowBrokersStoreSnapshotsAndLedgers() throws IOException {
+        assertThat(read(URL).storage()).isEqualTo(BrokerStorage.UNKNOWN);
+        assertThat(read(URL + "transactionBufferSegmentedSnapshotEnabled=true\nmanagedLedgerDefaultAckQuorum=1")
+                        .storage())
+                .isEqualTo(new BrokerStorage(SnapshotFormat.SEGMENTED, 1));
+        assertThatThrownBy(() -> read(URL + "managedLedgerDefaultAckQuorum=0"))
+                .hasMessageContaining("managedLedgerDefaultAckQuorum");
     }
 
     @Test

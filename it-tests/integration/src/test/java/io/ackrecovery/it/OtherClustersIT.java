@@ -13,19 +13,27 @@ import io.ackrecovery.it.support.LocalZooKeeper;
 import io.ackrecovery.it.support.SubscriptionLogs;
 import io.ackrecovery.it.support.TlsCluster;
 import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.LogUnavailable;
+import io.ackrecovery.log.bookkeeper.FailureClassifier;
+import io.ackrecovery.log.bookkeeper.FailureContext;
 import io.ackrecovery.log.bookkeeper.ManagedLedgerLogs;
 import io.ackrecovery.log.bookkeeper.MemoryOffloader;
+import io.ackrecovery.log.bookkeeper.Stages;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.bookkeeper.mledger.ManagedLedger;
 import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
 import org.apache.bookkeeper.mledger.PositionFactory;
 import org.apache.bookkeeper.mledger.impl.ManagedLedgerFactoryImpl;
 import org.apache.pulsar.common.api.proto.CommandSubscribe.InitialPosition;
+import org.apache.pulsar.metadata.api.MetadataStore;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -52,6 +60,47 @@ class OtherClustersIT {
 
             assertLoads(audit("--metadata-url", etcd.metadataUrl()));
         }
+    }
+
+    /** The keys below each root are more than the 4 MiB that etcd's client accepts in one response. */
+    @Test
+    @Timeout(value = 5, unit = TimeUnit.MINUTES)
+    void auditsALargeClusterInEtcd() throws Exception {
+        assumeTrue(Etcd.isInstalled(), "etcd is not installed: Debian has it as etcd-server");
+        try (Etcd etcd = new Etcd(folder);
+                Bookies bookies = new Bookies(etcd.metadataUrl())) {
+            write(bookies.bookKeeper().newManagedLedgerFactory(bookies.client()), config(bookies));
+            MetadataStore store = bookies.bookKeeper().metadataStore();
+            for (String parent : List.of("/ledgers/other", "/managed-ledgers/tenant/other")) {
+                put(
+                        store,
+                        IntStream.range(0, 1_000)
+                                .mapToObj(i -> parent + i % 2 + "/persistent/topic/" + "s".repeat(5_000) + i));
+            }
+            Throwable tooLarge = store.getChildren("/managed-ledgers")
+                    .handle((names, failure) -> failure)
+                    .join();
+
+            assertLoads(audit("--metadata-url", etcd.metadataUrl(), "--namespace", "tenant/ns"));
+            assertThat(FailureClassifier.classify(tooLarge, FailureContext.of(LOG, "list")))
+                    .isInstanceOf(LogUnavailable.class);
+            try (JavaProcess whole = JavaProcess.audit(
+                    Files.createTempDirectory(folder, "audit"), "--metadata-url", etcd.metadataUrl())) {
+                assertThat(whole.awaitExit()).isEqualTo(3);
+                assertThat(whole.err()).singleElement().asString().contains("one namespace at a time");
+            }
+
+            put(
+                    store,
+                    Stream.of("pulsar/system", "tenant/ns", "tenant/other0", "tenant/other1")
+                            .map("/admin/policies/"::concat));
+            assertLoads(audit("--metadata-url", etcd.metadataUrl()));
+        }
+    }
+
+    private static void put(MetadataStore store, Stream<String> paths) {
+        Stages.forEach(paths.toList(), 50, path -> store.put(path, new byte[0], Optional.empty()))
+                .join();
     }
 
     @Test
@@ -114,7 +163,7 @@ class OtherClustersIT {
     }
 
     private AuditDocument audit(String... options) throws Exception {
-        try (JavaProcess process = JavaProcess.audit(Files.createDirectory(folder.resolve("audit")), options)) {
+        try (JavaProcess process = JavaProcess.audit(Files.createTempDirectory(folder, "audit"), options)) {
             process.awaitExit();
             assertThat(process.err()).isEmpty();
             return AuditDocument.of(process.out());
