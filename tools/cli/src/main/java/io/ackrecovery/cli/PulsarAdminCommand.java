@@ -2,6 +2,7 @@ package io.ackrecovery.cli;
 
 import io.ackrecovery.log.LogNaming;
 import io.ackrecovery.log.TopicNames;
+import io.ackrecovery.log.bookkeeper.BufferSnapshots;
 import io.ackrecovery.store.record.TxnId;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -40,6 +41,21 @@ public final class PulsarAdminCommand {
      */
     public static String delete(String topic) {
         return program(topic) + " topics delete " + quoted(topic);
+    }
+
+    /** Deletes a system topic with snapshots, or one partition of it. Brokers are connected to it. */
+    public static String deleteSnapshots(String topic) {
+        return program(topic) + " topics delete --force " + quoted(topic);
+    }
+
+    /** Marks a topic as one with transactions, as the plug-in does when it loads one. */
+    public static String mark(String topic) {
+        return program(topic) + " topics update-properties --property " + BufferSnapshots.HAD_TRANSACTIONS + "=true "
+                + quoted(topic);
+    }
+
+    public static String unload(String topic) {
+        return program(topic) + " topics unload " + quoted(topic);
     }
 
     /** Deletes a log that nothing uses; empty if Pulsar's tools cannot address it, because it is in no namespace. */

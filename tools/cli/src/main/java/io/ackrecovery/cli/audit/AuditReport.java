@@ -33,7 +33,8 @@ record AuditReport(
         long orphanBytes,
         Long entriesPerSecond,
         List<LogReport> logs,
-        HangingReport hanging) {
+        HangingReport hanging,
+        List<DamagedSnapshots> damagedSnapshots) {
 
     static final int VERSION = 1;
     private static final double MILLIS = 1_000;
@@ -85,7 +86,8 @@ record AuditReport(
                         .sum(),
                 read == 0 ? null : (Long) Math.round(perMilli * MILLIS),
                 estimated,
-                hanging);
+                hanging,
+                DamagedSnapshots.of(logs, shard.equals(Shard.ALL) && scope.coversWholeNamespaces()));
     }
 
     private static int count(List<LogReport> logs, LogVerdict verdict) {
@@ -99,7 +101,7 @@ record AuditReport(
     /** A log that would not load takes precedence over one that could not be read. */
     @JsonIgnore
     ExitCode exitCode() {
-        if (partial + stops > 0) {
+        if (partial + stops > 0 || !damagedSnapshots.isEmpty()) {
             return ExitCode.UNHEALTHY;
         }
         return unknown > 0 ? ExitCode.UNREACHABLE : ExitCode.OK;

@@ -45,6 +45,10 @@ record AuditScope(String topics, List<String> bookies, List<String> notExamined)
         return topics.equals(LogFilter.ALL.pattern());
     }
 
+    boolean coversWholeNamespaces() {
+        return topics.matches("persistent://[^/]+/[^/]+/\\*");
+    }
+
     /** Equal for the shards of one audit. */
     String selection() {
         return "topics " + topics + (bookies.isEmpty() ? "" : ", bookies " + String.join(", ", bookies));

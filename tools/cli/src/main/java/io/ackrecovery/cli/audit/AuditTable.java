@@ -46,6 +46,7 @@ final class AuditTable {
             out.printf("... and %d more that load (use --all to list them)%n", loading.size() - MAX_LOADING);
         }
         out.println();
+        report.damagedSnapshots().forEach(this::print);
         HangingTable hanging = new HangingTable(out, paint, all);
         hanging.print(report.hanging());
         if (report.logs().stream().anyMatch(log -> log.deleteCommand() != null)) {
@@ -62,8 +63,20 @@ final class AuditTable {
         hanging.printConclusion(report.hanging());
     }
 
+    private void print(DamagedSnapshots damaged) {
+        out.println(paint.bad(
+                TerminalText.of("Damaged snapshot topic " + damaged.topic() + ": ledger " + damaged.ledger())));
+        detail("topics:", damaged.affectedTopics() + "; " + damaged.effect());
+        detail("remedy:", damaged.remedy());
+        damaged.commands().forEach(command -> detail("run:", command));
+        out.println();
+    }
+
     private static boolean hasProblem(LogReport log) {
-        return log.verdict() != LogVerdict.LOADS || !log.goneLedgers().isEmpty() || isAtRisk(log);
+        return log.verdict() != LogVerdict.LOADS
+                || !log.goneLedgers().isEmpty()
+                || isAtRisk(log)
+                || log.snapshot() != null;
     }
 
     private static boolean isAtRisk(LogReport log) {
@@ -93,6 +106,14 @@ final class AuditTable {
         }
         if (!log.goneLedgers().isEmpty()) {
             detail("missing:", (log.goneLedgers().size() == 1 ? "ledger " : "ledgers ") + list(log.goneLedgers()));
+            detail("note:", log.goneNote());
+        }
+        if (log.snapshot() != null) {
+            detail(
+                    "snapshot:",
+                    log.snapshot().losses().isEmpty()
+                            ? "none; until the topic writes one, a stock broker would deliver its aborted messages"
+                            : "in a damaged snapshot topic, see below");
         }
         if (isAtRisk(log)) {
             detail("at risk:", "ledgers " + list(log.dependentLedgers()) + " would lose entries without these bookies");
@@ -176,6 +197,9 @@ final class AuditTable {
     private String conclusion(AuditReport report) {
         if (report.stops() > 0) {
             return paint.bad("NOT every log would load.");
+        }
+        if (!report.damagedSnapshots().isEmpty()) {
+            return paint.bad("A snapshot topic is DAMAGED.");
         }
         if (report.unknown() > 0) {
             return paint.waiting("NOT every log could be read: " + whyUnknown(report) + ".");

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 
 /** Examines one log: reads its metadata, and replays it if a broker would. */
@@ -61,31 +62,53 @@ final class LogExamination {
         return cluster.survey(log.name(), log.subscription())
                 .thenCompose(survey -> log.isUsed()
                         ? replay(log, survey)
-                        : CompletableFuture.completedFuture(notReplayed(log, LogVerdict.NOT_LOADED, null, survey)))
+                        : CompletableFuture.completedFuture(
+                                notReplayed(log, LogVerdict.NOT_LOADED, null, survey, null)))
                 .exceptionally(failure -> unreadable(log, Causes.unwrap(failure)));
     }
 
     private CompletionStage<LogReport> replay(FoundLog log, LogSurvey survey) {
-        if (log.kind() != LogKind.PENDING_ACKS) {
+        if (log.kind() == LogKind.TRANSACTION_BUFFER) {
+            return replayTopic(log, survey);
+        }
+        if (log.kind() == LogKind.COORDINATOR) {
             TransactionReplay replay = TransactionReplay.of(log.name(), survey.cursor(), (entry, records) -> {});
-            return replay(log, survey, replay, false, open -> null);
+            return replay(log, replay, false, open -> null).thenApply(replayed -> report(log, survey, replayed, null));
         }
         LogPosition settled = survey.subscription();
         AuditTarget target = new AuditTarget(new TopicPosition(settled.ledgerId(), settled.entryId()));
         TransactionReplay replay =
                 new TransactionReplay(new PendingAckRecovery(log.name(), target), target::openTransactions);
-        return replay(log, survey, replay, skipLostData, open -> Shrinking.of(target, open));
+        return replay(log, replay, skipLostData, open -> Shrinking.of(target, open))
+                .thenApply(replayed -> report(log, survey, replayed, null));
     }
 
-    private CompletionStage<LogReport> replay(
+    /** The replay comes first, because it retries snapshots that are unavailable. */
+    private CompletionStage<LogReport> replayTopic(FoundLog log, LogSurvey survey) {
+        AtomicBoolean hasTransactions = new AtomicBoolean();
+        TransactionReplay replay =
+                TransactionReplay.of(log.name(), survey.cursor(), (entry, records) -> hasTransactions.set(true));
+        return replay(log, replay, false, open -> null).thenCompose(replayed -> {
+            if (replayed.meter().size() < 0 && LogVerdict.of(replayed.outcome()) == LogVerdict.UNKNOWN) {
+                return CompletableFuture.completedFuture(report(log, survey, replayed, null));
+            }
+            return cluster.snapshot(log.name()).thenApply(snapshot -> {
+                SnapshotReport found = SnapshotReport.of(
+                        snapshot, hasTransactions.get() || !(replayed.outcome() instanceof Outcome.Complete));
+                return snapshot.isReplayed()
+                        ? report(log, survey, replayed, found)
+                        : notReplayed(log, LogVerdict.LOADS, null, survey, found);
+            });
+        });
+    }
+
+    private CompletionStage<Replayed> replay(
             FoundLog log,
-            LogSurvey survey,
             TransactionReplay replay,
             boolean skipAllowed,
             Function<List<OpenTransaction>, Shrinking> shrinking) {
         return replays.replay(replay.recovery(), skipAllowed)
-                .thenApply(outcome ->
-                        report(log, survey, new Replayed(outcome, replay, shrinking, logs.take(log.name()))));
+                .thenApply(outcome -> new Replayed(outcome, replay, shrinking, logs.take(log.name())));
     }
 
     private record Replayed(
@@ -120,7 +143,8 @@ final class LogExamination {
         }
     }
 
-    private LogReport report(FoundLog log, LogSurvey survey, Replayed replayed) {
+    private LogReport report(FoundLog log, LogSurvey survey, Replayed replayed, SnapshotReport snapshot) {
+        GoneLedgers gone = new GoneLedgers(log.kind(), survey);
         boolean complete = replayed.isReadCompletely();
         List<OpenTransaction> open = complete ? replayed.replay().open().get() : List.of();
         Meter meter = replayed.meter();
@@ -146,21 +170,25 @@ final class LogExamination {
                 open.size(),
                 TransactionAge.oldest(open, survey.ledgers(), clock.instant()),
                 complete ? replayed.shrinking().apply(open) : null,
-                missing(survey),
+                gone.ids(),
                 null,
                 dependent(survey),
-                null);
+                null,
+                replayed.outcome() instanceof Outcome.Complete ? gone.whyItLoads() : null,
+                snapshot);
     }
 
     /** Report of a log whose metadata could not be read. */
     LogReport unreadable(FoundLog log, Throwable failure) {
         suspects.addUnread(log);
         LogSurvey nothing = new LogSurvey(List.of(), StoredCursor.NONE, LogPosition.EARLIEST);
-        return notReplayed(log, LogVerdict.UNKNOWN, CauseReport.of(failure), nothing);
+        return notReplayed(log, LogVerdict.UNKNOWN, CauseReport.of(failure), nothing, null);
     }
 
     /** Report of a log that was not replayed. */
-    private LogReport notReplayed(FoundLog log, LogVerdict verdict, CauseReport cause, LogSurvey survey) {
+    private LogReport notReplayed(
+            FoundLog log, LogVerdict verdict, CauseReport cause, LogSurvey survey, SnapshotReport snapshot) {
+        GoneLedgers gone = new GoneLedgers(log.kind(), survey);
         return new LogReport(
                 log.name(),
                 Kind.of(log),
@@ -178,19 +206,14 @@ final class LogExamination {
                 0,
                 null,
                 null,
-                missing(survey),
+                gone.ids(),
                 Kind.of(log) == Kind.orphan
                         ? PulsarAdminCommand.deleteLog(log.name()).orElse(null)
                         : null,
                 dependent(survey),
-                null);
-    }
-
-    private static List<Long> missing(LogSurvey survey) {
-        return survey.ledgers().stream()
-                .filter(ledger -> ledger.state() == LedgerFacts.State.GONE && !ledger.offloaded())
-                .map(LedgerFacts::id)
-                .toList();
+                null,
+                verdict == LogVerdict.LOADS ? gone.whyItLoads() : null,
+                snapshot);
     }
 
     private List<Long> dependent(LogSurvey survey) {

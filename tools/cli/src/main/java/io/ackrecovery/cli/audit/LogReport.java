@@ -20,6 +20,8 @@ import java.util.Optional;
  * @param deleteCommand command that deletes an orphan; null for other logs
  * @param dependentLedgers ledgers that would lose entries without the given bookies; null if none were given
  * @param skipCommand command that skips the loss at which the log stops; null for other logs
+ * @param goneNote why the log loads despite {@code goneLedgers}; otherwise null
+ * @param snapshot null unless this is a topic whose snapshot is missing or may be lost
  */
 record LogReport(
         String log,
@@ -41,7 +43,9 @@ record LogReport(
         List<Long> goneLedgers,
         String deleteCommand,
         List<Long> dependentLedgers,
-        String skipCommand) {
+        String skipCommand,
+        String goneNote,
+        SnapshotReport snapshot) {
 
     /** What the log belongs to. */
     enum Kind {
@@ -91,7 +95,9 @@ record LogReport(
                 goneLedgers,
                 kind == Kind.orphan ? PulsarAdminCommand.deleteLog(log).orElse(null) : deleteCommand,
                 dependentLedgers,
-                skip().orElse(null));
+                skip().orElse(null),
+                goneNote,
+                snapshot);
     }
 
     private Optional<String> skip() {

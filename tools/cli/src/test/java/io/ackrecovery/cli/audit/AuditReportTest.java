@@ -51,6 +51,8 @@ class AuditReportTest {
                 List.of(),
                 null,
                 null,
+                null,
+                null,
                 null);
     }
 

@@ -141,6 +141,8 @@ class ShardMergeTest {
                 List.of(5L),
                 "delete it",
                 List.of(),
+                null,
+                null,
                 null);
     }
 }

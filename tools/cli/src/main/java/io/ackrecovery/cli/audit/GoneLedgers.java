@@ -1,0 +1,45 @@
+package io.ackrecovery.cli.audit;
+
+import io.ackrecovery.log.LogKind;
+import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.survey.LedgerFacts;
+import io.ackrecovery.log.survey.LogSurvey;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The ledgers that a log lists, but that exist neither on bookies nor in tiered storage. */
+record GoneLedgers(LogKind kind, LogSurvey survey) {
+
+    List<Long> ids() {
+        return ledgers().map(LedgerFacts::id).toList();
+    }
+
+    /** For a log that loads. Null if no ledger is gone. */
+    @Nullable
+    String whyItLoads() {
+        String reasons = ledgers().map(this::whyItLoads).distinct().collect(Collectors.joining("; "));
+        return reasons.isEmpty() ? null : reasons;
+    }
+
+    private String whyItLoads(LedgerFacts ledger) {
+        if (kind == LogKind.TRANSACTION_BUFFER) {
+            return "the load does not need the missing messages, but consumers that have not read them do";
+        }
+        if (ledger.entries() <= 0) {
+            return "no entry of the missing ledger is known to the log or a bookie, so a broker takes it for unused";
+        }
+        LogPosition last = new LogPosition(ledger.id(), ledger.entries() - 1);
+        if (kind == LogKind.COORDINATOR && last.isAfter(survey.cursor().markDelete())) {
+            return "the coordinator had deleted the missing records, because their transactions have ended"
+                    + " (with batched writes, these can open again)";
+        }
+        return "the log's cursor has passed the missing entries, so a broker does not read them";
+    }
+
+    private Stream<LedgerFacts> ledgers() {
+        return survey.ledgers().stream()
+                .filter(ledger -> ledger.state() == LedgerFacts.State.GONE && !ledger.offloaded());
+    }
+}
