@@ -54,6 +54,9 @@ import org.awaitility.Awaitility;
 /**
  * Measures time and memory of {@code audit}, in a new JVM each time, while a namespace grows. One transaction is open
  * in each topic and its nine subscriptions. The coordinator does not have every tenth of them.
+ *
+ * <p>There are four bookies, and the ledgers stay open as in a running broker. The time is also measured with one bookie
+ * stopped.
  */
 final class AuditBenchmark {
 
@@ -70,7 +73,7 @@ final class AuditBenchmark {
 
     private AuditBenchmark(EmbeddedBookKeeper bookKeeper) throws Exception {
         factory = bookKeeper.newManagedLedgerFactory(bookKeeper.newClient());
-        config = bookKeeper.config(50_000);
+        config = bookKeeper.config(50_000).setEnsembleSize(3);
         coordinator = open(LogKind.logOfCoordinator(0));
     }
 
@@ -79,7 +82,7 @@ final class AuditBenchmark {
         System.setProperty("zookeeper.forceSync", "no");
         try (LocalZooKeeper zooKeeper = new LocalZooKeeper();
                 EmbeddedBookKeeper bookKeeper = EmbeddedBookKeeper.builder()
-                        .bookies(1)
+                        .bookies(4)
                         .metadataUrl(zooKeeper.url("/audit"))
                         .start()) {
             AuditBenchmark benchmark = new AuditBenchmark(bookKeeper);
@@ -88,6 +91,11 @@ final class AuditBenchmark {
                 Map<String, Double> figures = new LinkedHashMap<>();
                 benchmark.measure(zooKeeper.url("/audit"), "time", figures);
                 benchmark.measure(zooKeeper.url("/audit"), "heap", figures);
+                bookKeeper.stopBookie(0);
+                Map<String, Double> degraded = new LinkedHashMap<>();
+                benchmark.measure(zooKeeper.url("/audit"), "time", degraded);
+                bookKeeper.startBookie(0);
+                degraded.forEach((name, value) -> figures.put(name + ", one bookie down", value));
                 findings.add("audit of %,d logs".formatted(benchmark.topics * LOGS_PER_TOPIC), figures);
             }
         }
@@ -140,9 +148,7 @@ final class AuditBenchmark {
             topic.openCursor("s" + i, InitialPosition.Earliest);
             ManagedLedger log = open(LogNaming.ENCODED.log(name, "s" + i));
             SubscriptionLogs.addAll(log, records(number, ledger).stream().map(PendingAckRecordFormat::encode));
-            log.close();
         }
-        topic.close();
     }
 
     private static List<PendingAckRecord> records(int open, long ledger) {

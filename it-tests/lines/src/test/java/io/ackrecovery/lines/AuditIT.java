@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.ackrecovery.it.support.Acks;
 import io.ackrecovery.it.support.AuditDocument;
 import io.ackrecovery.it.support.BrokerCluster;
+import io.ackrecovery.it.support.Coordinators;
 import io.ackrecovery.it.support.DamagedLogs;
 import io.ackrecovery.it.support.DamagedLogs.Expected;
 import io.ackrecovery.it.support.JavaProcess;
@@ -24,6 +25,7 @@ import java.util.stream.IntStream;
 import org.apache.pulsar.client.admin.PulsarAdmin;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.transaction.TxnID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -101,6 +103,40 @@ class AuditIT {
                             .get("openTransactions")
                             .asInt())
                     .isZero();
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void theTableExplainsMissingLedgersOfACoordinatorAndOfSnapshots() throws Exception {
+        try (BrokerCluster cluster = new BrokerCluster();
+                RunningBroker broker = cluster.run(BrokerCluster.OURS, SnapshotNamespace::configure)) {
+            Coordinators coordinators = Coordinators.of(broker.broker());
+            TxnID open = coordinators.begin(0);
+            for (int i = 0; i < 12; i++) {
+                coordinators.commit(coordinators.begin(0));
+            }
+            long lost = coordinators.ledgers(0).get(1);
+            SnapshotNamespace namespace = SnapshotNamespace.create(broker, "public/table", false);
+            namespace.write("topic");
+            namespace.rollOver();
+            SnapshotNamespace.Loss snapshots =
+                    namespace.suffer(SnapshotNamespace.Fate.LOST_LEDGER).orElseThrow();
+            coordinators.unload(0);
+            broker.broker().getBookKeeperClient().deleteLedger(lost);
+
+            try (JavaProcess audit = JavaProcess.ackRecovery(
+                    folder, "audit", "--connect-timeout=1m", "--metadata-url=" + cluster.metadataUrl())) {
+                assertThat(audit.awaitExit()).isEqualTo(2);
+                assertThat(String.join("\n", audit.out()))
+                        .containsPattern("loads .*__transaction_log_0\n +missing: +ledger " + lost
+                                + "\n +note: .*their transactions have ended")
+                        .contains(
+                                "Damaged snapshot topic " + snapshots.topic() + ": ledger " + snapshots.ledger(),
+                                DELETE + "--force " + snapshots.topic());
+            }
+            coordinators.loadEventually(0);
+            assertThat(coordinators.unfinished(0)).contains(open.getLeastSigBits());
         }
     }
 
