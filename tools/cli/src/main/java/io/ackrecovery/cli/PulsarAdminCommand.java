@@ -1,6 +1,7 @@
 package io.ackrecovery.cli;
 
 import io.ackrecovery.log.TopicNames;
+import io.ackrecovery.log.bookkeeper.BufferSnapshots;
 import io.ackrecovery.store.hanging.AdminCommands;
 import io.ackrecovery.store.record.TxnId;
 import java.util.Optional;
@@ -34,6 +35,21 @@ public final class PulsarAdminCommand {
      */
     public static String delete(String topic) {
         return AdminCommands.onTopic("topics delete", topic);
+    }
+
+    /** Deletes a system topic with snapshots, or one partition of it. Brokers are connected to it. */
+    public static String deleteSnapshots(String topic) {
+        return AdminCommands.onTopic("topics delete --force", topic);
+    }
+
+    /** Marks a topic as one with transactions, as the plug-in does when it loads one. */
+    public static String mark(String topic) {
+        return AdminCommands.onTopic(
+                "topics update-properties --property " + BufferSnapshots.HAD_TRANSACTIONS + "=true", topic);
+    }
+
+    public static String unload(String topic) {
+        return AdminCommands.onTopic("topics unload", topic);
     }
 
     /** Deletes a log that nothing uses; empty if Pulsar's tools cannot address it, because it is in no namespace. */
