@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 
 /**
  * Asks one broker or all brokers, this one included. The others see this broker's role, so the rights of the caller must
@@ -78,24 +79,16 @@ public final class Brokers {
                         : new Answer(reply.answer().status(), reply.json(), Map.of(), "by broker " + broker));
     }
 
-    /** Creates the request for one of so many brokers. */
-    public interface Question {
-        Request to(String broker, int brokers);
-    }
-
     /**
      * Asks all brokers at the same time. Never fails.
      *
-     * @param without brokers that count as missing, and are not asked
+     * @param question creates the request from the number of brokers
      */
-    public CompletionStage<Gathered> askAll(Set<String> without, Question question) {
-        CompletableFuture<List<String>> listed = without.contains(Gathered.UNLISTED)
-                ? CompletableFuture.completedFuture(List.of())
-                : within(
-                        settings.timeout(), link.running().toCompletableFuture().copy());
-        return listed.handle((running, failure) -> {
+    public CompletionStage<Gathered> askAll(IntFunction<Request> question) {
+        return within(settings.timeout(), link.running().toCompletableFuture().copy())
+                .handle((running, failure) -> {
                     Gathered gathered = new Gathered(new TreeMap<>(), new TreeMap<>());
-                    without.forEach(broker -> gathered.missing().put(broker, "broker " + broker + " was left out"));
+
                     Set<String> asked = new TreeSet<>(Set.of(link.self()));
                     if (failure == null) {
                         asked.addAll(running);
@@ -107,18 +100,16 @@ public final class Brokers {
                                                 + " was asked, because the metadata store does not list the others: "
                                                 + Causes.text(Causes.unwrap(failure)));
                     }
-                    asked.removeAll(without);
-                    return collect(asked, question, gathered);
+
+                    return collect(asked, question.apply(asked.size()), gathered);
                 })
                 .thenCompose(Function.identity());
     }
 
-    private CompletionStage<Gathered> collect(Set<String> asked, Question question, Gathered gathered) {
+    private CompletionStage<Gathered> collect(Set<String> asked, Request question, Gathered gathered) {
         Map<String, CompletableFuture<Reply>> replies = new HashMap<>();
         asked.forEach(broker -> replies.put(
-                broker,
-                send(broker, question.to(broker, asked.size()), settings.timeout())
-                        .thenApply(reply -> hold(broker, reply))));
+                broker, send(broker, question, settings.timeout()).thenApply(reply -> hold(broker, reply))));
         return CompletableFuture.allOf(replies.values().toArray(CompletableFuture<?>[]::new))
                 .thenApply(all -> {
                     replies.forEach((broker, done) -> {

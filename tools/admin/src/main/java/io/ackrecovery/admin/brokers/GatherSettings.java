@@ -5,7 +5,7 @@ import io.ackrecovery.supervisor.settings.SettingsBinder.Bounds;
 import io.ackrecovery.supervisor.settings.SettingsBinder.Section;
 import java.time.Duration;
 
-/** The limits of {@link Brokers}, explained in the plug-in's {@code reference.conf}. */
+/** The limits of {@link Brokers}, explained in this module's {@code reference.conf}. */
 @Section("ack-recovery.gather")
 public record GatherSettings(
         @Bounds(min = "100ms", max = "5m") Duration timeout,

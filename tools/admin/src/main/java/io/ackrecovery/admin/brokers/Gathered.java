@@ -18,6 +18,9 @@ public record Gathered(SortedMap<String, JsonNode> answers, SortedMap<String, St
     public ObjectNode mark(ObjectNode merged) {
         merged.put("complete", missing.isEmpty());
         missing.forEach(merged.putObject("missing")::put);
+        answers.keySet().stream()
+                .filter(broker -> !missing.containsKey(broker))
+                .forEach(merged.putArray("answered")::add);
         return merged;
     }
 }

@@ -70,8 +70,9 @@ record Reply(Answer answer, int bytes) {
 
     /** A sentence that names the broker; empty after a success. */
     Optional<String> problem(String broker) {
-        boolean namesBroker = answer.status() == UNUSABLE || answer.status() == TOO_SLOW;
-        return answer.error().map(error -> namesBroker ? error : "broker " + broker + ": " + error);
+
+        return answer.error()
+                .map(error -> error.startsWith("broker " + broker) ? error : "broker " + broker + ": " + error);
     }
 
     JsonNode json() {

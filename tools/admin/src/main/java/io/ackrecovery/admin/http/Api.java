@@ -23,7 +23,7 @@ import java.util.function.Function;
 
 /** Routes requests to their endpoints after checking access, and turns every failure into an answer. */
 final class Api {
-    /** A request waits for the list of brokers, for their recoveries and for their answers to a command. */
+    /** A request waits in turn for the list of brokers or an owner, and for up to two rounds of answers. */
     private static final int WAITS_FOR_BROKERS = 3;
 
     private final List<Route> routes;

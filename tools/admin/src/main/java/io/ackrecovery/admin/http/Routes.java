@@ -9,9 +9,11 @@ import io.ackrecovery.admin.http.Route.Endpoint;
 import io.ackrecovery.admin.recoveries.Answer;
 import io.ackrecovery.admin.recoveries.Caller.Need;
 import io.ackrecovery.admin.recoveries.ClusterRequests;
+import io.ackrecovery.admin.recoveries.GatheredRequests;
 import io.ackrecovery.admin.recoveries.HangingRequests;
 import io.ackrecovery.admin.recoveries.RecoveryRequest.Type;
 import io.ackrecovery.admin.recoveries.RecoveryRequests;
+import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.admin.recoveries.Request;
 import io.ackrecovery.supervisor.Recoveries;
 import java.util.ArrayList;
@@ -20,6 +22,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 
 /** All routes of the server; openapi.json describes them. */
 final class Routes {
@@ -43,6 +47,7 @@ final class Routes {
             entry("assets/recoveries.js", Content.SCRIPT),
             entry("assets/requests.js", Content.SCRIPT),
             entry("assets/retry.js", Content.SCRIPT),
+            entry("assets/scope.js", Content.SCRIPT),
             entry("assets/table.js", Content.SCRIPT),
             entry("assets/details.js", Content.SCRIPT),
             entry("assets/sparkline.js", Content.SCRIPT));
@@ -56,6 +61,7 @@ final class Routes {
             Optional<Brokers> brokers,
             EventHub events) {
         RecoveryRequests recoveries = new RecoveryRequests(operations, settings);
+        Optional<GatheredRequests> all = brokers.map(others -> new GatheredRequests(others, settings));
         Recoveries supervised = operations.recoveries();
         List<Route> routes = new ArrayList<>();
         DASHBOARD.forEach(
@@ -65,19 +71,29 @@ final class Routes {
         routes.add(
                 open("ready", (request, none) -> supervised.status("", 1).thenApply(status -> Answer.state("ready"))));
         routes.add(read("metrics", (request, none) -> done(metrics(operations))));
-        routes.add(read("api/v1/recoveries", (request, none) -> recoveries.page(request)));
+        routes.add(read("api/v1/recoveries", scoped(all, GatheredRequests::page, recoveries::page)));
         routes.add(read("api/v1/recoveries/{id}", only(recoveries, Type.find)));
         routes.add(read("api/v1/recoveries/{id}/preview", only(recoveries, Type.preview)));
-        routes.add(read("api/v1/history", (request, none) -> done(recoveries.history(request))));
-        routes.add(read("api/v1/cluster", (request, none) -> new ClusterRequests(operations).nodes(request)));
+        routes.add(read(
+                "api/v1/history",
+                scoped(all, GatheredRequests::history, request -> done(recoveries.history(request)))));
+        routes.add(read(
+                "api/v1/cluster",
+                scoped(
+                        all,
+                        GatheredRequests::nodes,
+                        request -> new ClusterRequests(operations)
+                                .nodes(
+                                        request,
+                                        brokers.map(others -> others.link().self())))));
         routes.add(read("api/v1/events", (request, none) -> done(events(request, events))));
-        routes.add(command("api/v1/recoveries/retry", (request, none) -> recoveries.retryAll(request)));
+        routes.add(command("api/v1/recoveries/retry", scoped(all, GatheredRequests::retryAll, recoveries::retryAll)));
         routes.add(command("api/v1/recoveries/{id}/retry", only(recoveries, Type.retry)));
         routes.add(command("api/v1/recoveries/{id}/skip", about("preview", recoveries, Type.skip)));
         routes.add(command("api/v1/recoveries/{id}/commit", about("transaction", recoveries, Type.commit)));
         routes.add(command("api/v1/recoveries/{id}/abort", about("transaction", recoveries, Type.abort)));
         routes.add(command("api/v1/recoveries/{id}/close", only(recoveries, Type.close)));
-        routes.add(read("api/v1/hanging", (request, none) -> hanging.list(request)));
+        routes.add(read("api/v1/hanging", scoped(all, GatheredRequests::hanging, hanging::list)));
         routes.add(read(LOOK, (request, none) -> hanging.look(request)));
         routes.add(read("api/v1/ruling", (request, none) -> hanging.rule(request)));
         routes.add(read("api/v1/brokers", (request, none) -> hanging.brokers(request)));
@@ -104,6 +120,17 @@ final class Routes {
     private static Route file(String path, String type, String resource) {
         Answer answer = Answer.ok(Content.resource(type, resource));
         return open(path, (request, none) -> done(answer));
+    }
+
+    /** An endpoint that {@code scope=brokers} widens. */
+    private static Endpoint scoped(
+            Optional<GatheredRequests> all,
+            BiFunction<GatheredRequests, Request, CompletionStage<Answer>> gathered,
+            Function<Request, CompletionStage<Answer>> otherwise) {
+        return (request, none) -> GatheredRequests.isRequested(request)
+                ? gathered.apply(
+                        all.orElseThrow(() -> new Refusal(400, "only a broker accepts scope=brokers")), request)
+                : otherwise.apply(request);
     }
 
     /** An endpoint that only needs the id of the recovery. */

@@ -1,5 +1,6 @@
 package io.ackrecovery.admin.recoveries;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ackrecovery.admin.AdminContext;
 import io.ackrecovery.admin.ClusterPeers;
 import io.ackrecovery.admin.TermNames;
@@ -33,8 +34,14 @@ public final class ClusterRequests {
      * @param unresponsive addresses of nodes that did not answer in time
      * @param state a {@link State} in lower case
      * @param governor the address of the recovery governor; null unless joined
+     * @param broker the id of this broker, which shows clients that it can ask the others; omitted on a node
      */
-    record ClusterView(List<NodeView> nodes, List<String> unresponsive, String state, String governor) {}
+    record ClusterView(
+            List<NodeView> nodes,
+            List<String> unresponsive,
+            String state,
+            String governor,
+            @JsonInclude(JsonInclude.Include.NON_NULL) String broker) {}
 
     /**
      * One node as JSON.
@@ -46,6 +53,11 @@ public final class ClusterRequests {
     record NodeView(String name, boolean self, SummaryView summary, String address, Integer leased) {}
 
     public CompletionStage<Answer> nodes(Request request) {
+        return nodes(request, Optional.empty());
+    }
+
+    /** @param broker the id of this broker; empty on a node */
+    public CompletionStage<Answer> nodes(Request request, Optional<String> broker) {
         request.allowParameters(List.of());
         Optional<ClusterPeers> peers = operations.peers();
         Optional<ClusterPeers.Place> here = peers.flatMap(ClusterPeers::place);
@@ -62,7 +74,8 @@ public final class ClusterRequests {
                     nodes,
                     List.copyOf(pages.unresponsive()),
                     TermNames.of(state),
-                    here.map(ClusterPeers.Place::governor).orElse(null)));
+                    here.map(ClusterPeers.Place::governor).orElse(null),
+                    broker.orElse(null)));
         });
     }
 }

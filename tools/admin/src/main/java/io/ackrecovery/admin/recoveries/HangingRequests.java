@@ -20,8 +20,8 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * Endpoints for hanging transactions. As in Pulsar's own admin API, a request for another broker is redirected, so that
- * this needs no cluster, and each broker checks and logs the real client.
+ * Endpoints for hanging transactions. As in Pulsar's own admin API, the parameter {@code broker} redirects a request.
+ * A client that cannot reach that broker names it in the path instead.
  *
  * @param transactions empty outside a broker
  */
@@ -70,7 +70,7 @@ public record HangingRequests(Optional<HangingTransactions> transactions) {
 
     public CompletionStage<Answer> brokers(Request request) {
         request.allowParameters(List.of());
-        return here().brokers().thenApply(ids -> Answer.ok(Map.of("brokers", ids)));
+        return here().brokers().thenApply(ids -> Answer.ok(Map.of("brokers", ids, "broker", here().broker())));
     }
 
     public CompletionStage<Answer> preview(Request request, String transaction) {

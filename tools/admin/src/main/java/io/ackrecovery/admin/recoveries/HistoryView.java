@@ -35,8 +35,9 @@ record HistoryView(List<EventView> events) {
         }
     }
 
-    static HistoryView of(AdminContext node) {
+    static HistoryView of(AdminContext node, int limit) {
         return new HistoryView(node.history().events().stream()
+                .limit(limit)
                 .map(event ->
                         EventView.of(event, event.id(), node.subscriptions().find(event.id())))
                 .toList());

@@ -53,6 +53,15 @@ public final class Json {
         }
     }
 
+    /** Like the other {@code read}, for a parsed message. */
+    static <T> Optional<T> read(JsonNode tree, Class<T> type) {
+        try {
+            return Optional.ofNullable(LENIENT.treeToValue(tree, type));
+        } catch (JsonProcessingException malformed) {
+            return Optional.empty();
+        }
+    }
+
     /** Parses an object that must have exactly this field, a string. */
     static String onlyField(byte[] body, String name) {
         JsonNode object = object(body);

@@ -68,6 +68,13 @@ record RecoveryQuery(
         return new RecoveryQuery(after, limit, retried, text, topic, subscription, namespace, scope);
     }
 
+    /** The text also matches the broker, which omits its id from its own recoveries. */
+    RecoveryQuery onBroker(String id) {
+        return id.toLowerCase(Locale.ROOT).contains(text)
+                ? new RecoveryQuery(after, limit, phase, "", topic, subscription, namespace, scope)
+                : this;
+    }
+
     /** Completes short names as Pulsar does. */
     private static String topic(String value) {
         if (value.isEmpty() || value.contains("://")) {
@@ -105,7 +112,7 @@ record RecoveryQuery(
         return switch (value) {
             case "", "node" -> Scope.node;
             case "cluster" -> Scope.cluster;
-            default -> throw new Refusal(400, "scope must be one of node, cluster");
+            default -> throw new Refusal(400, "scope must be one of node, cluster, brokers");
         };
     }
 

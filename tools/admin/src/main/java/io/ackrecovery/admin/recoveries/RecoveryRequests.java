@@ -30,13 +30,26 @@ public final class RecoveryRequests {
     }
 
     public CompletionStage<Answer> page(Request request) {
-        return search(RecoveryQuery.parse(request, settings.maxPageSize())).thenApply(Answer::ok);
+        return search(query(request)).thenApply(Answer::ok);
+    }
+
+    private RecoveryQuery query(Request request) {
+        RecoveryQuery query = RecoveryQuery.parse(request, settings.maxPageSize());
+        return request.caller() instanceof Addressed ? query.onBroker(operations.name()) : query;
     }
 
     /** The history of this node. */
     public Answer history(Request request) {
-        request.allowParameters(List.of());
-        return Answer.ok(HistoryView.of(operations));
+        request.allowParameters(List.of("limit"));
+        return Answer.ok(HistoryView.of(operations, historyLimit(request)));
+    }
+
+    static int historyLimit(Request request) {
+        String limit = request.parameter("limit");
+        if (!limit.matches("([1-9][0-9]{0,8})?")) {
+            throw new Refusal(400, "limit must be a positive number");
+        }
+        return limit.isEmpty() ? Integer.MAX_VALUE : Integer.parseInt(limit);
     }
 
     private CompletionStage<RecoverySearch.PageView> search(RecoveryQuery query) {
@@ -67,8 +80,7 @@ public final class RecoveryRequests {
 
     /** Retries the recoveries on one page. */
     public CompletionStage<Answer> retryAll(Request request) {
-        RecoveryQuery query =
-                RecoveryQuery.parse(request, settings.maxPageSize()).toRetry();
+        RecoveryQuery query = query(request).toRetry();
         refuseBody(request, RecoveryRequest.Type.retry);
         String from = request.caller().name();
         return search(query).thenCompose(page -> {
@@ -109,7 +121,7 @@ public final class RecoveryRequests {
         return answer(request, RecoveryRequest.of(type, id, request.caller().name()));
     }
 
-    private static void refuseBody(Request request, RecoveryRequest.Type type) {
+    static void refuseBody(Request request, RecoveryRequest.Type type) {
         if (request.body().length > 0) {
             throw new Refusal(400, "the body of a " + type + " must be empty");
         }

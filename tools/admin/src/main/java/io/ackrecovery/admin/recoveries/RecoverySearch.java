@@ -93,6 +93,11 @@ final class RecoverySearch {
                 .map(page -> page.recoveries().get(page.recoveries().size() - 1).id())
                 .min(Comparator.naturalOrder())
                 .orElse(null);
+        return merge(pages, end);
+    }
+
+    /** @param end the last id to include; null for all */
+    static List<RecoveryView> merge(NodePages pages, String end) {
         List<RecoveryView> merged = new ArrayList<>();
         pages.byNode()
                 .forEach((node, page) -> page.recoveries().stream()

@@ -91,7 +91,7 @@ class ApiTest {
         "limit=99999999999, limit must be from 1",
         "limit=ten, limit must be from 1",
         "phase=asleep, 'phase must be one of awaiting_permit, opening, recovering, backing_off, recovered, stopped, closing'",
-        "scope=all, 'scope must be one of node, cluster'",
+        "scope=all, 'scope must be one of node, cluster, brokers'",
         "scope=cluster, clustering is disabled",
         "phase=STOPPED, phase must be one of",
         "limits=1, 'unknown parameter; expected one of after, limit, phase, query, topic, subscription, namespace, scope'",

@@ -8,6 +8,7 @@ import {showHistoryOnClick} from "./history.js";
 import {Nodes} from "./nodes.js";
 import {Recoveries} from "./recoveries.js";
 import {RetryAll} from "./retry.js";
+import {missingText, scope} from "./scope.js";
 import {drawSparkline} from "./sparkline.js";
 import {Table} from "./table.js";
 
@@ -28,19 +29,23 @@ const access = {
 const feed = new Feed({
   hello: ({node}) => {
     byId("node").textContent = node;
+    nodes.connect(node);
     recoveries.beginLoading();
   },
   page: (page) => {
     recoveries.addPage(page);
     draw();
   },
-  loaded: () => {
+  loaded: (missing) => {
+    setText("incomplete", missingText(missing));
+    byId("incomplete").hidden = missing.size === 0;
     recoveries.endLoading();
     draw();
     performance.mark("all-loaded");
   },
   reload: () => recoveries.beginLoading(),
   changes: (changes) => {
+    recoveries.here = nodes.here;
     const stopped = recoveries.apply(changes);
     if (stopped.length > 0) {
       announce(stopped.length === 1 ? `The recovery of ${fullName(stopped[0])} has stopped` : `${stopped.length} recoveries have stopped`);
@@ -53,10 +58,13 @@ const table = new Table(byId("table"), (recovery) => details.open(recovery));
 const details = new Details(access, (recovery) => table.focus(recovery.key));
 const retryAll = new RetryAll(access);
 const nodes = new Nodes(byId("nodes"), () => feed.headers(), () => {
-  byId("table").dataset.scope = nodes.all ? "cluster" : "node";
-  recoveries.reset(nodes.all ? nodes.address : null);
+  byId("table").dataset.scope = scope.name === "node" ? "node" : "cluster";
+  setText("rate-label", scope.name === "node" ? "Replay rate" : "Replay rate of this node");
+  // Its commands would no longer find the node of its recovery.
+  byId("details").close();
+  recoveries.reset(nodes.here);
   draw();
-  feed.show(nodes.all ? "cluster" : "node");
+  feed.restart();
 });
 const phaseButtons = new Map();
 let outageSince = null;
@@ -84,7 +92,7 @@ function drawNow() {
   const shown = recoveries.shown();
   table.show(shown);
   details.update(recoveries);
-  retryAll.update(shown, recoveries.filter.text, nodes.all ? "cluster" : "node");
+  retryAll.update(shown, recoveries.filter.text);
   const summary = recoveries.summary;
   if (summary !== null) {
     drawSummary(summary);

@@ -3,6 +3,7 @@
 import {fullName, item, number, phase, plural, progressText, shortCause, timeLeft} from "./format.js";
 import {historyItem} from "./history.js";
 import {command, request} from "./requests.js";
+import {recoveryUrl} from "./scope.js";
 
 const EFFECTS = {
   may_stay_pending: "may stay pending: it began before the gap, and its end may be in the gap",
@@ -161,10 +162,8 @@ export class Details {
     return answer.ok;
   }
 
-  /** Names the node while the recoveries of all nodes are shown. */
   #url(path) {
-    const {id, node} = this.#recovery;
-    return `api/v1/recoveries/${encodeURIComponent(id)}${path}${node ? `?${new URLSearchParams({node})}` : ""}`;
+    return recoveryUrl(this.#recovery, path);
   }
 
   #showMessage(text) {

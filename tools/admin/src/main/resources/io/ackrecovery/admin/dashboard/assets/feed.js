@@ -1,6 +1,7 @@
 // Loads all recoveries page by page and keeps them up to date with the event stream.
 
 import {json} from "./format.js";
+import {pages, scope} from "./scope.js";
 
 const SILENCE_MILLIS = 60_000;
 /** Between two reloads of the recoveries of all nodes. */
@@ -13,9 +14,9 @@ export class Feed {
   #aborter = null;
   #wake = null;
   #lastHeard = 0;
-  #scope = "node";
+  #restarted = false;
 
-  /** @param handlers hello, page, loaded, reload, changes, state(name, text) */
+  /** @param handlers hello, page, loaded(missing), reload, changes, state(name, text) */
   constructor(handlers) {
     this.#handlers = handlers;
     setInterval(() => this.#checkSilence(), SILENCE_MILLIS / 4);
@@ -28,9 +29,9 @@ export class Feed {
     this.#wake?.();
   }
 
-  /** Reloads with the recoveries of this node ("node") or all nodes ("cluster"). The latter are polled: events cover this node only. */
-  show(scope) {
-    this.#scope = scope;
+  /** Reloads after a change of the scope. The recoveries of other nodes are polled: events cover one node only. */
+  restart() {
+    this.#restarted = true;
     this.#aborter?.abort();
     this.#wake?.();
   }
@@ -44,13 +45,19 @@ export class Feed {
       try {
         await this.#follow(() => { failures = 0; });
       } catch (failure) {
+        if (this.#restarted) {
+          continue;
+        }
         this.#handlers.state(failure.name === "Locked" ? "locked" : "lost", failure.message);
       }
+      // Otherwise each reconnect would add a loop that polls.
+      this.#aborter.abort();
       await this.#wait(Math.min(LONGEST_WAIT_MILLIS, 500 * 2 ** Math.min(failures, 5)));
     }
   }
 
   async #follow(connected) {
+    this.#restarted = false;
     this.#aborter = new AbortController();
     const response = await this.#get("api/v1/events");
     connected();
@@ -74,26 +81,30 @@ export class Feed {
   }
 
   async #load(pageSize, aborter) {
-    do {
-      const start = performance.now();
-      for (let after = ""; after !== null && !aborter.signal.aborted; ) {
-        const query = new URLSearchParams({limit: pageSize, scope: this.#scope, ...(after && {after})});
-        const page = await (await this.#get(`api/v1/recoveries?${query}`)).json();
+    while (!aborter.signal.aborted) {
+      const missing = new Map();
+      const send = async (url) => (await this.#get(url, aborter)).json();
+      // The first page does not count: the wait for a node that hangs is no load on the others.
+      let start = null;
+      for await (const page of pages("recoveries", {limit: pageSize}, send, missing)) {
+        aborter.signal.throwIfAborted();
+        start ??= performance.now();
         this.#handlers.page(page);
-        after = page.next;
       }
+      aborter.signal.throwIfAborted();
+      this.#handlers.loaded(missing);
+      if (scope.name === "node") {
+        return;
+      }
+      await new Promise((resolve) => setTimeout(resolve, Math.max(REFRESH_MILLIS, 4 * (performance.now() - start))));
       if (!aborter.signal.aborted) {
-        this.#handlers.loaded();
-      }
-      if (this.#scope === "cluster") {
-        await new Promise((resolve) => setTimeout(resolve, Math.max(REFRESH_MILLIS, 4 * (performance.now() - start))));
         this.#handlers.reload();
       }
-    } while (this.#scope === "cluster" && !aborter.signal.aborted);
+    }
   }
 
-  async #get(path) {
-    const response = await fetch(path, {headers: this.headers(), signal: this.#aborter.signal, cache: "no-store"});
+  async #get(path, aborter = this.#aborter) {
+    const response = await fetch(path, {headers: this.headers(), signal: aborter.signal, cache: "no-store"});
     if (response.status === 401) {
       throw Object.assign(new Error("This server requires a token"), {name: "Locked"});
     }

@@ -1,7 +1,8 @@
-// The hanging transactions of this broker, with the commands that end them.
+// The hanging transactions of one broker or all, with the commands that end them.
 
 import {plural, span, topicName} from "./format.js";
 import {request} from "./requests.js";
+import {addMissing, missingText, reportUrl} from "./scope.js";
 
 const POLL_MILLIS = 5_000;
 
@@ -20,9 +21,9 @@ function element(tag, ...children) {
   return created;
 }
 
-function hangingItem({transaction, kind, decision, reason, participants, commands}) {
+function hangingItem({transaction, kind, decision, reason, participants, commands, node}) {
   return element("li",
-    element("b", `${transaction} ${KINDS[kind] ?? kind}`), element("span"),
+    element("b", `${transaction}${node ? ` on ${node}` : ""} ${KINDS[kind] ?? kind}`), element("span"),
     ...participants.map((each) =>
       element("p", `${topicName(each)}${each.subscription === null ? "" : `, subscription ${each.subscription}`}: ${each.state}`)),
     element("p", decision === null
@@ -31,8 +32,11 @@ function hangingItem({transaction, kind, decision, reason, participants, command
     ...commands.map((command) => element("code", command)));
 }
 
-function notes({count, transactions, notKnown, incomplete}) {
+function notes({count, transactions, notKnown, incomplete, missing}) {
+  const repeated = new Set(transactions.map((each) => each.transaction)).size < transactions.length;
   return [
+    ...[missingText(addMissing({missing}))].filter(Boolean),
+    ...(repeated ? ["Several brokers list the same transaction; pulsar-admin ack-recovery find-hanging combines their facts."] : []),
     ...(count > transactions.length ? ["Only the oldest are listed."] : []),
     ...(incomplete ? ["Not all transactions were checked; raise ackRecoveryHangingMaxTransactions."] : []),
     ...notKnown.map((each) =>
@@ -45,10 +49,11 @@ export async function watchHanging(access) {
   let drawn = "";
   for (;;) {
     // The feed reports lost connections.
-    const {ok, body} = await request(access, "GET", "api/v1/hanging");
+    const {ok, body} = await request(access, "GET", reportUrl("hanging"));
     if (ok) {
       byId("hanging").hidden = body.count === 0 && notes(body) === "";
-      byId("hanging-title").textContent = `${plural(body.count, "hanging transaction", "hanging transactions")} on this broker`;
+      const where = !body.missing ? "this broker" : body.complete ? "all brokers" : "the brokers that answered";
+      byId("hanging-title").textContent = `${plural(body.count, "hanging transaction", "hanging transactions")} on ${where}`;
       byId("hanging-note").textContent = notes(body);
       // A redraw would drop the selection of a command.
       const text = JSON.stringify(body.transactions.map((each) => ({...each, ageInMillis: 0})));

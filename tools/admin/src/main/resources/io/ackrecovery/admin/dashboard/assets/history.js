@@ -1,7 +1,8 @@
-// What happened to recoveries, and the dialog that shows it for the whole node.
+// What happened to recoveries, and the dialog that shows it for a node or all brokers.
 
 import {fullName, item, shortCause} from "./format.js";
 import {request} from "./requests.js";
+import {addMissing, missingText, reportUrl} from "./scope.js";
 
 const EVENTS = {
   stopped: "stopped",
@@ -30,9 +31,11 @@ export function showHistoryOnClick(access) {
     byId("history-message").textContent = "Loading …";
     byId("history-events").replaceChildren();
     byId("history-dialog").showModal();
-    const {ok, body} = await request(access, "GET", "api/v1/history");
+    const {ok, body} = await request(access, "GET", reportUrl("history"));
+    byId("history-title").textContent = body.missing ? "History of all brokers" : "History of this node";
     const events = ok ? body.events : [];
-    byId("history-message").textContent = !ok ? body.error : events.length === 0 ? "No recovery has stopped, and there were no commands." : "";
-    byId("history-events").replaceChildren(...events.map((event) => historyItem(event, event.id, `${fullName(event)}: `)));
+    byId("history-message").textContent = !ok ? body.error
+      : missingText(addMissing(body)) || (events.length === 0 ? "No recovery has stopped, and there were no commands." : "");
+    byId("history-events").replaceChildren(...events.map((event) => historyItem(event, event.id, `${fullName(event)}${event.node ? ` on ${event.node}` : ""}: `)));
   });
 }

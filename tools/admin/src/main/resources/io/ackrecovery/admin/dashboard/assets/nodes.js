@@ -1,6 +1,7 @@
 // The table of cluster nodes, and the choice between the recoveries of this node and of all nodes.
 
 import {number} from "./format.js";
+import {scope} from "./scope.js";
 
 const POLL_MILLIS = 5_000;
 
@@ -13,13 +14,17 @@ export class Nodes {
   #headers;
   #changed;
   #drawn = "";
-  address = null;
-  all = false;
+  #checkbox;
+  #wake = null;
+  #cluster = null;
+  #severalBrokers = false;
+  /** The name of the node that sends the events. */
+  #connected = null;
 
   /**
    * @param section contains a tbody, a .note, and a checkbox to show the recoveries of all nodes
    * @param headers returns the headers of a request
-   * @param changed called when the checkbox has changed
+   * @param changed called when the scope has changed
    */
   constructor(section, headers, changed) {
     this.#section = section;
@@ -27,42 +32,90 @@ export class Nodes {
     this.#note = section.querySelector(".note");
     this.#headers = headers;
     this.#changed = changed;
-    section.querySelector("input").addEventListener("change", (event) => this.#choose(event.target.checked));
+    this.#checkbox = section.querySelector("input");
+    this.#checkbox.addEventListener("change", () => this.#choose());
+  }
+
+  /** What pages call the node that sends the events; null while only its recoveries are shown. */
+  get here() {
+    if (scope.name !== "cluster") {
+      return scope.name === "brokers" ? this.#connected : null;
+    }
+    return this.#cluster.nodes.find((node) => this.#isConnected(node))?.address ?? this.#connected;
+  }
+
+  #isConnected({name, self}) {
+    return this.#severalBrokers ? name === this.#connected : self;
+  }
+
+  connect(name) {
+    this.#connected = name;
+    scope.broker = this.#severalBrokers ? name : null;
+    this.#wake?.();
   }
 
   async run() {
     for (;;) {
+      const woken = new Promise((resolve) => { this.#wake = resolve; });
       try {
-        const response = await fetch("api/v1/cluster", {headers: this.#headers(), cache: "no-store"});
-        if (response.ok) {
-          this.#show(await response.json());
+        if (this.#connected !== null) {
+          await this.#poll();
         }
       } catch {
         // The feed reports lost connections.
       }
-      await new Promise((resolve) => setTimeout(resolve, POLL_MILLIS));
+      await Promise.race([woken, new Promise((resolve) => setTimeout(resolve, POLL_MILLIS))]);
     }
   }
 
-  #show(cluster) {
-    this.#section.hidden = cluster.state === "none";
-    this.address = cluster.nodes.find(({self}) => self)?.address ?? this.address;
+  async #poll() {
+    const cluster = await this.#get("cluster");
+    // Without the list, there may be other brokers.
+    if (cluster.broker && !this.#severalBrokers && await this.#get("brokers").then(({brokers}) => brokers.length > 1, () => true)) {
+      this.#severalBrokers = true;
+      this.#checkbox.checked = true;
+    }
+    this.#cluster = cluster;
+    this.#choose();
+    this.#show(this.#gathers() ? {...cluster, ...await this.#get("cluster?scope=brokers")} : cluster);
+  }
+
+  async #get(path) {
+    const response = await fetch(`api/v1/${path}`, {headers: this.#headers(), cache: "no-store"});
+    if (!response.ok) {
+      throw new Error(`HTTP ${response.status}`);
+    }
+    return response.json();
+  }
+
+  #gathers() {
+    return this.#severalBrokers && this.#cluster.state !== "joined";
+  }
+
+  #show(received) {
+    const cluster = {...received, nodes: received.nodes.map((node) => ({...node, self: this.#isConnected(node)}))};
+    this.#section.hidden = cluster.state === "none" && !this.#severalBrokers;
     const text = JSON.stringify(cluster);
     if (text === this.#drawn || this.#section.hidden) {
       return;
     }
     this.#drawn = text;
     this.#note.textContent = cluster.state === "disconnected"
-      ? "This node is not in a cluster at the moment. It recovers with its fallback permits and shows its own recoveries only."
+      ? `This node is not in a cluster at the moment. It recovers with its fallback permits${this.#gathers() ? "" : " and shows its own recoveries only"}.`
       : "";
     this.#body.replaceChildren(
       ...cluster.nodes.map((node) => nodeRow(node, cluster.governor)),
       ...cluster.unresponsive.map((address) => row("unresponsive", [address, "did not answer", "", "", "", "", ""])));
   }
 
-  #choose(all) {
-    this.all = all;
-    this.#changed();
+  #choose() {
+    const all = this.#gathers() ? "brokers" : "cluster";
+    const name = this.#checkbox.checked ? all : "node";
+    scope.broker = this.#severalBrokers ? this.#connected : null;
+    if (name !== scope.name) {
+      scope.name = name;
+      this.#changed();
+    }
   }
 }
 
@@ -70,7 +123,7 @@ function nodeRow({name, self, address, summary, leased}, governor) {
   const roles = [self && "this node", address !== null && address === governor && "governor"].filter(Boolean).join(", ");
   const {inUse} = summary.permits;
   return row(summary.outage === "closed" ? "" : "outage", [
-    address ?? name, roles || name, number(summary.total), number(summary.byPhase.stopped ?? 0),
+    address ?? name, roles || (address === null ? "" : name), number(summary.total), number(summary.byPhase.stopped ?? 0),
     number(inUse), leased === null ? "" : number(leased), OUTAGES[summary.outage] ?? summary.outage,
   ]);
 }

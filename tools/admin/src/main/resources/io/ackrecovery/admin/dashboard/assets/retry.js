@@ -2,6 +2,7 @@
 
 import {fullName, item, number, plural} from "./format.js";
 import {command} from "./requests.js";
+import {missingText, pages, scope} from "./scope.js";
 
 const MAX_NAMES = 100;
 
@@ -11,6 +12,8 @@ export class RetryAll {
   #access;
   #stopped = [];
   #filter = {};
+  /** The scope of the recoveries that the dialog lists. */
+  #scope = null;
 
   /** @param access see command() in requests.js */
   constructor(access) {
@@ -23,12 +26,11 @@ export class RetryAll {
   /**
    * @param shown the entries that match the filter, stopped recoveries first
    * @param text the text that was searched, or empty
-   * @param scope node or cluster
    */
-  update(shown, text, scope) {
+  update(shown, text) {
     const end = shown.findIndex(({recovery}) => recovery.phase !== "stopped");
     this.#stopped = end < 0 ? shown : shown.slice(0, end);
-    this.#filter = {scope, ...(text && {query: text})};
+    this.#filter = text ? {query: text} : {};
     const button = byId("retry-all");
     button.hidden = this.#stopped.length === 0;
     const label = `Retry ${number(this.#stopped.length)} stopped …`;
@@ -38,6 +40,7 @@ export class RetryAll {
   }
 
   #open() {
+    this.#scope = {...scope};
     const count = plural(this.#stopped.length, "stopped recovery", "stopped recoveries");
     byId("retry-title").textContent = `Retry ${count}${this.#filter.query ? ` with “${this.#filter.query}”` : ""}?`;
     this.#list(this.#stopped.map(({recovery}) => fullName(recovery)));
@@ -52,18 +55,23 @@ export class RetryAll {
     const refused = [];
     let retried = 0;
     let problem = "";
-    const filter = this.#filter;
-    for (let after = ""; after !== null; ) {
-      byId("retry-message").textContent = "Sending …";
-      const {ok, body} = await command(this.#access, `api/v1/recoveries/retry?${new URLSearchParams({...filter, ...(after && {after})})}`);
+    const missing = new Map();
+    const send = async (url) => {
+      const {ok, body} = await command(this.#access, url);
       if (!ok) {
-        problem = ` ${body.error}`;
-        break;
+        throw new Error(body.error);
       }
-      retried += body.retried;
-      refused.push(...body.refused);
-      problem = body.unresponsive?.length ? ` No answer from ${body.unresponsive.join(", ")}.` : "";
-      after = body.next;
+      return body;
+    };
+    byId("retry-message").textContent = "Sending …";
+    try {
+      for await (const page of pages("recoveries/retry", this.#filter, send, missing, this.#scope)) {
+        retried += page.retried;
+        refused.push(...page.refused);
+      }
+      problem = missing.size > 0 ? ` ${missingText(missing)}` : "";
+    } catch (failure) {
+      problem = ` ${failure.message}`;
     }
     const refusals = refused.length > 0 ? `, ${refused.length} refused` : "";
     byId("retry-message").textContent = `${plural(retried, "recovery", "recoveries")} retried${refusals}.${problem}`;

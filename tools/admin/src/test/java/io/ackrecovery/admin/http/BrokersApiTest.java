@@ -1,0 +1,287 @@
+package io.ackrecovery.admin.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ackrecovery.admin.ScriptedRecoveries;
+import io.ackrecovery.admin.Settings;
+import io.ackrecovery.admin.TestNode;
+import io.ackrecovery.admin.TestRequests;
+import io.ackrecovery.admin.brokers.BrokerLink;
+import io.ackrecovery.admin.brokers.Brokers;
+import io.ackrecovery.admin.brokers.Checks;
+import io.ackrecovery.admin.brokers.GatherSettings;
+import io.ackrecovery.admin.recoveries.Answer;
+import io.ackrecovery.admin.recoveries.Json;
+import io.ackrecovery.supervisor.status.RecoveryPhase;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The APIs of several brokers, linked in memory. */
+@Timeout(60)
+class BrokersApiTest {
+
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+    private final Map<String, Broker> brokers = new ConcurrentHashMap<>();
+    private final Queue<String> sent = new ConcurrentLinkedQueue<>();
+    private GatherSettings limits = new GatherSettings(Duration.ofMinutes(1), 16, 1 << 20, 1 << 20, 100);
+    private boolean listed = true;
+
+    private final class Broker implements BrokerLink {
+        final String id;
+        final ScriptedRecoveries recoveries = new ScriptedRecoveries();
+        final Queue<CompletableFuture<BrokerLink.Response>> unanswered = new ConcurrentLinkedQueue<>();
+        final Api api;
+        Checks checks = Checks.AUTHORIZATION;
+        boolean hangs;
+
+        Broker(String id, int stopped) {
+            this.id = id;
+            IntStream.range(0, stopped).forEach(number -> recoveries.add(number + id, RecoveryPhase.STOPPED));
+            api = new Api(
+                    Settings.read(""),
+                    TestNode.of(recoveries),
+                    Optional.empty(),
+                    local -> Optional.of(new Brokers(this, timer, local)),
+                    null);
+            brokers.put(id, this);
+        }
+
+        @Override
+        public GatherSettings settings() {
+            return limits;
+        }
+
+        @Override
+        public String self() {
+            return id;
+        }
+
+        @Override
+        public Checks checks() {
+            return checks;
+        }
+
+        @Override
+        public CompletionStage<List<String>> running() {
+            return listed
+                    ? CompletableFuture.completedStage(List.copyOf(brokers.keySet()))
+                    : CompletableFuture.failedStage(new IOException("no session"));
+        }
+
+        @Override
+        public CompletionStage<Optional<String>> owner(String topic) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public CompletableFuture<BrokerLink.Response> send(String broker, String method, String target, byte[] body) {
+            sent.add(target);
+            Broker other = brokers.get(broker);
+            if (other.hangs) {
+                CompletableFuture<BrokerLink.Response> never = new CompletableFuture<>();
+                other.unanswered.add(never);
+                return never;
+            }
+            URI uri = URI.create(target);
+            return other.api
+                    .answer(TestRequests.request(method, uri.getPath().substring(1), uri.getQuery(), ""))
+                    .thenApply(answer -> {
+                        String json = Json.tree(answer.body()).toString();
+                        return new BrokerLink.Response(answer.status(), json, json.length());
+                    })
+                    .toCompletableFuture();
+        }
+
+        CompletableFuture<Answer> ask(String method, String path, String parameters) {
+            return api.answer(TestRequests.request(method, "api/v1/" + path, parameters, ""))
+                    .toCompletableFuture();
+        }
+
+        JsonNode get(String path, String parameters) {
+            return Json.tree(ask("GET", path, parameters).join().body());
+        }
+    }
+
+    @AfterEach
+    void stop() {
+        timer.shutdownNow();
+    }
+
+    @Test
+    void theFirstPageSaysWhereEachBrokerContinues() {
+        Broker a = new Broker("a", 2);
+        new Broker("b", 3).recoveries.add("0", RecoveryPhase.RECOVERED);
+
+        JsonNode page = a.get("recoveries", "scope=brokers&phase=stopped&limit=2");
+
+        assertThat(page.findValuesAsText("id")).containsExactly("0a", "0b", "1a", "1b");
+        assertThat(page.findValuesAsText("node")).containsExactly("a", "b", "a", "b");
+        assertThat(page.toString()).contains("\"total\":6", "\"next\":{\"b\":\"1b\"}", "\"complete\":true");
+        assertThat(a.get("brokers/b/recoveries", "after=1b").findValuesAsText("id"))
+                .containsExactly("2b");
+    }
+
+    @Test
+    void aHundredBrokersGetOneRequestEachAndShareThePage() {
+        IntStream.range(0, 100).forEach(number -> new Broker("b" + number, 3));
+
+        JsonNode page = brokers.get("b0").get("recoveries", "scope=brokers");
+
+        assertThat(page.get("recoveries")).hasSize(100);
+        assertThat(page.get("next")).hasSize(100);
+        assertThat(sent).hasSize(99);
+    }
+
+    @Test
+    void withoutTheNewScopeNoOtherBrokerIsAsked() {
+        Broker a = new Broker("a", 1);
+        new Broker("b", 2);
+
+        Stream.of("recoveries", "recoveries/0b", "history", "cluster", "hanging")
+                .forEach(path -> a.get(path, ""));
+        assertThat(a.ask("POST", "recoveries/retry", "").join().text()).contains("1 retried");
+        assertThat(sent).isEmpty();
+        assertThat(a.ask("POST", "recoveries/retry", "scope=brokers").join().text())
+                .contains("3 retried");
+    }
+
+    @Test
+    void aBrokerThatHangsIsNamedAndItsRequestIsCancelled() {
+        limits = new GatherSettings(Duration.ofSeconds(1), 16, 1 << 20, 1 << 20, 100);
+        Broker a = new Broker("a", 1);
+        Broker b = new Broker("b", 1);
+        b.hangs = true;
+
+        assertThat(Json.tree(a.ask("POST", "recoveries/retry", "scope=brokers")
+                                .join()
+                                .body())
+                        .toString())
+                .contains(
+                        "\"retried\":1", "\"complete\":false", "broker b did not answer", "may have been carried out");
+        assertThatThrownBy(b.unanswered.remove()::join).isInstanceOf(CancellationException.class);
+    }
+
+    @Test
+    void requestsToABrokerThatHangsDelayNoOthers() {
+        Broker a = new Broker("a", 0);
+        Broker b = new Broker("b", 0);
+        new Broker("c", 1);
+        b.hangs = true;
+
+        List<CompletableFuture<Answer>> waiting = Stream.generate(() -> a.ask("GET", "brokers/b/history", ""))
+                .limit(50)
+                .toList();
+
+        assertThat(a.get("brokers/c/recoveries", "").get("recoveries")).hasSize(1);
+        assertThat(b.unanswered).hasSize(2);
+        b.hangs = false;
+        b.unanswered.forEach(request -> request.completeExceptionally(new IOException("closed")));
+        assertThat(waiting).filteredOn(answer -> answer.join().status() == 200).hasSize(48);
+    }
+
+    @Test
+    void limitsTheRequestsToAllBrokers() throws Exception {
+        IntStream.range(0, 40).forEach(number -> new Broker("b" + number, 0).hangs = true);
+
+        assertThat(new Broker("a", 0).ask("GET", "history", "scope=brokers")).isNotDone();
+        assertThat(timer.submit(sent::size).get()).isEqualTo(limits.maxRequests());
+    }
+
+    @Test
+    void limitsTheBytesOfAllAnswersAndReleasesThem() {
+        limits = new GatherSettings(Duration.ofMinutes(1), 16, 1 << 20, 1024, 100);
+        Broker a = new Broker("a", 0);
+        new Broker("b", 2);
+        new Broker("c", 2);
+
+        for (int round = 0; round < 3; round++) {
+            assertThat(a.get("recoveries", "scope=brokers").get("missing"))
+                    .singleElement()
+                    .asString()
+                    .contains("ackRecoveryGatherMaxBytes");
+        }
+    }
+
+    @Test
+    void withoutTheListOfBrokersTheOwnRecoveriesRemain() {
+        listed = false;
+
+        assertThat(new Broker("a", 1).get("recoveries", "scope=brokers").toString())
+                .contains("0a", "\"complete\":false", "no session");
+    }
+
+    @Test
+    void anAddressThatLeadsToAnotherBrokerCausesNoLoop() {
+        Broker a = new Broker("a", 1);
+        brokers.put("b", a);
+
+        assertThat(a.ask("POST", "brokers/b/recoveries/0a/retry", "").join().text())
+                .startsWith("502")
+                .endsWith("leads to broker a");
+        assertThat(sent).singleElement().asString().startsWith("/api/v1/forwarded?");
+        assertThat(a.recoveries.commands).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "NONE, NONE, 200, 202",
+        "NONE, AUTHENTICATION, 502, 502",
+        "NONE, AUTHORIZATION, 502, 502",
+        "AUTHENTICATION, AUTHENTICATION, 200, 202",
+        "AUTHENTICATION, AUTHORIZATION, 200, 502",
+        "AUTHORIZATION, NONE, 200, 202"
+    })
+    void aBrokerThatChecksLessDoesNotLendItsRole(Checks asked, Checks owner, int read, int command) {
+        Broker a = new Broker("a", 0);
+        a.checks = asked;
+        new Broker("b", 1).checks = owner;
+
+        assertThat(a.ask("GET", "brokers/b/recoveries/0b", "").join().status()).isEqualTo(read);
+        assertThat(a.ask("POST", "brokers/b/recoveries/0b/retry", "").join().status())
+                .isEqualTo(command);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "brokers/b/recoveries, scope=brokers, 400",
+        "brokers/b/hanging, broker=a, 400",
+        "brokers/b/history, x-checks=authorization, 400",
+        "brokers/b/events, '', 400",
+        "brokers/b/brokers/a/history, '', 404",
+        "brokers/b/forwarded, '', 404",
+        "brokers/b/recoveries/0b/retry, '', 405",
+        "forwarded, '', 400",
+        "forwarded, x-to=b&x-checks=none&x-path=history, 421",
+        "recoveries, scope=brokers&after=x, 400",
+        "recoveries, scope=brokers&phase=x, 400",
+        "history, scope=brokers&limit=0, 400"
+    })
+    void anInvalidRequestIsNotSentOn(String path, String parameters, int status) {
+        new Broker("b", 1);
+
+        assertThat(new Broker("a", 0).ask("GET", path, parameters).join().status())
+                .isEqualTo(status);
+        assertThat(sent).isEmpty();
+    }
+}
