@@ -40,6 +40,9 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
     private static final String NO_MATCH = "No recovery matches; a broker only has those of loaded topics";
     private static final String RECOVERED = "recovered";
 
+    /** Without a topic, these commands cover all brokers only on request. */
+    private static final List<String> CHANGES = List.of("retry", "skip");
+
     /** Options by name. The value of an option that is not given is null or false. */
     private interface Action {
         void run(Map<String, Object> options, Recoveries recoveries, Output out) throws Exception;
@@ -53,7 +56,8 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
         @Override
         public boolean execute(Map<String, Object> options, CommandExecutionContext context) throws Exception {
             Output output = new Output(out, isSet(options, JSON));
-            action.run(options, new Recoveries(context.getPulsarAdmin()), output);
+            boolean wide = !CHANGES.contains(name) || options.get(TOPIC) != null;
+            action.run(options, new Recoveries(context.getPulsarAdmin(), Scope.Wanted.of(options, wide)), output);
             return true;
         }
     }
@@ -142,6 +146,9 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
         parameters.add(option("Only this topic or partitioned topic", TOPIC, "-t"));
         parameters.add(option("Only this subscription", SUBSCRIPTION, "-s"));
         parameters.add(option("Only this namespace, TENANT/NAMESPACE", NAMESPACE, "-n"));
+        parameters.add(option("Only the broker with this id, HOST:PORT", Scope.BROKER));
+        parameters.add(
+                flag("Cover all brokers; the default, except for retry and skip without --topic", Scope.ALL_BROKERS));
         parameters.add(flag("Print JSON", JSON));
         return parameters;
     }
@@ -173,11 +180,13 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
         if (found.isEmpty()) {
             requireMatch(filter, recoveries);
         }
+        recoveries.requireComplete();
     }
 
     /** A misspelled name must not look like a topic without stopped recoveries. */
     private static void requireMatch(RecoveryFilter filter, Recoveries recoveries) throws Exception {
         if (!filter.isEmpty() && recoveries.find(filter, null).isEmpty()) {
+            recoveries.requireComplete();
             throw refusal(NO_MATCH);
         }
     }
@@ -192,9 +201,11 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
             details.add(recoveries.details(recovery));
         }
         if (details.isEmpty()) {
+            recoveries.requireComplete();
             throw refusal(NO_MATCH);
         }
         out.details(details);
+        recoveries.requireComplete();
     }
 
     private static void retry(Map<String, Object> options, Recoveries recoveries, Output out) throws Exception {
@@ -214,8 +225,10 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
             lines.add(refused.size() + " of " + (retried + refused.size()) + " recoveries cannot be retried:");
             refused.forEach(recovery -> lines.add(
                     Output.name(recovery) + ": " + recovery.path("error").asText()));
+            lines.addAll(recoveries.scope().missing());
             throw refusal(lines.toArray(String[]::new));
         }
+        recoveries.requireComplete("These brokers may still have stopped recoveries:");
         if (retried == 0) {
             requireMatch(filter, recoveries);
         }
@@ -241,12 +254,15 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
         if (mayBeInDoubt && endInDoubt(transaction, options, recoveries, out)) {
             return;
         }
-        if (!RecoveryFilter.of(options).isEmpty()) {
+        if (!RecoveryFilter.of(options).isEmpty() || options.get(Scope.BROKER) != null) {
+            if (mayBeInDoubt) {
+                recoveries.requireComplete();
+            }
             throw refusal(
                     (mayBeInDoubt
                                     ? "Transaction " + transaction + " is not in doubt in any recovery that matches. "
                                     : "")
-                            + "A hanging transaction ends everywhere: use --topics, not --topic, --subscription or --namespace");
+                            + "A hanging transaction ends everywhere: use --topics, not --topic, --subscription, --namespace or --broker");
         }
         List<String> topics = options.get(TOPICS) instanceof String list ? EndHanging.parseTopics(list) : List.of();
         new EndHanging(
@@ -270,6 +286,9 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
     private static boolean endInDoubt(
             String transaction, Map<String, Object> options, Recoveries recoveries, Output out) throws Exception {
         for (JsonNode recovery : recoveries.find(RecoveryFilter.of(options), RECOVERED)) {
+            if (!mayHaveDoubts(recovery)) {
+                continue;
+            }
             for (JsonNode doubtful : recoveries.details(recovery).path("inDoubt")) {
                 if (doubtful.asText().equals(transaction)) {
                     recoveries.end(recovery, transaction, isSet(options, COMMIT));
@@ -279,6 +298,15 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
             }
         }
         return false;
+    }
+
+    /** Saves a request for each healthy topic and each subscription. A coordinator's doubts can outlast its gaps. */
+    private static boolean mayHaveDoubts(JsonNode recovery) {
+        return switch (recovery.path("kind").asText()) {
+            case "subscription" -> false;
+            case "transaction_buffer" -> recovery.path("gapCount").asInt() > 0;
+            default -> true;
+        };
     }
 
     /** Loses nothing, so it takes any number of topics. */
@@ -307,13 +335,16 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
             }
         }
         if (waiting.isEmpty()) {
+            recoveries.requireComplete();
             throw refusal("No topic that matches waits for its snapshot");
         }
         out.table(waiting);
         out.note(
                 isSet(options, YES)
                         ? "These topics are read from their first message."
-                        : "Nothing was skipped. Repeat the command with --yes to read these topics from their first message.");
+                        : "Nothing was skipped. Repeat the command with " + recoveries.confirmation()
+                                + " to read these topics from their first message.");
+        recoveries.requireComplete();
     }
 
     private static void skip(Map<String, Object> options, Recoveries recoveries, Output out) throws Exception {
@@ -337,7 +368,8 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
             recoveries.skip(recovery, preview);
             out.note("The recovery continues without this data.");
         } else {
-            out.note("Nothing was skipped. Repeat the command with --yes to continue without this data.");
+            out.note("Nothing was skipped. Repeat the command with " + recoveries.confirmation()
+                    + " to continue without this data.");
         }
     }
 }

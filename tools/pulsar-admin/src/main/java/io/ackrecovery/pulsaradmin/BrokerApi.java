@@ -8,8 +8,10 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -26,12 +28,27 @@ import org.asynchttpclient.Response;
 /** Sends requests to a broker's admin API through the HTTP client of {@code pulsar-admin}. Blocking. */
 final class BrokerApi {
 
+    static final String EARLIER_VERSION =
+            "The broker that answered runs an earlier version of the plug-in, and cannot ask other"
+                    + " brokers; upgrade it, or select a broker with --admin-url";
+
+    /** How an earlier version refuses a request for other brokers, before it does anything. */
+    private static final Set<String> NOT_UNDERSTOOD = Set.of("no such path", "scope must be one of node, cluster");
+
+    private static final int ATTEMPTS_DURING_UPGRADE = 8;
+
+    /** The broker that was asked cannot ask the other one. */
+    private static final int NOT_FORWARDED = 502;
+
     private static final String PATH = "/admin/v3/ack-recovery/api/v1/";
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final AsyncHttpConnector http;
     private final Authentication authentication;
     private final URI broker;
+
+    /** The brokers that requests are forwarded to. The others are reached by a redirect. */
+    private final Set<String> forwarded = new HashSet<>();
 
     /** Uses the address, TLS settings, timeouts and credentials of this client. */
     BrokerApi(PulsarAdmin admin) throws Exception {
@@ -46,14 +63,54 @@ final class BrokerApi {
         broker = hosts.resolveHostUri();
     }
 
-    /** The ids of the running brokers, to which the parameter {@code broker} redirects a request. */
+    /** The ids of the running brokers. */
     List<String> brokers() throws Exception {
         List<String> ids = new ArrayList<>();
-        get("brokers").path("brokers").forEach(id -> ids.add(id.asText()));
+        JsonNode running = get("brokers");
+        running.path("brokers").forEach(id -> ids.add(id.asText()));
+        if (running.has("broker")) {
+            forwarded.addAll(ids);
+        }
         if (ids.isEmpty()) {
             throw AckRecoveryCommands.refusal("No broker is registered in the metadata store; try again later");
         }
         return ids;
+    }
+
+    /** The path at which any broker passes a request to this one. */
+    static String at(String id, String path) {
+        return "brokers/" + Recoveries.encode(id) + "/" + path;
+    }
+
+    interface Call {
+        JsonNode send(String path) throws Exception;
+    }
+
+    /**
+     * Sends a repeatable request about hanging transactions to one of {@link #brokers}. A redirect also works with earlier
+     * versions and without the rights of a broker, but only if this client can reach that broker.
+     */
+    JsonNode onBroker(String id, String path, Call call) throws Exception {
+        String redirected = path + "?broker=" + Recoveries.encode(id);
+        if (!forwarded.contains(id)) {
+            return call.send(redirected);
+        }
+        try {
+            return call.send(at(id, path));
+        } catch (PulsarAdminException failed) {
+            if (failed.getStatusCode() != NOT_FORWARDED) {
+                throw failed;
+            }
+            try {
+                return call.send(redirected);
+            } catch (PulsarAdminException again) {
+                // The first failure names the broker and the reason.
+                throw again instanceof PulsarAdminException.ConnectException
+                                || withoutApi().equals(again.getMessage())
+                        ? failed
+                        : again;
+            }
+        }
     }
 
     /** What follows from the facts of all brokers. This tool has no rule of its own. */
@@ -74,7 +131,22 @@ final class BrokerApi {
                 path);
     }
 
+    /** During an upgrade, a proxy passes some requests to brokers that cannot forward them. */
     private JsonNode send(RequestBuilder request, String path) throws Exception {
+        boolean asksOthers = path.startsWith("brokers/") || path.contains("?scope=brokers");
+        for (int attempt = 0; attempt < ATTEMPTS_DURING_UPGRADE; attempt++) {
+            try {
+                return sendOnce(request, path);
+            } catch (PulsarAdminException failed) {
+                if (!asksOthers || !NOT_UNDERSTOOD.contains(String.valueOf(failed.getMessage()))) {
+                    throw failed;
+                }
+            }
+        }
+        throw new PulsarAdminException(EARLIER_VERSION, null, "", NOT_FORWARDED);
+    }
+
+    private JsonNode sendOnce(RequestBuilder request, String path) throws Exception {
         String url = broker.resolve(PATH + path).toString();
         AuthenticationDataProvider credentials = authentication.getAuthData(broker.getHost());
         if (credentials.hasDataForHttp()) {
@@ -91,6 +163,10 @@ final class BrokerApi {
         }
     }
 
+    private String withoutApi() {
+        return broker + " does not serve the API of Ack Recovery: install the plug-in and its servlet in the brokers";
+    }
+
     private JsonNode read(Response response) throws PulsarAdminException {
         JsonNode body;
         try {
@@ -102,7 +178,7 @@ final class BrokerApi {
             return body;
         }
         String reason = response.getStatusCode() == 404 && !body.has("error")
-                ? broker + " does not serve the API of Ack Recovery: install the plug-in and its servlet in the brokers"
+                ? withoutApi()
                 : Output.escaped(body.path("error").asText(response.getStatusText()));
         throw new PulsarAdminException(reason, null, reason, response.getStatusCode());
     }

@@ -279,9 +279,8 @@ record EndHanging(
         return recoveries.api();
     }
 
-    static String path(String transaction, String command, String broker) {
-        return "transactions/" + Recoveries.encode(transaction) + "/" + command + "?broker="
-                + Recoveries.encode(broker);
+    static String path(String transaction, String command) {
+        return "transactions/" + Recoveries.encode(transaction) + "/" + command;
     }
 
     private Preview send(String broker, String command, List<String> some, Map<String, Object> more) throws Exception {
@@ -294,7 +293,7 @@ record EndHanging(
         String body = Output.ascii(new ObjectMapper().writeValueAsString(fields));
         for (int attempt = 1; ; attempt++) {
             try {
-                return api().post(path(transaction, command, broker), body);
+                return api().onBroker(broker, path(transaction, command), path -> api().post(path, body));
             } catch (PulsarAdminException failed) {
                 if (failed.getStatusCode() != 503 || attempt == ATTEMPTS) {
                     throw failed;

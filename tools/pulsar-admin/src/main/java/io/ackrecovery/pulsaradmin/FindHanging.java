@@ -56,12 +56,12 @@ record FindHanging(BrokerApi api, Output out) {
     /** A broker with an earlier version has only the result of its last check. */
     private JsonNode look(String broker) throws Exception {
         try {
-            return api.get("hanging/now?broker=" + Recoveries.encode(broker));
+            return api.onBroker(broker, "hanging/now", api::get);
         } catch (PulsarAdminException failed) {
             if (failed.getStatusCode() != 404) {
                 throw failed;
             }
-            JsonNode last = api.get("hanging?broker=" + Recoveries.encode(broker));
+            JsonNode last = api.onBroker(broker, "hanging", api::get);
             System.err.println(
                     Output.escaped("Broker " + broker + " runs an earlier version, and shows only its last check"));
             return last;

@@ -7,10 +7,10 @@ record LogSearch(BrokerApi api, Output out, String transaction) {
 
     /** Returns the last answer. Prints the progress to the standard error, so that JSON stays valid. */
     JsonNode run() throws Exception {
-        String path = EndHanging.path(transaction, "search", api.brokers().get(0));
+        String broker = api.brokers().get(0);
         JsonNode progress;
         do {
-            progress = api.post(path, "");
+            progress = api.onBroker(broker, EndHanging.path(transaction, "search"), path -> api.post(path, ""));
             System.err.printf(
                     "Searched %s of %s logs, %s entries%n",
                     progress.path("searchedLogs"), progress.path("logs"), progress.path("entries"));

@@ -99,6 +99,9 @@ record Output(PrintStream out, boolean json) {
         }
         for (JsonNode recovery : recoveries) {
             table(List.of(recovery));
+            if (recovery.has("node")) {
+                println("  broker: " + recovery.get("node").asText());
+            }
             recovery.path("gaps")
                     .forEach(gap -> println("  skipped: " + gap.path("where").asText() + entries(gap)));
             recovery.path("inDoubt").forEach(transaction -> println("  in doubt: transaction " + transaction.asText()));

@@ -1,25 +1,31 @@
 package io.ackrecovery.pulsaradmin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.apache.pulsar.client.admin.PulsarAdmin;
 import org.apache.pulsar.client.admin.PulsarAdminException;
 import org.apache.pulsar.common.naming.TopicName;
 
-/** The recoveries of a broker and, if the brokers form a cluster, of all others. */
+/** The recoveries of the brokers in the {@link Scope} of one command. */
 final class Recoveries {
 
     private final PulsarAdmin admin;
     private final BrokerApi api;
-    private Optional<Boolean> clustered = Optional.empty();
+    private final Scope.Wanted wanted;
+    private Optional<Scope> resolved = Optional.empty();
 
-    Recoveries(PulsarAdmin admin) throws Exception {
+    /** A recovery of the very topic that the command names. Only its broker matters then. */
+    private Optional<JsonNode> atOwner = Optional.empty();
+
+    Recoveries(PulsarAdmin admin, Scope.Wanted wanted) throws Exception {
+        this.wanted = wanted;
         this.admin = admin;
         api = new BrokerApi(admin);
     }
@@ -44,9 +50,17 @@ final class Recoveries {
 
     /** @param phase null for any */
     List<JsonNode> find(RecoveryFilter filter, String phase) throws Exception {
-        String path = "recoveries" + parameters(filter) + (phase == null ? "" : "&phase=" + encode(phase));
+        String parameters = filter.parameters() + (phase == null ? "" : "&phase=" + encode(phase));
         List<JsonNode> found = new ArrayList<>();
-        forEachPage(path, api::get, page -> page.path("recoveries").forEach(found::add));
+        scope().pages("recoveries", parameters, api::get)
+                .forEach(page -> page.path("recoveries").forEach(found::add));
+        if (scope().coversSeveral()) {
+            found.sort(Comparator.comparing(recovery -> recovery.path("id").asText()));
+        }
+        found.stream()
+                .filter(recovery -> recovery.path("topic").asText().equals(filter.topic()))
+                .findFirst()
+                .ifPresent(recovery -> atOwner = Optional.of(recovery));
         return found;
     }
 
@@ -55,46 +69,56 @@ final class Recoveries {
         return new StoppedRecoveries(admin, this, filter, kind).find();
     }
 
-    boolean isClustered() throws Exception {
-        if (clustered.isEmpty()) {
-            clustered = Optional.of(!api.get("cluster").path("state").asText().equals("none"));
-            if (!clustered.get()) {
-                System.err.println("Only the broker that answers is examined; select another with --admin-url");
-            }
+    Scope scope() throws Exception {
+        if (resolved.isEmpty()) {
+            resolved = Optional.of(Scope.resolve(api, wanted));
         }
-        return clustered.get();
+        return resolved.get();
     }
 
-    private String parameters(RecoveryFilter filter) throws Exception {
-        return "?scope=" + (isClustered() ? "cluster" : "node") + filter.parameters();
+    /** Fails if a broker that has not answered may have recoveries that match. */
+    void requireComplete(String consequence) throws Exception {
+        boolean ownerHasAnswered = atOwner.isPresent() && !scope().misses(atOwner.get());
+        if (!ownerHasAnswered && !scope().missing().isEmpty()) {
+            List<String> lines = new ArrayList<>(List.of("The answer is incomplete. " + consequence));
+            scope().missing().forEach(reason -> lines.add("  " + reason));
+            lines.add(
+                    scope().coversSeveral()
+                            ? "Repeat the command later, or limit it to one broker with --broker ID."
+                            : "Ask each broker with --admin-url.");
+            throw AckRecoveryCommands.refusal(lines.toArray(String[]::new));
+        }
     }
 
-    private interface PageRequest {
-        JsonNode send(String path) throws Exception;
+    void requireComplete() throws Exception {
+        requireComplete("The recoveries of these brokers are missing:");
     }
 
-    private static void forEachPage(String path, PageRequest request, Consumer<JsonNode> action) throws Exception {
-        JsonNode page = request.send(path);
-        for (JsonNode node : page.path("unresponsive")) {
-            System.err.println("Broker " + node.asText() + " did not answer; its recoveries are missing");
-        }
-        action.accept(page);
-        while (page.hasNonNull("next")) {
-            page = request.send(path + "&after=" + encode(page.get("next").asText()));
-            action.accept(page);
-        }
+    /** The options that confirm a preview. Behind a proxy, --yes alone could skip on another broker. */
+    String confirmation() throws Exception {
+        return scope().named()
+                        .filter(any -> wanted.broker().isEmpty())
+                        .map(id -> "--broker '" + id + "' ")
+                        .orElse("") + "--yes";
     }
 
     /** The recovery with its gaps. */
     JsonNode details(JsonNode recovery) throws Exception {
-        return api.get(path(recovery, ""));
+        JsonNode details = api.get(path(recovery, ""));
+        if (recovery.has("node") && details instanceof ObjectNode fields) {
+            fields.set("node", recovery.get("node"));
+        }
+        return details;
     }
 
     /** Retries stopped recoveries. Returns the result of each request. */
     List<JsonNode> retry(RecoveryFilter filter) throws Exception {
-        List<JsonNode> results = new ArrayList<>();
-        forEachPage("recoveries/retry" + parameters(filter), path -> api.post(path, ""), results::add);
-        return results;
+        if (filter.topic() != null
+                && (scope().coversSeveral() || !scope().missing().isEmpty())) {
+            // Finds the owner while the topic is loaded; a retry closes it.
+            find(filter, null);
+        }
+        return scope().pages("recoveries/retry", filter.parameters(), path -> api.post(path, ""));
     }
 
     JsonNode preview(JsonNode recovery) throws Exception {
@@ -109,11 +133,8 @@ final class Recoveries {
         api.post(path(recovery, commit ? "/commit" : "/abort"), "{\"transaction\":\"" + transaction + "\"}");
     }
 
-    /** Names the broker that has the recovery. */
-    private static String path(JsonNode recovery, String command) {
-        String node = recovery.path("node").asText();
-        return "recoveries/" + encode(recovery.get("id").asText()) + command
-                + (node.isEmpty() ? "" : "?node=" + encode(node));
+    private String path(JsonNode recovery, String command) throws Exception {
+        return scope().path(recovery, command);
     }
 
     static String encode(String text) {

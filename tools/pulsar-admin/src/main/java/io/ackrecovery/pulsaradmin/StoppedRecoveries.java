@@ -30,6 +30,12 @@ record StoppedRecoveries(PulsarAdmin admin, Recoveries recoveries, RecoveryFilte
         if (stopped.isEmpty() && filter.topic() != null && !isCoordinator()) {
             stopped = load();
         }
+        if (stopped.isEmpty() && !recoveries.scope().missing().isEmpty()) {
+            // The owner may have answered, with recoveries in other phases.
+            recoveries.find(filter, null);
+        }
+        recoveries.requireComplete("Nothing was skipped, because these brokers may have a recovery that matches:");
+
         if (stopped.isEmpty()) {
             throw AckRecoveryCommands.refusal("No stopped recovery matches; only a stopped recovery can skip lost data"
                     + ". A log that was loaded before its loss stops at its next load, so unload its topic first"
@@ -63,6 +69,7 @@ record StoppedRecoveries(PulsarAdmin admin, Recoveries recoveries, RecoveryFilte
                 return stopped;
             }
         }
+        recoveries.requireComplete();
         throw AckRecoveryCommands.refusal("Topic " + filter.topic()
                 + " is still being recovered; see 'ack-recovery status'. A ledger that stays unavailable"
                 + " can be skipped on the dashboard or over HTTP");
@@ -76,6 +83,7 @@ record StoppedRecoveries(PulsarAdmin admin, Recoveries recoveries, RecoveryFilte
                         "Topic " + filter.topic() + " has no subscription " + filter.subscription());
             }
         } catch (ExecutionException e) {
+            recoveries.requireComplete();
             throw AckRecoveryCommands.refusal("Cannot load topic " + filter.topic() + ": "
                     + Objects.requireNonNullElse(e.getCause(), e).getMessage());
         }
@@ -87,7 +95,11 @@ record StoppedRecoveries(PulsarAdmin admin, Recoveries recoveries, RecoveryFilte
     }
 
     private String owner() throws Exception {
-        if (filter.topic() == null || recoveries.isClustered()) {
+        Optional<String> only = recoveries.scope().named();
+        if (only.isPresent()) {
+            return ". Only broker " + only.get() + " was examined; --all-brokers covers the others";
+        }
+        if (filter.topic() == null || recoveries.scope().coversSeveral()) {
             return "";
         }
         try {

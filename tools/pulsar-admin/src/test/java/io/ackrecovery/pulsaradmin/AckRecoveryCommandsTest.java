@@ -296,6 +296,88 @@ class AckRecoveryCommandsTest {
         assertThat(ends()).containsExactly("commit");
     }
 
+    private void scriptForwarding() {
+        broker.on("GET cluster", 200, "{\"state\":\"none\",\"broker\":\"a\"}");
+    }
+
+    @Test
+    void aListContinuesOnEachBrokerAndNamesOneThatFails() throws Exception {
+        scriptForwarding();
+        broker.on("GET recoveries?scope=brokers", 200, page("{\"b\":\"1\"}", "{\"id\":\"9\",\"node\":\"a\"}"))
+                .on("GET brokers/b/recoveries?after=1", 200, page("\"2\"", "{\"id\":\"2\"}"))
+                .on("GET brokers/b/recoveries?after=2", 504, "{\"error\":\"too slow\"}");
+        assertFails("broker b: too slow", "list", Map.of());
+
+        broker.on("GET brokers/b/recoveries?after=2", 200, page("null", "{\"id\":\"3\"}"));
+        assertThat(new ObjectMapper()
+                        .readTree(run("list", Map.of("--json", true)))
+                        .findValuesAsText("node"))
+                .containsExactly("b", "b", "a");
+    }
+
+    @Test
+    void aRetryWithoutATopicStaysOnOneBrokerUnlessWidened() throws Exception {
+        scriptForwarding();
+        broker.on("POST brokers/a/recoveries/retry", 200, "{\"retried\":1}")
+                .on("POST recoveries/retry?scope=brokers", 200, "{\"retried\":2}");
+
+        assertThat(run("retry", Map.of("--all-stopped", true))).contains("Retried: 1");
+        assertThat(run("retry", Map.of("--all-stopped", true, "--all-brokers", true)))
+                .contains("Retried: 2");
+        assertFails("either --all-brokers", "list", Map.of("--broker", "a", "--all-brokers", true));
+    }
+
+    @Test
+    void skipsNothingIfAMissingBrokerMayHaveAnotherPartition() {
+        scriptForwarding();
+        broker.on(
+                "GET recoveries?scope=brokers&topic=persistent%3A%2F%2Ft%2Fn%2Forders&phase=stopped",
+                200, page("null, \"unresponsive\":[\"b\"]", recovery("orders-partition-0", "billing", "stopped")));
+
+        assertFails("broker b did not answer", "skip", Map.of("--topic", TOPIC, "--yes", true));
+        assertThat(broker.commands()).isEmpty();
+    }
+
+    @Test
+    void aBrokerOfAnEarlierVersionGivesNoAllClearForTheOthers() {
+        broker.on("GET cluster", 200, "{\"state\":\"none\",\"nodes\":[{\"name\":\"a\"}]}")
+                .on("GET brokers", 200, TWO_BROKERS)
+                .on("GET recoveries?scope=node", 200, page("null"));
+        assertFails("broker b was not asked", "list", Map.of());
+        assertFails("earlier version", "retry", Map.of("--all-stopped", true, "--all-brokers", true));
+        assertThat(broker.commands()).isEmpty();
+
+        scriptForwarding();
+        broker.on("GET recoveries?scope=brokers", 400, "{\"error\":\"scope must be one of node, cluster\"}");
+        assertFails("earlier version", "list", Map.of());
+    }
+
+    @Test
+    void findHangingFollowsARedirectWhereABrokerCannotForward() throws Exception {
+        broker.on("GET brokers", 200, "{\"brokers\":[\"b\"],\"broker\":\"a\"}")
+                .on("GET brokers/b/hanging/now", 502, "{\"error\":\"broker b cannot be asked\"}");
+        assertFails("broker b cannot be asked", "find-hanging", Map.of());
+
+        broker.on("GET hanging?broker=b", 200, "{\"checkedAt\":\"now\"}")
+                .on("GET hanging/now?broker=b", 404, "{\"error\":\"no such path\"}")
+                .on("GET brokers/b/hanging", 502, "{}");
+        assertThat(run("find-hanging", Map.of())).startsWith("No hanging transaction");
+    }
+
+    @Test
+    void endsATransactionInDoubtOnAnotherBroker() throws Exception {
+        scriptForwarding();
+        broker.on("GET recoveries?scope=brokers&phase=recovered", 200, page("null", """
+                {"id": "healthy", "kind": "transaction_buffer", "gapCount": 0, "node": "a"},
+                {"id": "skipped", "kind": "transaction_buffer", "gapCount": 1, "node": "b"}
+                """))
+                .on("GET brokers/b/recoveries/skipped", 200, "{\"inDoubt\": [\"(0,2)\"]}")
+                .on("POST brokers/b/recoveries/skipped/abort", 202, "{}");
+
+        assertThat(run("end-transaction", Map.of("--transaction", "(0,2)", "--abort", true)))
+                .contains("has ended");
+    }
+
     private void scriptHanging(String id, String fact) {
         String ruling = """
                 {"decision": "commit", "needsSearch": true, "abort": {"refusal": "the recorded decision is commit"}}
