@@ -31,6 +31,7 @@ public final class Benchmarks {
             case "heap-child" -> HeapBenchmark.child(options);
             case "overhead" -> OverheadBenchmark.run(options);
             case "hanging" -> HangingBenchmark.run(options);
+            case "gather" -> GatherBenchmark.run(options);
             case "idle" -> IdleBenchmark.run(options);
             case "page" -> PageBenchmark.run(options);
             case "audit" -> AuditBenchmark.run(options);
@@ -47,7 +48,7 @@ public final class Benchmarks {
             case "charts" -> Charts.draw(Path.of("docs/images"));
             default -> {
                 System.err.println(
-                        "usage: bin/benchmark steady|broker|replay|heap|idle|overhead|page|sick|governor|outage|return|slow-copy|transactions|checkpoint|cold|hanging|audit|charts [--entries N] [--rounds N]"
+                        "usage: bin/benchmark steady|broker|replay|heap|idle|overhead|page|sick|governor|outage|return|slow-copy|transactions|checkpoint|cold|hanging|gather|audit|charts [--entries N] [--rounds N]"
                                 + " [--stores N] [--brokers N] [--minutes N] [--attempts N] [--starts N] [--bookies N,N] [--case all|long,real,short,sick,growth,threads] [--json FILE] [--jfr DIR]"
                                 + " [--pulsar 4.0,4.2,5.0] [--no-build]");
                 System.exit(1);

@@ -41,7 +41,7 @@ final class ConfigurationPage {
             | `ackRecoverySupervisorMaxRetryPermits` | retry more or fewer logs at once |
             | `ackRecoverySupervisorBackoffMax` | resume sooner after an outage |
             | `ackRecoveryLogBatchReads` | stop probing [old bookies](install.md#bookies-older-than-417) |
-            | `ackRecoveryClusterEnabled` | share limits and status in a [cluster](cluster.md) |
+            | `ackRecoveryClusterEnabled` | share limits in a [cluster](cluster.md) |
 
             ## Spelling
 

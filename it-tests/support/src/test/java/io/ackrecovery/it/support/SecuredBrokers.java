@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.apache.pulsar.broker.PulsarService;
@@ -39,6 +40,7 @@ public final class SecuredBrokers implements AutoCloseable {
 
     private final Path certificate;
     private final Path key;
+    private final SSLContext tls;
     private final HttpClient http;
     private final BrokerCluster cluster;
     private final RunningBroker first;
@@ -50,9 +52,10 @@ public final class SecuredBrokers implements AutoCloseable {
     public SecuredBrokers(Path folder, int bookies, Consumer<ServiceConfiguration> change) throws Exception {
         certificate = folder.resolve("broker.crt");
         key = folder.resolve("broker.key");
+        tls = makeKeys(folder.resolve("broker.p12"));
         http = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
-                .sslContext(makeKeys(folder.resolve("broker.p12")))
+                .sslContext(tls)
                 .build();
         cluster = new BrokerCluster(bookies);
         Consumer<ServiceConfiguration> secured = this::configure;
@@ -85,7 +88,9 @@ public final class SecuredBrokers implements AutoCloseable {
         TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         trust.init(store);
         SSLContext context = SSLContext.getInstance("TLS");
-        context.init(null, trust.getTrustManagers(), null);
+        KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+        keys.init(store, password);
+        context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
         return context;
     }
 
@@ -124,6 +129,11 @@ public final class SecuredBrokers implements AutoCloseable {
                         .map(running -> port.apply(running.broker()).orElseThrow())
                         .toList(),
                 Duration.ZERO);
+    }
+
+    /** With the same certificate. */
+    public SimulatedBrokers simulated() {
+        return new SimulatedBrokers(first.broker(), Optional.of(tls));
     }
 
     public BrokerCluster cluster() {
