@@ -62,6 +62,7 @@ class BrokersApiTest {
                     Settings.read(""),
                     TestNode.of(recoveries),
                     Optional.empty(),
+                    Optional.empty(),
                     local -> Optional.of(new Brokers(this, timer, local)),
                     null);
             brokers.put(id, this);
