@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -31,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * Looks for evidence that the snapshots of a namespace are lost. Pulsar's reader only times out, whether they are lost
  * or unavailable. Read-only and thread-safe.
  */
-public final class SnapshotLosses {
+final class SnapshotLosses {
 
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotLosses.class);
 
@@ -48,24 +47,6 @@ public final class SnapshotLosses {
      */
     private final Map<NamespaceName, SnapshotDamage> known = new ConcurrentHashMap<>();
 
-    SnapshotLosses() {}
-
-    /**
-     * Reads the snapshots of the topic's namespace now, and returns the damage that concerns the topic. Works with any
-     * buffer provider. Fails if the snapshots are unavailable, or after the timeout.
-     */
-    public static CompletableFuture<Optional<SnapshotDamage>> check(
-            BrokerService broker, TopicName topic, Duration timeout) {
-        CompletableFuture<Optional<SnapshotDamage>> answer = new CompletableFuture<>();
-        Runnable onEntry = () -> {
-            if (answer.isDone()) {
-                throw new CancellationException();
-            }
-        };
-        Stages.forward(search(broker, topic, onEntry).thenCompose(found -> unlessSpared(broker, topic, found)), answer);
-        return answer.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
-    }
-
     /** Pulsar reads the segments of a snapshot without that reader, and reports their loss. */
     static boolean isEvidence(Throwable failure) {
         return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
@@ -80,7 +61,12 @@ public final class SnapshotLosses {
     CompletableFuture<Optional<SnapshotDamage>> find(BrokerService broker, TopicName topic) {
         Duration timeout =
                 Duration.ofSeconds(broker.getPulsar().getConfiguration().getMetadataStoreOperationTimeoutSeconds());
-        return searches.find(topic.getNamespace(), timeout, onEntry -> search(broker, topic, onEntry))
+        return searches.find(
+                        topic.getNamespace(),
+                        timeout,
+                        onEntry -> open(broker, topic)
+                                .thenCompose(snapshots ->
+                                        snapshots.findDamage(topic.getPersistenceNamingEncoding(), onEntry)))
                 .thenApply(found -> {
                     found.ifPresent(damage -> remember(topic.getNamespaceObject(), damage));
                     return found;
@@ -109,7 +95,7 @@ public final class SnapshotLosses {
                 .thenCompose(snapshots -> snapshots.persists(damage))
                 .thenCompose(persists -> {
                     if (persists) {
-                        return unlessSpared(broker, topic, Optional.of(damage));
+                        return unlessSpared(broker, topic, damage);
                     }
                     known.remove(topic.getNamespaceObject(), damage);
                     return completedFuture(Optional.<SnapshotDamage>empty());
@@ -123,18 +109,12 @@ public final class SnapshotLosses {
     }
 
     private static CompletableFuture<Optional<SnapshotDamage>> unlessSpared(
-            BrokerService broker, TopicName topic, Optional<SnapshotDamage> damage) {
-        return damage.isPresent() && damage.get().sparesIndexed(format(broker))
+            BrokerService broker, TopicName topic, SnapshotDamage damage) {
+        return damage.sparesIndexed(format(broker))
                 ? open(broker, topic)
                         .thenCompose(snapshots -> snapshots.hasIndex(topic.getPersistenceNamingEncoding()))
-                        .thenApply(indexed -> indexed ? Optional.empty() : damage)
-                : completedFuture(damage);
-    }
-
-    private static CompletableFuture<Optional<SnapshotDamage>> search(
-            BrokerService broker, TopicName topic, Runnable onEntry) {
-        return open(broker, topic)
-                .thenCompose(snapshots -> snapshots.findDamage(topic.getPersistenceNamingEncoding(), onEntry));
+                        .thenApply(indexed -> indexed ? Optional.empty() : Optional.of(damage))
+                : completedFuture(Optional.of(damage));
     }
 
     /** Takes the storage of one snapshot topic for all, since it comes from the policies of their namespace. */
