@@ -19,10 +19,16 @@ import org.slf4j.LoggerFactory;
 /**
  * Checks the last ledger of a log before the log is opened. If that ledger is missing, the managed ledger silently
  * removes it from its list on opening, and its loss can no longer be detected.
+ *
+ * @param knownLost ledgers that had entries, even if the bookies have collected them since
  */
-record LastLedgerCheck(StoredMetadata stored) {
+record LastLedgerCheck(StoredMetadata stored, Set<Long> knownLost) {
 
     private static final Logger LOG = LoggerFactory.getLogger(LastLedgerCheck.class);
+
+    LastLedgerCheck(StoredMetadata stored) {
+        this(stored, Set.of());
+    }
 
     /**
      * Fails with {@link io.ackrecovery.log.LedgerLost} if the last ledger is missing and may contain entries that are
@@ -72,7 +78,7 @@ record LastLedgerCheck(StoredMetadata stored) {
                 return CompletableFuture.completedFuture(null);
             }
             Exception lost = ledgerLost(log, ledger, markDelete, cause);
-            return isCounted || !new LogPosition(ledger.id(), 0).isAfter(markDelete)
+            return isCounted || knownLost.contains(ledger.id()) || !new LogPosition(ledger.id(), 0).isAfter(markDelete)
                     ? CompletableFuture.failedFuture(lost)
                     : checkUnused(log, ledger, lost);
         });

@@ -1,5 +1,6 @@
 package io.ackrecovery.log.bookkeeper;
 
+import io.ackrecovery.log.ApprovedGaps;
 import io.ackrecovery.log.LogEntry;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.LogUnavailable;
@@ -82,7 +83,7 @@ public final class ManagedLedgerLogs implements PendingAckLogs {
     @Override
     public CompletionStage<PendingAckLog> open(String name, Set<Long> abandoned) {
         Set<Long> ledgersToSkip = Set.copyOf(abandoned);
-        return open(name, ledgersToSkip, () -> true, parts -> ManagedLedgerLog.owning(parts, ledgersToSkip));
+        return open(name, ledgersToSkip, Set.of(), () -> true, parts -> ManagedLedgerLog.owning(parts, ledgersToSkip));
     }
 
     /**
@@ -100,7 +101,13 @@ public final class ManagedLedgerLogs implements PendingAckLogs {
      *     LogUnavailable}
      */
     public CompletableFuture<LogParts> openParts(String name, Set<Long> abandoned, BooleanSupplier mayOpen) {
-        return open(name, Set.copyOf(abandoned), mayOpen, parts -> parts);
+        return openParts(name, abandoned, ApprovedGaps.NONE, mayOpen);
+    }
+
+    /** @param approved a missing last ledger among these counts as lost, although it may look unused by now */
+    public CompletableFuture<LogParts> openParts(
+            String name, Set<Long> abandoned, ApprovedGaps approved, BooleanSupplier mayOpen) {
+        return open(name, Set.copyOf(abandoned), approved.ledgers(), mayOpen, parts -> parts);
     }
 
     /**
@@ -137,9 +144,14 @@ public final class ManagedLedgerLogs implements PendingAckLogs {
     }
 
     private <T> CompletableFuture<T> open(
-            String name, Set<Long> abandoned, BooleanSupplier mayOpen, Function<LogParts, T> convert) {
+            String name,
+            Set<Long> abandoned,
+            Set<Long> knownLost,
+            BooleanSupplier mayOpen,
+            Function<LogParts, T> convert) {
         CompletableFuture<T> opened = Stages.call(() -> CompletableFuture.completedFuture(config(name)))
-                .thenCompose(config -> new LastLedgerCheck(new StoredMetadata(factory.getMetaStore(), client, config))
+                .thenCompose(config -> new LastLedgerCheck(
+                                new StoredMetadata(factory.getMetaStore(), client, config), knownLost)
                         .check(name, abandoned)
                         .thenCompose(ok -> mayOpen.getAsBoolean()
                                 ? Callbacks.open(factory, name, config, () -> isOwned(name))

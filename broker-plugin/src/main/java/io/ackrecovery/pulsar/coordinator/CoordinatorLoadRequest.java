@@ -65,6 +65,7 @@ final class CoordinatorLoadRequest implements LoadRequest {
     private final AtomicReference<Object> opening = new AtomicReference<>();
 
     private volatile Exception notOwned;
+    private volatile ApprovedGaps approved = ApprovedGaps.NONE;
 
     /** @param stock creates the store with Pulsar's own provider, for logs that are not in BookKeeper */
     CoordinatorLoadRequest(
@@ -139,7 +140,7 @@ final class CoordinatorLoadRequest implements LoadRequest {
     /** One managed ledger at a time: each sets the store's transaction number as it opens, however late that is. */
     private CompletionStage<OpenLog> open(ManagedLedgerLogs logs, Set<Long> abandoned) {
         Object attempt = new Object();
-        return logs.openParts(log, abandoned, () -> !answer.isDone() && opening.compareAndSet(null, attempt))
+        return logs.openParts(log, abandoned, approved, () -> !answer.isDone() && opening.compareAndSet(null, attempt))
                 .whenComplete((parts, failure) -> {
                     if (failure != null) {
                         opening.compareAndSet(attempt, null);
@@ -150,6 +151,7 @@ final class CoordinatorLoadRequest implements LoadRequest {
 
     @Override
     public LogRecovery recovery(ApprovedGaps approved) {
+        this.approved = approved;
         return new TransactionRecovery(log, store.transactions(), approved);
     }
 

@@ -48,6 +48,7 @@ final class SubscriptionLoadRequest implements LoadRequest {
     private volatile OpenPendingAckLog opened;
     private volatile ReplayCall replay;
     private volatile DeferredAcks deferred;
+    private volatile ApprovedGaps approved = ApprovedGaps.NONE;
 
     /** @param stock creates the store with Pulsar's own provider, for logs that are not in BookKeeper */
     SubscriptionLoadRequest(
@@ -103,9 +104,10 @@ final class SubscriptionLoadRequest implements LoadRequest {
     @Override
     public CompletionStage<Optional<LogOpener>> prepare() {
         return log.logs(recovery.batches())
-                .thenApply(found -> found.map(logs -> abandoned -> logs.openParts(log(), abandoned, this::awaitsLog)
-                        .thenCompose(this::claim)
-                        .thenApply(OpenPendingAckLog::new)));
+                .thenApply(found ->
+                        found.map(logs -> abandoned -> logs.openParts(log(), abandoned, approved, this::awaitsLog)
+                                .thenCompose(this::claim)
+                                .thenApply(OpenPendingAckLog::new)));
     }
 
     private boolean awaitsLog() {
@@ -146,6 +148,7 @@ final class SubscriptionLoadRequest implements LoadRequest {
 
     @Override
     public LogRecovery recovery(ApprovedGaps approved) {
+        this.approved = approved;
         return new PendingAckRecovery(log(), target, approved);
     }
 
