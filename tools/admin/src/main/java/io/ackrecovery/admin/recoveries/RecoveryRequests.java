@@ -3,6 +3,7 @@ package io.ackrecovery.admin.recoveries;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ackrecovery.admin.AdminContext;
 import io.ackrecovery.admin.AdminSettings;
+import io.ackrecovery.admin.brokers.Addressed;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,13 +30,26 @@ public final class RecoveryRequests {
     }
 
     public CompletionStage<Answer> page(Request request) {
-        return search(RecoveryQuery.parse(request, settings.maxPageSize())).thenApply(Answer::ok);
+        return search(query(request)).thenApply(Answer::ok);
+    }
+
+    private RecoveryQuery query(Request request) {
+        RecoveryQuery query = RecoveryQuery.parse(request, settings.maxPageSize());
+        return request.caller() instanceof Addressed ? query.onBroker(operations.name()) : query;
     }
 
     /** The history of this node. */
     public Answer history(Request request) {
-        request.allowParameters(List.of());
-        return Answer.ok(HistoryView.of(operations));
+        request.allowParameters(List.of("limit"));
+        return Answer.ok(HistoryView.of(operations, historyLimit(request)));
+    }
+
+    static int historyLimit(Request request) {
+        String limit = request.parameter("limit");
+        if (!limit.matches("([1-9][0-9]{0,8})?")) {
+            throw new Refusal(400, "limit must be a positive number");
+        }
+        return limit.isEmpty() ? Integer.MAX_VALUE : Integer.parseInt(limit);
     }
 
     private CompletionStage<RecoverySearch.PageView> search(RecoveryQuery query) {
@@ -66,8 +80,7 @@ public final class RecoveryRequests {
 
     /** Retries the recoveries on one page. */
     public CompletionStage<Answer> retryAll(Request request) {
-        RecoveryQuery query =
-                RecoveryQuery.parse(request, settings.maxPageSize()).toRetry();
+        RecoveryQuery query = query(request).toRetry();
         refuseBody(request, RecoveryRequest.Type.retry);
         String from = request.caller().name();
         return search(query).thenCompose(page -> {
@@ -108,7 +121,7 @@ public final class RecoveryRequests {
         return answer(request, RecoveryRequest.of(type, id, request.caller().name()));
     }
 
-    private static void refuseBody(Request request, RecoveryRequest.Type type) {
+    static void refuseBody(Request request, RecoveryRequest.Type type) {
         if (request.body().length > 0) {
             throw new Refusal(400, "the body of a " + type + " must be empty");
         }
@@ -130,7 +143,9 @@ public final class RecoveryRequests {
             return answer(node, remote);
         }
         return local.answer(remote)
-                .thenCompose(answer -> answer == LocalRecoveries.NOT_FOUND && peers.isPresent()
+                .thenCompose(answer -> answer == LocalRecoveries.NOT_FOUND
+                                && peers.isPresent()
+                                && !(request.caller() instanceof Addressed)
                         ? peers.get().answer(remote)
                         : CompletableFuture.completedStage(answer));
     }
