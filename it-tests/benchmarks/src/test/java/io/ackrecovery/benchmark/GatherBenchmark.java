@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.pulsar.broker.ServiceConfiguration;
 
 /** Measures how long a real broker takes to list the recoveries of simulated ones, over HTTP on the loopback address. */
 final class GatherBenchmark {
@@ -44,7 +45,7 @@ final class GatherBenchmark {
         System.setProperty("sun.net.httpserver.nodelay", "true");
         Findings findings = new Findings(options);
         try (BrokerCluster cluster = new BrokerCluster();
-                RunningBroker broker = cluster.run(BrokerCluster.OURS, BrokerCluster::serveApi)) {
+                RunningBroker broker = cluster.run(BrokerCluster.OURS, GatherBenchmark::serveApi)) {
             GatherBenchmark benchmark = new GatherBenchmark(broker, options.number("--stores", 1000));
             Rounds rounds = new Rounds(3, options.number("--rounds", 5));
             // The largest case runs first, so that a warmer JVM cannot hide growth.
@@ -53,6 +54,12 @@ final class GatherBenchmark {
             }
         }
         findings.write();
+    }
+
+    /** Benchmarks run in the root of the checkout. */
+    private static void serveApi(ServiceConfiguration conf) {
+        BrokerCluster.serveApi(conf);
+        conf.getProperties().setProperty("additionalServletDirectory", "broker-plugin/target");
     }
 
     private Map<String, Double> measure(int count, Rounds rounds) throws Exception {
