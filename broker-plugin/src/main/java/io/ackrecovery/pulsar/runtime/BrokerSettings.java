@@ -51,7 +51,8 @@ public record BrokerSettings(
         Failover failover,
         GuardSettings guards,
         boolean replayOnly,
-        boolean keepIdleLogsClosed) {
+        boolean keepIdleLogsClosed,
+        boolean leaseFirstAttempts) {
 
     private static final String READ_TIMEOUT = "ack-recovery.store.read-timeout";
     private static final Duration MAX_READ_TIMEOUT = Duration.ofHours(1);
@@ -68,25 +69,40 @@ public record BrokerSettings(
 
     /** @param warnings receives a line for each property that may not have the intended effect */
     static BrokerSettings read(Properties brokerConf, boolean batchReads, Consumer<String> warnings) {
-        return read(brokerConf, batchReads, Duration.ZERO, warnings);
+        return read(brokerConf, batchReads, Duration.ZERO, Map.of(), warnings);
     }
 
-    /** Also considers the timeout of the broker's BookKeeper client. */
+    /** Also considers the timeout and throttle of the broker's BookKeeper client. */
     static BrokerSettings read(ServiceConfiguration conf, Consumer<String> warnings) {
         String override = String.valueOf(conf.getProperties().get("bookkeeper_readEntryTimeoutSec"))
                 .trim();
         long seconds =
                 override.matches("\\d{1,9}") ? Long.parseLong(override) : conf.getBookkeeperClientTimeoutInSeconds();
         Duration clientTimeout = Duration.ofSeconds(Math.min(seconds, MAX_READ_TIMEOUT.toSeconds()));
-        return read(conf.getProperties(), conf.isBookkeeperUseV2WireProtocol(), clientTimeout, warnings);
+        Object throttle =
+                conf.getProperties().getOrDefault("bookkeeper_throttle", conf.getBookkeeperClientThrottleValue());
+        // A throttled client blocks the thread that sends a read.
+        Map<String, ?> implied =
+                throttle.toString().trim().equals("0") ? Map.of() : Map.of("ack-recovery.log.pipeline-bytes", 0);
+        return read(conf.getProperties(), conf.isBookkeeperUseV2WireProtocol(), clientTimeout, implied, warnings);
     }
 
     private static BrokerSettings read(
-            Properties brokerConf, boolean batchReads, Duration clientTimeout, Consumer<String> warnings) {
+            Properties brokerConf,
+            boolean batchReads,
+            Duration clientTimeout,
+            Map<String, ?> implied,
+            Consumer<String> warnings) {
         ClassLoader own = BrokerSettings.class.getClassLoader();
         Config defaults = ConfigFactory.defaultReferenceUnresolved(own);
         boolean clientWaitsLonger = clientTimeout.compareTo(defaults.getDuration(READ_TIMEOUT)) > 0;
-        Config config = CheckpointSettings.withImplied(new BrokerProperties(defaults, warnings).read(brokerConf))
+        Config given = new BrokerProperties(defaults, warnings).read(brokerConf);
+        boolean hasClusterLimit = given.hasPath("ack-recovery.cluster.max-attempts")
+                || given.hasPath("ack-recovery.cluster.fallback-permits");
+        Config config = CheckpointSettings.withImplied(given)
+                .withFallback(ConfigFactory.parseMap(implied))
+                .withFallback(
+                        ConfigFactory.parseMap(Map.of("ack-recovery.broker.lease-first-attempts", hasClusterLimit)))
                 .withFallback(
                         ConfigFactory.parseMap(batchReads ? Map.of() : Map.of("ack-recovery.log.batch-reads", false)))
                 .withFallback(ConfigFactory.parseResources(BrokerSettings.class, "embedded.conf"))
@@ -128,7 +144,8 @@ public record BrokerSettings(
                 new GuardSettings(
                         plugin.replayOnly ? Set.of() : guards, plugin.markDeleteTimeout, plugin.conflictCheckInterval),
                 plugin.replayOnly,
-                plugin.keepIdleLogsClosed && !plugin.replayOnly);
+                plugin.keepIdleLogsClosed && !plugin.replayOnly,
+                plugin.leaseFirstAttempts);
     }
 
     @Section("ack-recovery.broker")
@@ -139,6 +156,7 @@ public record BrokerSettings(
             @Bounds(min = "1s", max = "1h") Duration markDeleteTimeout,
             @Bounds(min = "100ms", max = "1h") Duration conflictCheckInterval,
             boolean keepIdleLogsClosed,
+            boolean leaseFirstAttempts,
             boolean replayOnly,
             List<String> disabledGuards,
             DiscoverySettings discovery) {
@@ -151,6 +169,7 @@ public record BrokerSettings(
                     markDeleteTimeout,
                     conflictCheckInterval,
                     keepIdleLogsClosed,
+                    leaseFirstAttempts,
                     replayOnly,
                     disabledGuards,
                     discovery);
