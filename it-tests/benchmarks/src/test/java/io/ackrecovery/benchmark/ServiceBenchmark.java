@@ -142,6 +142,7 @@ final class ServiceBenchmark implements Sides.Workload {
     private void beginOutage(Fault fault) {
         cluster.inject(fault, COPIES);
         outageBegan = System.nanoTime();
+        System.err.println("  an outage begins");
         waiting = topics.stream().map(this::subscribe).toList();
     }
 
