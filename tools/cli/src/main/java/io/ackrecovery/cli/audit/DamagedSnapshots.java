@@ -19,6 +19,10 @@ import java.util.Set;
 record DamagedSnapshots(
         String topic, long ledger, int affectedTopics, String effect, String remedy, List<String> commands) {
 
+    /** In any other case, a broker ignores the mark. */
+    private static final String PRECONDITION = "every broker has the plug-in's transaction buffer, none has logged"
+            + " \"Ack Recovery is not active\", and none sets brokerEntryPayloadProcessors";
+
     private record Step(String remedy, List<String> commands) {}
 
     /** @param wholeNamespaces whether the logs include every topic of their namespaces */
@@ -62,39 +66,48 @@ record DamagedSnapshots(
         if (loss.part() == Part.SEGMENT) {
             return new Step("load these topics on a broker with the plug-in, which writes new snapshots", List.of());
         }
-        List<String> unmarked = needingMark(topics, false);
-        if (!unmarked.isEmpty()) {
-            List<String> commands = new ArrayList<>();
-            for (String topic : unmarked) {
-                commands.add(PulsarAdminCommand.mark(topic));
-                if (loss.part() == Part.LAST_LEDGER) {
-                    // The first command may have loaded the topic as one without transactions.
-                    commands.add(PulsarAdminCommand.unload(topic));
-                }
-            }
-            String first = loss.part() == Part.LAST_LEDGER ? "stop the consumers, " : "";
-            return new Step(first + "mark the topics that have transactions, then audit again", commands);
+        // A mark loads the snapshot topic. Pulsar may then drop the lost ledger, and no later audit finds the damage.
+        if (!isComplete) {
+            return new Step(
+                    "the repair needs a verdict on every topic: load none of them, and audit the whole namespace "
+                            + namespaceOf(loss.topic()),
+                    List.of());
+        }
+        List<String> remedies = new ArrayList<>();
+        List<String> commands = new ArrayList<>();
+        for (String topic : needingMark(topics, false)) {
+            commands.add(PulsarAdminCommand.mark(topic));
+            // If Pulsar drops or skips the ledger, the mark has loaded the topic as one without transactions.
+            commands.add(PulsarAdminCommand.unload(topic));
+        }
+        if (!commands.isEmpty()) {
+            remedies.add("make sure that " + PRECONDITION);
+            remedies.add("stop the producers and consumers of the namespace, run all commands, then audit again");
         }
         List<String> terminated = needingMark(topics, true);
         if (!terminated.isEmpty()) {
-            return new Step(
-                    "terminated topics cannot be marked; consume and delete them, then audit again: "
-                            + String.join(", ", terminated),
-                    List.of());
+            remedies.add(adviceOnTerminated(loss.part()) + ": " + String.join(", ", terminated));
         }
-        if (!isComplete) {
-            return new Step(
-                    "the repair needs a verdict on every topic: audit the whole namespace " + namespaceOf(loss.topic()),
-                    List.of());
+        if (!remedies.isEmpty()) {
+            remedies.add(
+                    "save this list first: it cannot be printed again once a load has made Pulsar drop the ledger");
+            return new Step(String.join("; ", remedies), commands);
         }
         return loss.part() == Part.LAST_LEDGER
                 ? new Step(
                         "no topic needs a mark; the next load of the snapshot topic removes the ledger",
                         List.of(PulsarAdminCommand.unload(loss.topic())))
                 : new Step(
-                        "delete the snapshot topic, but only if every broker has the plug-in's transaction buffer:"
-                                + " a stock broker would deliver aborted messages",
+                        "delete the snapshot topic, but only if " + PRECONDITION
+                                + ": any other broker would deliver aborted messages",
                         List.of(PulsarAdminCommand.deleteSnapshots(loss.topic())));
+    }
+
+    private static String adviceOnTerminated(Part part) {
+        return part == Part.LAST_LEDGER
+                ? "DO NOT consume these terminated topics, which cannot be marked and would deliver aborted messages"
+                : "consume and delete these terminated topics, which cannot be marked (with"
+                        + " autoSkipNonRecoverableData=true, they can deliver aborted messages)";
     }
 
     private static List<String> needingMark(List<LogReport> topics, boolean terminated) {

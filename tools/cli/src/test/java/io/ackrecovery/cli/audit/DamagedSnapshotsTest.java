@@ -27,7 +27,8 @@ class DamagedSnapshotsTest {
     void marksComeBeforeTheDeletion() {
         assertThat(commands(SAFE, affected(Part.MESSAGES, true, false)))
                 .containsExactly(
-                        "pulsar-admin topics update-properties --property ackRecoveryTransactions=true persistent://t/n/a");
+                        "pulsar-admin topics update-properties --property ackRecoveryTransactions=true persistent://t/n/a",
+                        "pulsar-admin topics unload persistent://t/n/a");
         assertThat(commands(SAFE)).containsExactly("pulsar-admin topics delete --force " + SNAPSHOTS);
     }
 
@@ -35,6 +36,32 @@ class DamagedSnapshotsTest {
     void aTopicThatCannotBeMarkedOrReadPreventsTheDeletion() {
         assertThat(commands(SAFE, affected(Part.MESSAGES, true, true))).isEmpty();
         assertThat(commands(SAFE, topic(LogVerdict.UNKNOWN, null))).isEmpty();
+    }
+
+    @Test
+    void marksNeedAVerdictOnEveryTopicAndStoppedClients() {
+        for (Part part : List.of(Part.MESSAGES, Part.LAST_LEDGER)) {
+            LogReport unmarked = affected(part, true, false);
+
+            assertThat(commands(report(Shard.ALL, "a*", unmarked))).isEmpty();
+            assertThat(commands(unmarked, topic(LogVerdict.UNKNOWN, null))).isEmpty();
+            assertThat(remedy(unmarked)).contains("stop the producers and consumers", "cannot be printed again");
+        }
+    }
+
+    @Test
+    void theWarningAboutTerminatedTopicsComesWithTheMarks() {
+        LogReport[] logs = {affected(Part.LAST_LEDGER, true, false), affected(Part.LAST_LEDGER, true, true)};
+
+        assertThat(commands(logs)).hasSize(2);
+        assertThat(remedy(logs)).contains("DO NOT consume", "persistent://t/n/a");
+    }
+
+    @Test
+    void bothStepsNameTheBrokersThatIgnoreTheMark() {
+        for (LogReport log : List.of(SAFE, affected(Part.LAST_LEDGER, true, false))) {
+            assertThat(remedy(log)).contains("Ack Recovery is not active", "brokerEntryPayloadProcessors");
+        }
     }
 
     @Test
@@ -52,6 +79,10 @@ class DamagedSnapshotsTest {
         assertThat(commands(report(Shard.ALL, "a*", SAFE))).isEmpty();
         assertThat(commands(shard)).isEmpty();
         assertThat(commands(ShardMerge.of(files))).isEqualTo(commands(SAFE));
+    }
+
+    private static String remedy(LogReport... logs) {
+        return report(Shard.ALL, "*", logs).damagedSnapshots().get(0).remedy();
     }
 
     private static List<String> commands(LogReport... logs) {
