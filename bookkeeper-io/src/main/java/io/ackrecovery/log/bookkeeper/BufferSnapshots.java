@@ -9,6 +9,7 @@ import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.bookkeeper.SnapshotDamage.Part;
 import io.ackrecovery.log.bookkeeper.SnapshotDecoder.Snapshot;
 import io.ackrecovery.log.bookkeeper.SnapshotTopics.Content;
+import io.ackrecovery.log.bookkeeper.SnapshotTopics.Partitioning;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Listing;
 import java.util.Comparator;
 import java.util.List;
@@ -38,15 +39,17 @@ public final class BufferSnapshots {
 
     private final StoredMetadata stored;
     private final SnapshotFormat format;
+    private final Partitioning partitioning;
     private final Map<String, CompletableFuture<List<Content>>> namespaces = new ConcurrentHashMap<>();
 
     public BufferSnapshots(StoredMetadata stored) {
-        this(stored, SnapshotFormat.UNKNOWN);
+        this(stored, SnapshotFormat.UNKNOWN, Partitioning.UNKNOWN);
     }
 
-    public BufferSnapshots(StoredMetadata stored, SnapshotFormat format) {
+    public BufferSnapshots(StoredMetadata stored, SnapshotFormat format, Partitioning partitioning) {
         this.stored = stored;
         this.format = format;
+        this.partitioning = partitioning;
     }
 
     /**
@@ -92,7 +95,7 @@ public final class BufferSnapshots {
      */
     @Deprecated
     public CompletableFuture<Void> checkReadable(String systemTopic, BookKeeper compactor, Runnable onEntry) {
-        return new SnapshotTopics(stored, compactor, format)
+        return new SnapshotTopics(stored, compactor, format, partitioning)
                 .read(systemTopic, entry -> onEntry.run(), entry -> onEntry.run())
                 .thenCompose(damage -> damage.isPresent()
                         ? CompletableFuture.failedFuture(damage.get().loss())
@@ -182,8 +185,8 @@ public final class BufferSnapshots {
             return completedFuture(List.of());
         }
         String namespace = SnapshotTopics.namespaceOf(topic);
-        CompletableFuture<List<Content>> read =
-                namespaces.computeIfAbsent(namespace, new SnapshotTopics(stored, stored.client(), format)::decodeAll);
+        CompletableFuture<List<Content>> read = namespaces.computeIfAbsent(
+                namespace, new SnapshotTopics(stored, stored.client(), format, partitioning)::decodeAll);
         return read.whenComplete((all, failure) -> {
                     if (failure != null) {
                         namespaces.remove(namespace, read);

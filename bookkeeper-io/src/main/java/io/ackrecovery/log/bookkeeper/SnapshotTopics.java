@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.bookkeeper.client.api.BookKeeper;
 import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
@@ -47,9 +48,20 @@ public final class SnapshotTopics {
     private final StoredMetadata stored;
     private final StoredMetadata compacted;
     private final SnapshotFormat format;
+    private final Partitioning partitioning;
+
+    /** Asks the configuration store about a system topic that is stored both whole and in partitions. */
+    public interface Partitioning {
+        Partitioning UNKNOWN = systemTopic -> completedFuture(Optional.empty());
+
+        /** Empty without access to the configuration store. */
+        CompletableFuture<Optional<Boolean>> isPartitioned(String systemTopic);
+    }
 
     /** @param compactor the client with which brokers write compacted ledgers, whatever the topic's storage class */
-    public SnapshotTopics(StoredMetadata stored, BookKeeper compactor, SnapshotFormat format) {
+    public SnapshotTopics(
+            StoredMetadata stored, BookKeeper compactor, SnapshotFormat format, Partitioning partitioning) {
+        this.partitioning = partitioning;
         this.stored = stored;
         this.format = format;
         // The password of a compacted ledger is always empty.
@@ -94,13 +106,14 @@ public final class SnapshotTopics {
         });
     }
 
-    /** Whether the topic has the index of a segmented snapshot. */
-    public CompletableFuture<Boolean> hasIndex(String topic) {
+    /** The topics in the namespace of this one that have the index of a segmented snapshot. Reads all indexes. */
+    public CompletableFuture<Set<String>> indexed(String topic) {
         return list(namespaceOf(topic))
                 .thenCompose(all -> Stages.forEach(
                         all.stream().filter(SnapshotTopics::hasIndexes).toList(), 1, this::decode))
-                .thenApply(all ->
-                        all.stream().anyMatch(content -> content.snapshots().containsKey(topic)));
+                .thenApply(all -> all.stream()
+                        .flatMap(content -> content.snapshots().keySet().stream())
+                        .collect(Collectors.toSet()));
     }
 
     /** The common prefix of the managed ledgers in the topic's namespace. */
@@ -127,7 +140,7 @@ public final class SnapshotTopics {
         return TopicNames.withoutPartition(systemTopic).endsWith(INDEXES);
     }
 
-    /** The number of partitions is in the configuration store, which the command line does not read. */
+    /** The number of partitions is in the configuration store, which the command line may not reach. */
     private CompletableFuture<List<String>> list(String namespace) {
         MetaStoreAnswer<List<String>> children = new MetaStoreAnswer<>();
         // Despite its name, this lists the children of any path among the managed ledgers.
@@ -149,7 +162,7 @@ public final class SnapshotTopics {
         });
     }
 
-    /** The system topic or its partitions. If both exist, brokers use the form that has the newer ledger. */
+    /** The system topic or its partitions. If both exist, one form is a leftover. */
     private CompletableFuture<List<String>> inUse(List<String> all, String systemTopic) {
         List<String> partitions = all.stream()
                 .filter(name -> !name.equals(systemTopic)
@@ -161,11 +174,19 @@ public final class SnapshotTopics {
         }
         return partitions.isEmpty()
                 ? completedFuture(List.of(systemTopic))
-                : lastLedger(systemTopic)
-                        .thenCombine(
-                                Stages.forEach(partitions, 1, this::lastLedger),
-                                (whole, ofPartitions) ->
-                                        whole > Collections.max(ofPartitions) ? List.of(systemTopic) : partitions);
+                : partitioning
+                        .isPartitioned(systemTopic)
+                        .thenCompose(known -> known.map(CompletableFuture::completedFuture)
+                                .orElseGet(() -> seemsPartitioned(systemTopic, partitions)))
+                        .thenApply(partitioned -> partitioned ? partitions : List.of(systemTopic));
+    }
+
+    /** Wrong if a broker has loaded the leftover last, because each load creates a ledger. */
+    private CompletableFuture<Boolean> seemsPartitioned(String systemTopic, List<String> partitions) {
+        return lastLedger(systemTopic)
+                .thenCombine(
+                        Stages.forEach(partitions, 1, this::lastLedger),
+                        (whole, ofPartitions) -> whole <= Collections.max(ofPartitions));
     }
 
     private CompletableFuture<Long> lastLedger(String systemTopic) {

@@ -94,6 +94,14 @@ final class LogDirectory {
         return store.exists(POLICIES + "/pulsar/system");
     }
 
+    /** Empty if the configuration store is separate. */
+    static CompletableFuture<Optional<Boolean>> isPartitioned(MetadataStore store, String managedLedger) {
+        return hasPolicies(store)
+                .thenCombine(
+                        store.exists("/admin/partitioned-topics/" + managedLedger),
+                        (isShared, partitioned) -> isShared ? Optional.of(partitioned) : Optional.empty());
+    }
+
     /** The log with this name; empty if it does not exist, or if this is not the name of a log. */
     CompletableFuture<Optional<FoundLog>> find(String name) {
         String managedLedger = LogKind.managedLedgerOf(name);

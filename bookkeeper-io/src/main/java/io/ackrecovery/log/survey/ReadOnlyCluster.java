@@ -85,7 +85,7 @@ public final class ReadOnlyCluster implements AutoCloseable {
                 .numThreads(1)
                 .build();
         stored = new StoredMetadata(new MetaStoreImpl(store, executor), client, config);
-        snapshots = new BufferSnapshots(stored, format);
+        snapshots = new BufferSnapshots(stored, format, topic -> LogDirectory.isPartitioned(store, topic));
     }
 
     /**
@@ -215,6 +215,18 @@ public final class ReadOnlyCluster implements AutoCloseable {
     public CompletionStage<TopicSnapshot> snapshot(String log) {
         return Stages.classified(
                 Stages.call(() -> snapshots.of(LogKind.topicOf(log))), FailureContext.of(log, "read its snapshot"));
+    }
+
+    /** Why no broker can load this log even if it is readable; see {@link BufferSnapshots#checkSegmentsTopic}. */
+    public CompletionStage<Optional<String>> obstacle(String log) {
+        return LogKind.of(log) == LogKind.TRANSACTION_BUFFER
+                ? snapshots
+                        .checkSegmentsTopic(LogKind.topicOf(log))
+                        .handle((usable, failure) -> Optional.ofNullable(failure)
+                                .map(cause ->
+                                        FailureClassifier.classify(cause, FailureContext.of(log, "read its snapshot")))
+                                .map(Throwable::getMessage))
+                : CompletableFuture.completedFuture(Optional.empty());
     }
 
     /** Whether the managed ledger of this log exists. */

@@ -10,6 +10,7 @@ import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.LogRefused;
 import io.ackrecovery.log.PendingAckLog;
+import io.ackrecovery.log.bookkeeper.SnapshotTopics.Partitioning;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Cursor;
 import io.netty.buffer.ByteBufUtil;
 import java.lang.reflect.InvocationHandler;
@@ -17,6 +18,7 @@ import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -201,21 +203,38 @@ class ReadOnlyLogsTest {
                     SnapshotMessages.message("persistent://t/both/topic", new byte[] {0, 2, 0, 8, 6})));
         }
         StoredMetadata stored = new StoredMetadata(logs.factory.getMetaStore(), logs.client, logs.config());
-        SnapshotTopics topics = new SnapshotTopics(stored, logs.client, SnapshotFormat.SEGMENTED);
+        SnapshotTopics topics = new SnapshotTopics(stored, logs.client, SnapshotFormat.SEGMENTED, Partitioning.UNKNOWN);
         SnapshotDamage damage = Answers.of(topics.findDamage(topic, () -> {})).orElseThrow();
 
         assertThat(damage.ledger()).isEqualTo(lost);
-        assertThat(Answers.of(topics.hasIndex(topic))).isTrue();
-        assertThat(Answers.of(topics.hasIndex(topic + "2"))).isFalse();
+        assertThat(Answers.of(topics.indexed(topic + "2"))).containsExactly(topic);
         for (SnapshotFormat format : SnapshotFormat.values()) {
             boolean spared = format == SnapshotFormat.SEGMENTED;
             assertThat(damage.sparesIndexed(format)).isEqualTo(spared);
-            assertThat(Answers.of(new BufferSnapshots(stored, format).replayedAfter(topic)))
+            assertThat(Answers.of(new BufferSnapshots(stored, format, Partitioning.UNKNOWN).replayedAfter(topic)))
                     .isEqualTo(spared ? new LogPosition(3, 4) : LogPosition.EARLIEST);
         }
         assertThat(Answers.of(topics.persists(damage))).isTrue();
         logs.factory.delete(single);
         assertThat(Answers.of(topics.persists(damage))).isFalse();
+    }
+
+    @Test
+    void aLeftoverWithANewerLedgerHidesNoDamage() throws Exception {
+        String single = "t/leftover/persistent" + SnapshotTopics.SINGLE;
+        long lost = logs.write(single + "-partition-0", 2, 1).get(0).ledgerId();
+        logs.deleteLedger(lost);
+        logs.write(single, 2, 1);
+        StoredMetadata stored = new StoredMetadata(logs.factory.getMetaStore(), logs.client, logs.config());
+        SnapshotTopics topics = new SnapshotTopics(
+                stored,
+                logs.client,
+                SnapshotFormat.SINGLE,
+                topic -> CompletableFuture.completedFuture(Optional.of(topic.equals(single))));
+
+        assertThat(Answers.of(topics.findDamage("t/leftover/persistent/topic", () -> {})))
+                .map(SnapshotDamage::ledger)
+                .contains(lost);
     }
 
     private static long compactedLedger(String topic, LogPosition snapshot) throws Exception {

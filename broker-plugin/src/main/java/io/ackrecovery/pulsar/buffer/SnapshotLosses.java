@@ -8,10 +8,12 @@ import io.ackrecovery.log.bookkeeper.SnapshotFormat;
 import io.ackrecovery.log.bookkeeper.SnapshotTopics;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.bookkeeper.StoredMetadata;
+import io.ackrecovery.pulsar.logs.BrokerPartitioning;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -45,7 +47,7 @@ final class SnapshotLosses {
      * The damage at which Pulsar's reader has failed. Damage alone is no reason to bypass the reader: it may have passed
      * the ledger before the loss, or skip it.
      */
-    private final Map<NamespaceName, SnapshotDamage> known = new ConcurrentHashMap<>();
+    private final Map<NamespaceName, KnownDamage> known = new ConcurrentHashMap<>();
 
     /** Pulsar reads the segments of a snapshot without that reader, and reports their loss. */
     static boolean isEvidence(Throwable failure) {
@@ -68,13 +70,16 @@ final class SnapshotLosses {
                                 .thenCompose(snapshots ->
                                         snapshots.findDamage(topic.getPersistenceNamingEncoding(), onEntry)))
                 .thenApply(found -> {
-                    found.ifPresent(damage -> remember(topic.getNamespaceObject(), damage));
+                    found.ifPresent(damage -> remember(broker, topic, damage));
                     return found;
                 });
     }
 
-    private void remember(NamespaceName namespace, SnapshotDamage damage) {
-        if (known.put(namespace, damage) == null) {
+    private void remember(BrokerService broker, TopicName topic, SnapshotDamage damage) {
+        KnownDamage fresh = new KnownDamage(damage, new CompletableFuture<>());
+        if (known.merge(topic.getNamespaceObject(), fresh, KnownDamage::updatedBy)
+                .equals(fresh)) {
+            Stages.forward(spared(broker, topic, damage), fresh.spared());
             LOG.warn(
                     "Snapshot topic is damaged, so topics are read whole at each load: topic={} ledger={}",
                     damage.topic(),
@@ -87,18 +92,21 @@ final class SnapshotLosses {
      * healthy namespace. Never fails.
      */
     CompletableFuture<Optional<SnapshotDamage>> recheck(BrokerService broker, TopicName topic) {
-        SnapshotDamage damage = known.get(topic.getNamespaceObject());
-        if (damage == null) {
+        KnownDamage found = known.get(topic.getNamespaceObject());
+        if (found == null
+                || !found.stopsReader(
+                        topic.getPersistenceNamingEncoding(),
+                        broker.getPulsar().getConfiguration().isAutoSkipNonRecoverableData())) {
             return completedFuture(Optional.empty());
         }
         return open(broker, topic)
-                .thenCompose(snapshots -> snapshots.persists(damage))
-                .thenCompose(persists -> {
+                .thenCompose(snapshots -> snapshots.persists(found.damage()))
+                .thenApply(persists -> {
                     if (persists) {
-                        return unlessSpared(broker, topic, damage);
+                        return Optional.of(found.damage());
                     }
-                    known.remove(topic.getNamespaceObject(), damage);
-                    return completedFuture(Optional.<SnapshotDamage>empty());
+                    known.remove(topic.getNamespaceObject(), found);
+                    return Optional.<SnapshotDamage>empty();
                 })
                 .orTimeout(RECHECK_SECONDS, TimeUnit.SECONDS)
                 .exceptionally(unavailable -> Optional.empty());
@@ -108,13 +116,10 @@ final class SnapshotLosses {
         return SnapshotFormat.of(broker.getPulsar().getConfiguration().isTransactionBufferSegmentedSnapshotEnabled());
     }
 
-    private static CompletableFuture<Optional<SnapshotDamage>> unlessSpared(
-            BrokerService broker, TopicName topic, SnapshotDamage damage) {
+    private static CompletableFuture<Set<String>> spared(BrokerService broker, TopicName topic, SnapshotDamage damage) {
         return damage.sparesIndexed(format(broker))
-                ? open(broker, topic)
-                        .thenCompose(snapshots -> snapshots.hasIndex(topic.getPersistenceNamingEncoding()))
-                        .thenApply(indexed -> indexed ? Optional.empty() : Optional.of(damage))
-                : completedFuture(Optional.of(damage));
+                ? open(broker, topic).thenCompose(snapshots -> snapshots.indexed(topic.getPersistenceNamingEncoding()))
+                : completedFuture(Set.of());
     }
 
     /** Takes the storage of one snapshot topic for all, since it comes from the policies of their namespace. */
@@ -131,7 +136,8 @@ final class SnapshotLosses {
                     .thenApply(client -> new SnapshotTopics(
                             new StoredMetadata(factory.getMetaStore(), client, config),
                             broker.getPulsar().getBookKeeperClient(),
-                            format(broker)));
+                            format(broker),
+                            new BrokerPartitioning(broker)));
         });
     }
 }

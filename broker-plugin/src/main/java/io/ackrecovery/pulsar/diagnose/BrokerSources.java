@@ -13,6 +13,7 @@ import io.ackrecovery.log.bookkeeper.SnapshotFormat;
 import io.ackrecovery.log.bookkeeper.SnapshotTopics;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.hanging.TransactionLookup;
+import io.ackrecovery.pulsar.logs.BrokerPartitioning;
 import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.record.TxnId;
 import java.time.Duration;
@@ -149,7 +150,11 @@ record BrokerSources(
         Stages.forward(
                 transactions
                         .storage()
-                        .thenCompose(storage -> new SnapshotTopics(storage, broker.getBookKeeperClient(), format)
+                        .thenCompose(storage -> new SnapshotTopics(
+                                        storage,
+                                        broker.getBookKeeperClient(),
+                                        format,
+                                        new BrokerPartitioning(broker.getBrokerService()))
                                 .findDamage(TopicNames.managedLedgerOf(topic), onEntry)),
                 answer);
         return answer.orTimeout(timeout.toMillis() / 2, TimeUnit.MILLISECONDS)

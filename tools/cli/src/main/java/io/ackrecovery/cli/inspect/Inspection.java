@@ -99,7 +99,12 @@ record Inspection(ClusterAddress address, LogSelection selection) {
             Outcome outcome = Await.result(replays.replay(replay.recovery(), true), REPLAY_TIMEOUT.plusMinutes(1));
             List<InspectReport.EntryRecords> records = withRecords ? window.records() : null;
             List<OpenTransaction> open = replay.open().get();
-            if (failure(outcome) == null) {
+            String failure = failure(outcome);
+            if (failure == null) {
+                failure = Await.result(cluster.obstacle(found.name()), REQUEST_TIMEOUT)
+                        .orElse(null);
+            }
+            if (failure == null) {
                 suspects.addRead(found, open);
             } else {
                 suspects.addUnread(found);
@@ -108,7 +113,7 @@ record Inspection(ClusterAddress address, LogSelection selection) {
                     found,
                     survey,
                     logs.take(found.name()),
-                    outcome,
+                    failure,
                     losses.skipped,
                     found.kind() == LogKind.PENDING_ACKS ? window.state() : null,
                     open,
@@ -176,12 +181,11 @@ record Inspection(ClusterAddress address, LogSelection selection) {
             FoundLog log,
             LogSurvey survey,
             Meter meter,
-            Outcome outcome,
+            String failure,
             List<LogException> losses,
             PendingAckState state,
             List<OpenTransaction> open,
             List<InspectReport.EntryRecords> records) {
-        String failure = failure(outcome);
         return new InspectReport(
                 InspectReport.VERSION,
                 log.name(),
