@@ -77,6 +77,7 @@ class AuditAgreementIT {
         String writer = (seed & 2) == 0 ? BrokerCluster.STOCK : BrokerCluster.OURS;
         boolean stopsBookie = (seed & 4) == 0;
         try (BrokerCluster cluster = new BrokerCluster(BOOKIES)) {
+            SnapshotNamespace.stopGarbageCollection(cluster);
             AuditDocument audit;
             try (RunningBroker broker = cluster.run(writer, conf -> configure(conf, segmented))) {
                 write(broker, Fate.KEPT, true, random);
@@ -93,6 +94,9 @@ class AuditAgreementIT {
                     cluster.stopBookie(random.nextInt(BOOKIES));
                 }
                 audit = audit(cluster, random.nextBoolean() ? "" : String.valueOf(segmented));
+                if (segmented) {
+                    assertInspectNamesPartitionedSegments(acknowledged.get(0));
+                }
             }
             try (RunningBroker broker = cluster.run(BrokerCluster.OURS, conf -> {
                 configure(conf, segmented);
@@ -106,8 +110,9 @@ class AuditAgreementIT {
                 Map<String, String> loaded = load(broker);
                 List<String> differences = new ArrayList<>();
                 loaded.forEach((log, verdict) -> {
-                    // The audit leaves out topics that a broker takes for ones without transactions.
-                    if (!audited.getOrDefault(log, "loads").equals(verdict)) {
+                    // The audit may leave out only the topics that never had a transaction.
+                    String ifOmitted = log.endsWith("/plain__transaction_buffer") ? "loads" : "omitted";
+                    if (!audited.getOrDefault(log, ifOmitted).equals(verdict)) {
                         differences.add(
                                 log + ": audit " + audited.getOrDefault(log, "omits it") + ", broker " + verdict);
                     }
@@ -192,6 +197,15 @@ class AuditAgreementIT {
             Awaitility.await().atMost(Duration.ofMinutes(5)).until(() -> !process.isAlive());
             assertThat(process.out()).as("%s", process.err()).isNotEmpty();
             return AuditDocument.of(process.out());
+        }
+    }
+
+    private void assertInspectNamesPartitionedSegments(String topic) throws Exception {
+        String conf = "--broker-conf=" + folder.resolve("broker.conf");
+        Path home = Files.createTempDirectory(folder, "inspect");
+        try (JavaProcess process = JavaProcess.ackRecovery(home, "inspect", conf, "--connect-timeout=1m", topic)) {
+            assertThat(process.awaitExit()).as("%s", process.err()).isEqualTo(3);
+            assertThat(process.out()).contains("Pulsar cannot load a segmented snapshot");
         }
     }
 

@@ -70,6 +70,7 @@ class DamagedSnapshotsIT {
     @Test
     void thePrintedRepairDeliversNoAbortedMessage() throws Exception {
         cluster = new BrokerCluster();
+        SnapshotNamespace.stopGarbageCollection(cluster);
         try (RunningBroker stock = cluster.run(BrokerCluster.STOCK, SnapshotNamespace::configure)) {
             for (Case each : all) {
                 write(stock, each);

@@ -3,6 +3,7 @@ package io.ackrecovery.lines;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ackrecovery.it.support.AuditDocument;
+import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.Interception;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RunningBroker;
@@ -11,9 +12,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Future;
 import java.util.stream.IntStream;
+import org.apache.bookkeeper.bookie.GarbageCollectorThread;
+import org.apache.bookkeeper.bookie.storage.ldb.DbLedgerStorage;
 import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.bookkeeper.mledger.ManagedLedger;
+import org.apache.bookkeeper.proto.BookieServer;
 import org.apache.pulsar.broker.ServiceConfiguration;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
 import org.apache.pulsar.broker.transaction.buffer.AbortedTxnProcessor;
@@ -65,6 +70,18 @@ record SnapshotNamespace(RunningBroker broker, String name) {
         conf.setManagedLedgerDefaultMarkDeleteRateLimit(0);
         conf.setDefaultNumPartitions(2);
         conf.getProperties().setProperty("brokerClient_operationTimeoutMs", "8000");
+    }
+
+    /** A lost last ledger can be found only until the bookies collect its entries, which they do every minute. */
+    static void stopGarbageCollection(BrokerCluster cluster) throws ReflectiveOperationException {
+        for (BookieServer bookie : cluster.bookies()) {
+            DbLedgerStorage storage = (DbLedgerStorage) bookie.getBookie().getLedgerStorage();
+            for (Object directory : storage.getLedgerStorageList()) {
+                Object collector = Interception.field(directory.getClass(), "gcThread", directory);
+                Object schedule = Interception.field(GarbageCollectorThread.class, "scheduledFuture", collector);
+                ((Future<?>) schedule).cancel(false);
+            }
+        }
     }
 
     /** Write its first topic before the next namespace is created: that creates the system topics. */
