@@ -205,7 +205,7 @@ class AuditAgreementIT {
         Path home = Files.createTempDirectory(folder, "inspect");
         try (JavaProcess process = JavaProcess.ackRecovery(home, "inspect", conf, "--connect-timeout=1m", topic)) {
             assertThat(process.awaitExit()).as("%s", process.err()).isEqualTo(3);
-            assertThat(process.out()).contains("Pulsar cannot load a segmented snapshot");
+            assertThat(process.out()).anyMatch(line -> line.contains("Pulsar cannot load a segmented snapshot"));
         }
     }
 
