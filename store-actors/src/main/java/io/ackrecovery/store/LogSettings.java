@@ -15,6 +15,10 @@ record LogSettings(
         Duration batchRecheck,
         @Bounds(min = "0", max = "1GiB") int pipelineBytes) {
 
+    LogSettings {
+        SettingsBinder.check(LogSettings.class, batchReads, batchTimeout, batchRecheck, pipelineBytes);
+    }
+
     /** @param readTimeout the deadline of a whole read, which must leave time to repeat an unanswered batch entry by entry */
     static ReadSettings create(Config config, Duration readTimeout) {
         LogSettings log = SettingsBinder.read(config, LogSettings.class);
