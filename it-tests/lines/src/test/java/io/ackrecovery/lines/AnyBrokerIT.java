@@ -182,7 +182,9 @@ class AnyBrokerIT {
 
     @Test
     void namesEachBrokerWithoutAnAnswer() throws Exception {
-        String topic = SecuredBrokers.SECOND + "incomplete";
+        String topic = SecuredBrokers.SECOND + "incomplete-partition-0";
+        String partitioned = SecuredBrokers.SECOND + "incomplete";
+        second.getAdminClient().topics().createPartitionedTopic(partitioned, 2);
         stopRecovery(brokers.second(), topic);
         AtomicInteger hanging = new AtomicInteger();
         try (PulsarService stock = brokers.cluster().start(BrokerCluster.STOCK, conf -> {
@@ -215,7 +217,7 @@ class AnyBrokerIT {
                             redirects + " answered with HTTP 307",
                             plain + " has no web port with TLS",
                             down + " did not answer: ");
-            assertThat(shell.paste(TOOL + "retry --topic " + topic)).contains("Retried: 1");
+            assertThat(shell.paste(TOOL + "retry --topic " + partitioned)).contains("Retried: 1");
             assertThat(hanging).as("one request per command").hasValue(2);
         }
         String unlisted = "127.0.0.1:" + second.getListenPortHTTPS().orElseThrow();

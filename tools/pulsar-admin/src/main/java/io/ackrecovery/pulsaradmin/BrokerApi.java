@@ -66,7 +66,7 @@ final class BrokerApi {
     /** The ids of the running brokers. */
     List<String> brokers() throws Exception {
         List<String> ids = new ArrayList<>();
-        JsonNode running = get("brokers");
+        JsonNode running = getFromUpgraded("brokers");
         running.path("brokers").forEach(id -> ids.add(id.asText()));
         if (running.has("broker")) {
             forwarded.addAll(ids);
@@ -122,6 +122,19 @@ final class BrokerApi {
         return send(new RequestBuilder("GET"), path);
     }
 
+    /** Prefers the answer of a broker that can ask the others, which names itself. */
+    JsonNode getFromUpgraded(String path) throws Exception {
+        JsonNode answer = get(path);
+        for (int attempt = 1; attempt < ATTEMPTS_DURING_UPGRADE; attempt++) {
+            // Each further attempt would wait for an unresponsive node again.
+            if (answer.has("broker") || !answer.path("unresponsive").isEmpty()) {
+                break;
+            }
+            answer = get(path);
+        }
+        return answer;
+    }
+
     /** @param body a JSON document, or empty */
     JsonNode post(String path, String body) throws Exception {
         return send(
@@ -131,19 +144,21 @@ final class BrokerApi {
                 path);
     }
 
-    /** During an upgrade, a proxy passes some requests to brokers that cannot forward them. */
+    /** During an upgrade, a proxy passes some requests to brokers that are stock or cannot forward them. */
     private JsonNode send(RequestBuilder request, String path) throws Exception {
-        boolean asksOthers = path.startsWith("brokers/") || path.contains("?scope=brokers");
-        for (int attempt = 0; attempt < ATTEMPTS_DURING_UPGRADE; attempt++) {
+        boolean asksOthers =
+                path.startsWith("brokers/") || path.startsWith("diagnosis?") || path.contains("?scope=brokers");
+        for (int attempt = 1; ; attempt++) {
             try {
                 return sendOnce(request, path);
             } catch (PulsarAdminException failed) {
-                if (!asksOthers || !NOT_UNDERSTOOD.contains(String.valueOf(failed.getMessage()))) {
-                    throw failed;
+                boolean isEarlier = asksOthers && NOT_UNDERSTOOD.contains(String.valueOf(failed.getMessage()));
+                boolean isStock = withoutApi().equals(failed.getMessage());
+                if (attempt == ATTEMPTS_DURING_UPGRADE || !(isEarlier || isStock)) {
+                    throw isEarlier ? new PulsarAdminException(EARLIER_VERSION, null, "", NOT_FORWARDED) : failed;
                 }
             }
         }
-        throw new PulsarAdminException(EARLIER_VERSION, null, "", NOT_FORWARDED);
     }
 
     private JsonNode sendOnce(RequestBuilder request, String path) throws Exception {

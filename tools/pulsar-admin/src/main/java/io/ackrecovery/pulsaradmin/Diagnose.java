@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Objects;
 import org.apache.pulsar.admin.cli.extensions.ParameterDescriptor;
 import org.apache.pulsar.admin.cli.extensions.ParameterType;
-import org.apache.pulsar.client.admin.PulsarAdminException;
 
 /** The command {@code diagnose}: prints what the broker has found out. */
 record Diagnose(BrokerApi api, Output out) {
@@ -48,16 +47,8 @@ record Diagnose(BrokerApi api, Output out) {
     }
 
     private JsonNode ask(String topic, String subscription) throws Exception {
-        try {
-            return api.get(
-                    "diagnosis?topic=" + Recoveries.encode(topic) + "&subscription=" + Recoveries.encode(subscription));
-        } catch (PulsarAdminException failed) {
-            // The status alone is also that of a topic that does not exist.
-            throw "no such path".equals(failed.getHttpError())
-                    ? AckRecoveryCommands.refusal(
-                            "The broker that has answered runs an earlier version of the plug-in; ask another, or use status and find-hanging")
-                    : failed;
-        }
+        return api.get(
+                "diagnosis?topic=" + Recoveries.encode(topic) + "&subscription=" + Recoveries.encode(subscription));
     }
 
     private void print(JsonNode finding) {

@@ -24,6 +24,9 @@ final class Recoveries {
     /** A recovery of the very topic that the command names. Only its broker matters then. */
     private Optional<JsonNode> atOwner = Optional.empty();
 
+    /** Whether a recovery of that topic or of one of its partitions was found. */
+    private boolean topicFound;
+
     Recoveries(PulsarAdmin admin, Scope.Wanted wanted) throws Exception {
         this.wanted = wanted;
         this.admin = admin;
@@ -61,6 +64,7 @@ final class Recoveries {
                 .filter(recovery -> recovery.path("topic").asText().equals(filter.topic()))
                 .findFirst()
                 .ifPresent(recovery -> atOwner = Optional.of(recovery));
+        topicFound |= filter.topic() != null && !found.isEmpty();
         return found;
     }
 
@@ -76,10 +80,17 @@ final class Recoveries {
         return resolved.get();
     }
 
-    /** Fails if a broker that has not answered may have recoveries that match. */
+    /**
+     * Fails if a broker that has not answered may have recoveries that match. Without --all-brokers, a command that has
+     * found its topic, and a change without a topic, only warn: scripts for earlier versions rely on that.
+     */
     void requireComplete(String consequence) throws Exception {
         boolean ownerHasAnswered = atOwner.isPresent() && !scope().misses(atOwner.get());
         if (!ownerHasAnswered && !scope().missing().isEmpty()) {
+            if (!wanted.all() && (topicFound || !wanted.wide())) {
+                scope().missing().forEach(reason -> Scope.warn("The answer may be incomplete: " + reason));
+                return;
+            }
             List<String> lines = new ArrayList<>(List.of("The answer is incomplete. " + consequence));
             scope().missing().forEach(reason -> lines.add("  " + reason));
             lines.add(

@@ -64,7 +64,7 @@ final class Scope {
     }
 
     static Scope resolve(BrokerApi api, Wanted wanted) throws Exception {
-        JsonNode cluster = api.get("cluster");
+        JsonNode cluster = api.getFromUpgraded("cluster");
         String state = cluster.path("state").asText();
         String asked = cluster.path("broker").asText();
         boolean forwards = !asked.isEmpty();
@@ -74,7 +74,7 @@ final class Scope {
         if (wanted.broker.isPresent()) {
             return new Scope(Kind.NAMED, wanted.broker.get());
         }
-        if (forwards && (wanted.all || (wanted.wide && !state.equals("joined")))) {
+        if (forwards && (wanted.all || wanted.wide)) {
             return new Scope(Kind.BROKERS, "");
         }
         if (!state.equals("none")) {
@@ -201,7 +201,7 @@ final class Scope {
         return kind == Kind.NAMED ? Optional.of(broker) : Optional.empty();
     }
 
-    private static void warn(String line) {
+    static void warn(String line) {
         System.err.println(Output.escaped(line));
     }
 }

@@ -347,14 +347,49 @@ class AckRecoveryCommandsTest {
     }
 
     @Test
-    void skipsNothingIfAMissingBrokerMayHaveAnotherPartition() {
+    void aMissingBrokerPreventsTheSkipOfAPartitionOnlyWithAllBrokers() throws Exception {
         scriptForwarding();
         broker.on(
                 "GET recoveries?scope=brokers&topic=persistent%3A%2F%2Ft%2Fn%2Forders&phase=stopped",
-                200, page("null, \"unresponsive\":[\"b\"]", recovery("orders-partition-0", "billing", "stopped")));
+                200, page("null, \"unresponsive\":[\"b\"]", "{\"id\":\"p\",\"node\":\"a\"}"));
 
-        assertFails("broker b did not answer", "skip", Map.of("--topic", TOPIC, "--yes", true));
+        assertFails("broker b did not answer", "skip", Map.of("--topic", TOPIC, "--yes", true, "--all-brokers", true));
         assertThat(broker.commands()).isEmpty();
+
+        broker.on("GET brokers/a/recoveries/p/preview", 200, "{\"preview\":\"x\"}")
+                .on("POST brokers/a/recoveries/p/skip", 202, "{}");
+        run("skip", Map.of("--topic", TOPIC, "--yes", true));
+        assertThat(ends()).containsExactly("skip");
+    }
+
+    @Test
+    void inAClusterAListAsksAllBrokersAndAChangeToleratesASilentMember() throws Exception {
+        String silent = "null, \"unresponsive\":[\"b\"]";
+        broker.on("GET cluster", 200, "{\"state\":\"joined\",\"broker\":\"a\"}")
+                .on("GET recoveries?scope=brokers", 200, page(silent))
+                .on("POST recoveries/retry?scope=cluster", 200, "{\"retried\":1,\"unresponsive\":[\"b\"]}")
+                .on("GET recoveries?scope=cluster&phase=stopped", 200, page(silent, "{\"id\":\"p\"}"))
+                .on("GET recoveries/p/preview", 200, "{\"preview\":\"x\"}")
+                .on("POST recoveries/p/skip", 202, "{}");
+
+        assertFails("broker b did not answer", "list", Map.of());
+        assertThat(run("retry", Map.of("--all-stopped", true))).contains("Retried: 1");
+        assertThat(run("skip", Map.of("--yes", true))).contains("continues without this data");
+    }
+
+    @Test
+    void requestsThatReachAStockOrEarlierBrokerAreRepeated() throws Exception {
+        String diagnosis = "GET diagnosis?topic=a&subscription=";
+        scriptForwarding();
+        broker.once("GET cluster", 404, "<html>")
+                .once("GET cluster", 200, "{\"state\":\"none\"}")
+                .on("GET recoveries?scope=brokers", 200, page("null", recovery("orders", "billing", "stopped")))
+                .once(diagnosis, 404, "<html>")
+                .once(diagnosis, 404, "{\"error\":\"no such path\"}")
+                .on(diagnosis, 200, "{}");
+
+        assertThat(run("list", Map.of())).contains("billing");
+        assertThat(run("diagnose", Map.of("TOPIC", "a"))).contains("Found nothing");
     }
 
     @Test

@@ -9,7 +9,9 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Answers requests for the admin API as scripted, and records them. */
@@ -21,6 +23,7 @@ final class ScriptedBroker implements AutoCloseable {
 
     private final HttpServer server;
     private final Map<String, Answer> answers = new ConcurrentHashMap<>();
+    private final Map<String, Queue<Answer>> firstAnswers = new ConcurrentHashMap<>();
     private final List<String> requests = new CopyOnWriteArrayList<>();
 
     ScriptedBroker() throws IOException {
@@ -32,6 +35,14 @@ final class ScriptedBroker implements AutoCloseable {
     /** @param request the method and the path after {@code /api/v1/}, as sent */
     ScriptedBroker on(String request, int status, String body) {
         answers.put(request, new Answer(status, body));
+        return this;
+    }
+
+    /** Gives this answer once, before that of {@link #on}. */
+    ScriptedBroker once(String request, int status, String body) {
+        firstAnswers
+                .computeIfAbsent(request, first -> new ConcurrentLinkedQueue<>())
+                .add(new Answer(status, body));
         return this;
     }
 
@@ -62,7 +73,10 @@ final class ScriptedBroker implements AutoCloseable {
                 exchange.getRequestMethod() + " " + (uri.startsWith(BASE) ? uri.substring(BASE.length()) : uri);
         String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
         requests.add(request + " " + body + " " + exchange.getRequestHeaders().getFirst("Authorization"));
-        Answer answer = answers.getOrDefault(request, new Answer(404, "<html>not found</html>"));
+        Queue<Answer> first = firstAnswers.get(request);
+        Answer answer = first != null && !first.isEmpty()
+                ? first.remove()
+                : answers.getOrDefault(request, new Answer(404, "<html>not found</html>"));
         byte[] bytes = answer.body().getBytes(UTF_8);
         exchange.sendResponseHeaders(answer.status(), bytes.length);
         exchange.getResponseBody().write(bytes);

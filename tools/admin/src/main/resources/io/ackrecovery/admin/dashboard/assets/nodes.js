@@ -77,7 +77,7 @@ export class Nodes {
     }
     this.#cluster = cluster;
     this.#choose();
-    this.#show(this.#gathers() ? {...cluster, ...await this.#get("cluster?scope=brokers")} : cluster);
+    this.#show(this.#severalBrokers ? withBrokers(cluster, await this.#get("cluster?scope=brokers")) : cluster);
   }
 
   async #get(path) {
@@ -86,10 +86,6 @@ export class Nodes {
       throw new Error(`HTTP ${response.status}`);
     }
     return response.json();
-  }
-
-  #gathers() {
-    return this.#severalBrokers && this.#cluster.state !== "joined";
   }
 
   #show(received) {
@@ -101,7 +97,7 @@ export class Nodes {
     }
     this.#drawn = text;
     this.#note.textContent = cluster.state === "disconnected"
-      ? `This node is not in a cluster at the moment. It recovers with its fallback permits${this.#gathers() ? "" : " and shows its own recoveries only"}.`
+      ? `This node is not in a cluster at the moment. It recovers with its fallback permits${this.#severalBrokers ? "" : " and shows its own recoveries only"}.`
       : "";
     this.#body.replaceChildren(
       ...cluster.nodes.map((node) => nodeRow(node, cluster.governor)),
@@ -109,7 +105,7 @@ export class Nodes {
   }
 
   #choose() {
-    const all = this.#gathers() ? "brokers" : "cluster";
+    const all = this.#severalBrokers ? "brokers" : "cluster";
     const name = this.#checkbox.checked ? all : "node";
     scope.broker = this.#severalBrokers ? this.#connected : null;
     if (name !== scope.name) {
@@ -117,6 +113,19 @@ export class Nodes {
       this.#changed();
     }
   }
+}
+
+/** Only the members of a cluster have an address and a lease, so their rows stay. */
+function withBrokers(cluster, brokers) {
+  if (cluster.state !== "joined") {
+    return {...cluster, ...brokers};
+  }
+  const members = new Set(cluster.nodes.map(({name}) => name));
+  return {
+    ...cluster,
+    nodes: [...cluster.nodes, ...brokers.nodes.filter(({name}) => !members.has(name))],
+    unresponsive: [...cluster.unresponsive, ...brokers.unresponsive.filter((name) => !members.has(name))],
+  };
 }
 
 function nodeRow({name, self, address, summary, leased}, governor) {
