@@ -40,6 +40,7 @@ public final class BrokerDiagnoses implements Diagnoses, AutoCloseable {
     private final InstantSource clock;
     private final LocalFacts local;
     private final List<ObservableDoubleGauge> gauges;
+    private final SnapshotScans scans = new SnapshotScans();
     private final Semaphore running = new Semaphore(MAX_RUNNING);
 
     /** Its queue is limited by the requests that the admin API admits. */
@@ -83,7 +84,7 @@ public final class BrokerDiagnoses implements Diagnoses, AutoCloseable {
     public CompletionStage<Diagnosis> diagnose(
             String topic, @Nullable String subscription, Brokers brokers, Caller caller) {
         Investigation investigation = new Investigation(
-                new BrokerSources(broker, local.transactions(), brokers, caller, thread, timeout),
+                new BrokerSources(broker, local.transactions(), scans, brokers, caller, thread, timeout),
                 fullName(topic),
                 subscription);
         if (!running.tryAcquire()) {

@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 record BrokerSources(
         PulsarService broker,
         TransactionLookup transactions,
+        SnapshotScans scans,
         Brokers brokers,
         Caller caller,
         Executor thread,
@@ -138,6 +139,12 @@ record BrokerSources(
 
     @Override
     public CompletableFuture<Optional<SnapshotDamage>> snapshotDamage(String topic) {
+        return scans.find(TopicName.get(topic).getNamespace(), () -> scan(topic))
+                .orTimeout(timeout.toMillis() / 2, TimeUnit.MILLISECONDS)
+                .whenCompleteAsync((damage, failure) -> {}, thread);
+    }
+
+    private CompletableFuture<Optional<SnapshotDamage>> scan(String topic) {
         SnapshotFormat format =
                 SnapshotFormat.of(broker.getConfiguration().isTransactionBufferSegmentedSnapshotEnabled());
         CompletableFuture<Optional<SnapshotDamage>> answer = new CompletableFuture<>();
@@ -152,8 +159,7 @@ record BrokerSources(
                         .thenCompose(storage -> new SnapshotTopics(storage, broker.getBookKeeperClient(), format)
                                 .findDamage(TopicNames.managedLedgerOf(topic), onEntry)),
                 answer);
-        return answer.orTimeout(timeout.toMillis() / 2, TimeUnit.MILLISECONDS)
-                .whenCompleteAsync((damage, failure) -> {}, thread);
+        return answer.orTimeout(timeout.toMillis() / 2, TimeUnit.MILLISECONDS);
     }
 
     @Override

@@ -109,6 +109,9 @@ final class Draft {
 
     Draft merge(Draft same) {
         topics.addAll(same.topics);
+        if (since == null || (same.since != null && same.since < since)) {
+            since = same.since;
+        }
         return in(topics.iterator().next(), same.entries);
     }
 

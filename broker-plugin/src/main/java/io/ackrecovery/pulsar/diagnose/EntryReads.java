@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import org.apache.bookkeeper.client.api.BKException;
 import org.apache.bookkeeper.client.api.BookKeeper;
 import org.apache.bookkeeper.mledger.AsyncCallbacks.ReadEntryCallback;
 import org.apache.bookkeeper.mledger.Entry;
@@ -21,7 +22,7 @@ import org.apache.pulsar.common.protocol.Commands;
 /** Reads a few entries of loaded topics for one request, as a dispatcher would. Moves no cursor. Not thread-safe. */
 final class EntryReads {
 
-    private static final int MAX_READS = 32;
+    static final int MAX_READS = 32;
 
     /** Well below the time for which another broker waits for the answer. */
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -39,18 +40,30 @@ final class EntryReads {
     }
 
     /** Empty if the entry can be read, or the limit of reads is reached. */
-    CompletableFuture<Optional<TopicFacts.Unreadable>> failure(ManagedLedger topic, Position position) {
+    CompletableFuture<Optional<TopicFacts.Unreadable>> failure(
+            ManagedLedger topic, Position position, long backlogBefore) {
         return read(topic, position)
                 .thenApply(time -> Optional.<TopicFacts.Unreadable>empty())
-                .exceptionallyCompose(failure -> bookies(position)
-                        .thenApply(bookies -> Optional.of(new TopicFacts.Unreadable(
-                                        position.getLedgerId(),
-                                        position.getEntryId(),
-                                        Causes.unwrap(failure) instanceof NonRecoverableLedgerException,
-                                        Causes.text(failure),
-                                        bookies))
-                                // Pulsar reports a ledger that was trimmed meanwhile as lost.
-                                .filter(found -> topic.getLedgersInfo().containsKey(found.ledger()))));
+                .exceptionallyCompose(failure -> bookies(position).handle((bookies, unknown) -> {
+                    long ledger = position.getLedgerId();
+                    boolean lost = Causes.unwrap(failure) instanceof NonRecoverableLedgerException;
+                    boolean gone = lost && unknown != null && isDeleted(unknown);
+                    return Optional.of(new TopicFacts.Unreadable(
+                                    ledger,
+                                    position.getEntryId(),
+                                    lost,
+                                    Causes.text(failure),
+                                    unknown == null ? bookies : List.of(),
+                                    gone ? topic.getLedgersInfo().higherKey(ledger) : null,
+                                    backlogBefore))
+                            // Pulsar reports a ledger that was trimmed meanwhile as lost.
+                            .filter(found -> topic.getLedgersInfo().containsKey(ledger));
+                }));
+    }
+
+    private static boolean isDeleted(Throwable failure) {
+        return Causes.unwrap(failure) instanceof BKException refused
+                && refused.getCode() == BKException.Code.NoSuchLedgerExistsOnMetadataServerException;
     }
 
     private CompletableFuture<List<String>> bookies(Position position) {
@@ -61,12 +74,15 @@ final class EntryReads {
                 .thenApply(ledger -> ledger.getEnsembleAt(position.getEntryId()).stream()
                         .map(Object::toString)
                         .sorted()
-                        .toList())
-                .exceptionally(unknown -> List.of());
+                        .toList());
+    }
+
+    boolean isBeyondLimit(Position position) {
+        return reads.size() >= MAX_READS && !reads.containsKey(position);
     }
 
     private CompletableFuture<Optional<Long>> read(ManagedLedger topic, Position position) {
-        return reads.size() >= MAX_READS && !reads.containsKey(position)
+        return isBeyondLimit(position)
                 ? CompletableFuture.completedFuture(Optional.empty())
                 : reads.computeIfAbsent(
                         position,

@@ -41,13 +41,14 @@ import org.jspecify.annotations.Nullable;
 record Explainer(Observations seen, long now) {
 
     private static final int MAX_LISTED = 20;
-    private static final String AUTO_SKIP =
-            "pulsar-admin brokers update-dynamic-config --config autoSkipNonRecoverableData --value ";
+    private static final String AUDIT = "bin/ack-recovery audit --broker-conf /opt/pulsar/conf/broker.conf";
+    private static final String ADAPT_PATH = " Adapt the path of broker.conf.";
     private static final String PREVIEW = " Omit --yes for a preview.";
 
     Diagnosis explain() {
         List<Draft> drafts = new ArrayList<>();
-        seen.partitions().forEach(partition -> drafts.addAll(inPartition(partition)));
+        List<String> omitted = new ArrayList<>(seen.omitted());
+        seen.partitions().forEach(partition -> drafts.addAll(inPartition(partition, omitted)));
         if (drafts.stream()
                 .anyMatch(found -> Set.of(Cause.NO_CONSUMER, Cause.NO_SUBSCRIPTION, Cause.NOT_LOADED)
                         .contains(found.cause))) {
@@ -57,7 +58,7 @@ record Explainer(Observations seen, long now) {
         seen.snapshots().ifPresent(damage -> drafts.add(damaged(damage)));
         Map<List<Object>, Draft> merged = new LinkedHashMap<>();
         drafts.forEach(draft -> merged.merge(draft.key(), draft, Draft::merge));
-        List<String> incomplete = incomplete();
+        List<String> incomplete = incomplete(omitted);
         if (merged.size() > MAX_LISTED) {
             incomplete.add("Only " + MAX_LISTED + " of " + merged.size()
                     + " findings are shown; name a partition or a subscription.");
@@ -75,7 +76,7 @@ record Explainer(Observations seen, long now) {
                 incomplete);
     }
 
-    private List<Draft> inPartition(TopicFacts partition) {
+    private List<Draft> inPartition(TopicFacts partition, List<String> omitted) {
         if (partition.owner().hasFailed()) {
             return List.of(unexamined(partition));
         }
@@ -100,7 +101,7 @@ record Explainer(Observations seen, long now) {
         } else {
             for (Subscription each : partition.subscriptions()) {
                 if (!isRecovering(partition, each.name())) {
-                    delivery(partition, each)
+                    delivery(partition, each, omitted)
                             .ifPresent(draft -> found.add(
                                     draft.in(partition.topic(), each.backlog()).subscription(each.name())));
                 }
@@ -241,7 +242,7 @@ record Explainer(Observations seen, long now) {
                     .step(
                             "Diagnose it again. If nothing changes, a thread of its broker may be blocked: take a thread dump.");
         }
-        return withBookies(
+        Draft draft = withBookies(
                         new Draft(Cause.STORAGE_UNAVAILABLE, subject + " cannot read its log, and keeps retrying.")
                                 .detail(failure.text()),
                         failure.bookies())
@@ -253,6 +254,14 @@ record Explainer(Observations seen, long now) {
                                 ? lossOfSkip(recovery)
                                         + " If you accept that because the bookies are gone for good, choose Skip for this recovery on the dashboard."
                                 : "If the bookies are gone for good, see docs/operations.md#a-ledger-stays-unavailable");
+        failure.bookies().stream()
+                .filter(seen.bookiesDown()::contains)
+                .findFirst()
+                .ifPresent(bookie -> draft.step(
+                        "Before you give up a bookie, list the logs that depend on it. This changes nothing."
+                                + ADAPT_PATH,
+                        AUDIT + " --bookie '" + bookie + "'"));
+        return draft;
     }
 
     private Draft stopped(String subject, RecoveryFacts recovery, Failure failure) {
@@ -291,9 +300,9 @@ record Explainer(Observations seen, long now) {
                         "A topic that is already recovered is not held back. At a load, a topic that lacks its snapshot is read whole while its consumers wait, and on a stock broker it may not load.")
                 .lasts()
                 .step(
-                        "DO NOT just delete the snapshot topic: that can deliver aborted messages. This audit changes nothing, and prints the repair.",
-                        "bin/ack-recovery audit --broker-conf /opt/pulsar/conf/broker.conf --namespace "
-                                + TopicName.get(seen.topic()).getNamespace());
+                        "DO NOT just delete the snapshot topic: that can deliver aborted messages. This audit changes nothing, and prints the repair."
+                                + ADAPT_PATH,
+                        AUDIT + " --namespace " + TopicName.get(seen.topic()).getNamespace());
     }
 
     private static String skip(RecoveryFacts recovery) {
@@ -513,7 +522,7 @@ record Explainer(Observations seen, long now) {
 
     // Consumers
 
-    private Optional<Draft> delivery(TopicFacts partition, Subscription subscription) {
+    private Optional<Draft> delivery(TopicFacts partition, Subscription subscription, List<String> omitted) {
         String subject = "Subscription " + subscription.name();
         if (!subscription.recovered()) {
             return Optional.of(new Draft(Cause.LOADING, subject + " is not ready, and has no supervised recovery.")
@@ -525,6 +534,7 @@ record Explainer(Observations seen, long now) {
                     .lasts()
                     .step("Start a consumer. If one is running, its log says why it does not connect."));
         }
+        long lastDelivery = subscription.consumers().lastDelivery();
         // A busy consumer is out of permits most of the time, so only a subscription that stands still counts.
         return seen.earlier().stream()
                 .filter(earlier -> earlier.topic().equals(partition.topic()))
@@ -534,10 +544,12 @@ record Explainer(Observations seen, long now) {
                         && earlier.backlog() > 0
                         && subscription.backlog() > 0)
                 .findFirst()
-                .flatMap(earlier -> standstill(partition, earlier, subscription));
+                .flatMap(earlier -> standstill(partition, earlier, subscription, omitted))
+                .map(draft -> draft.since(lastDelivery == 0 ? null : lastDelivery));
     }
 
-    private Optional<Draft> standstill(TopicFacts partition, Subscription earlier, Subscription subscription) {
+    private Optional<Draft> standstill(
+            TopicFacts partition, Subscription earlier, Subscription subscription, List<String> omitted) {
         String subject = "Subscription " + subscription.name();
         TopicFacts.Consumers consumers = subscription.consumers();
         if (consumers.allAtLimit() || (consumers.ready() == 0 && consumers.atLimit() > 0)) {
@@ -565,9 +577,14 @@ record Explainer(Observations seen, long now) {
         if (earlier.unread() == 0 || subscription.unread() == 0) {
             return Optional.empty();
         }
+        if (subscription.untried()) {
+            omitted.add("the next entries of waiting subscriptions after " + EntryReads.MAX_READS
+                    + " reads on a broker; name a partition or a subscription");
+            return Optional.empty();
+        }
         return Optional.of(
                 subscription.unreadable() != null
-                        ? unreadable(subject, partition.topic(), subscription.unreadable())
+                        ? unreadable(subscription.name(), partition.topic(), subscription.unreadable())
                         : new Draft(
                                         Cause.NOT_DISPATCHED,
                                         subject
@@ -577,9 +594,9 @@ record Explainer(Observations seen, long now) {
                                         statistics(partition)));
     }
 
-    private Draft unreadable(String subject, String topic, TopicFacts.Unreadable entry) {
-        String summary =
-                subject + " stands at entry " + entry.entry() + " of the topic's ledger " + entry.ledger() + ", which ";
+    private Draft unreadable(String subscription, String topic, TopicFacts.Unreadable entry) {
+        String summary = "Subscription " + subscription + " stands at entry " + entry.entry()
+                + " of the topic's ledger " + entry.ledger() + ", which ";
         if (!entry.lost()) {
             return withBookies(
                             new Draft(Cause.MESSAGES_UNAVAILABLE, summary + "cannot be read now.")
@@ -588,17 +605,24 @@ record Explainer(Observations seen, long now) {
                     .ends("when the storage is back", null)
                     .step("Start or repair the bookies of that ledger, or check the tiered storage.");
         }
-        return new Draft(Cause.MESSAGES_LOST, summary + "is lost.")
+        Draft draft = new Draft(Cause.MESSAGES_LOST, summary + "is lost.")
                 .detail(entry.error())
                 .lasts()
-                .step(
-                        "If you cannot restore the ledger, let Pulsar skip it. Its messages are LOST, and after a single lost entry so are up to 100 more."
-                                + " Until you set this back, it applies to ALL topics and to the logs of subscriptions.",
-                        AUTO_SKIP + true)
-                .step(
-                        "Then reload the topic. All its clients reconnect.",
-                        AdminCommands.onTopic("topics unload", topic))
-                .step("When the consumers have passed the gap, set it back.", AUTO_SKIP + false);
+                .step("Restore the ledger if you can.");
+        Long next = entry.nextLedger();
+        if (next == null) {
+            return draft.step(
+                    "No safe position after the loss is known: a reset of the cursor could drop messages that can be read.");
+        }
+        if (entry.backlogBefore() > 0) {
+            return draft.step(
+                    "Otherwise let the consumers acknowledge all messages before that ledger, and diagnose it again. A reset of the cursor would now drop up to "
+                            + Draft.count(entry.backlogBefore(), "entry", "entries") + " of earlier ledgers.");
+        }
+        return draft.step(
+                "Otherwise move this subscription past it. Only the messages of ledger " + entry.ledger()
+                        + " are LOST. The consumers reconnect, and get all later messages, also acknowledged ones, so run this only once.",
+                AdminCommands.resetCursor(topic, subscription, next));
     }
 
     // Coverage
@@ -653,7 +677,7 @@ record Explainer(Observations seen, long now) {
         return lines;
     }
 
-    private List<String> incomplete() {
+    private List<String> incomplete(List<String> omitted) {
         Stream<String> brokers = Stream.concat(
                         seen.partitions().stream().map(TopicFacts::owner),
                         seen.transactions().stream()
@@ -662,10 +686,7 @@ record Explainer(Observations seen, long now) {
                                         each.participants().stream().map(TopicFacts::owner))))
                 .filter(Owner::hasFailed)
                 .map(owner -> owner.broker().isEmpty() ? "an owner" : "broker " + owner.broker());
-        return Stream.of(
-                        brokers,
-                        seen.omitted().stream(),
-                        seen.partitions().stream().flatMap(each -> each.omitted().stream()))
+        return Stream.of(brokers, omitted.stream(), seen.partitions().stream().flatMap(each -> each.omitted().stream()))
                 .flatMap(clauses -> clauses)
                 .distinct()
                 .map(clause -> "Not examined: " + clause + ".")

@@ -90,6 +90,10 @@ final class Investigation {
         if (open.stream().skip(MAX_TRANSACTIONS).anyMatch(held::containsKey)) {
             omitted.add("the open transactions after the first " + MAX_TRANSACTIONS);
         }
+        coordinators.values().stream()
+                .map(Reply::owner)
+                .filter(Owner::hasFailed)
+                .forEach(owner -> omitted.add("some transaction coordinators: " + owner.error()));
         List<RecoveryFacts> recoveries = coordinators.values().stream()
                 .flatMap(reply -> reply.facts().recoveries().stream())
                 .distinct()

@@ -25,6 +25,7 @@ import org.apache.pulsar.broker.transaction.buffer.impl.SupervisedTransactionBuf
 import org.apache.pulsar.broker.transaction.buffer.impl.TopicTransactionBuffer;
 import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl;
 import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.common.api.proto.CommandSubscribe.SubType;
 import org.apache.pulsar.compaction.Compactor;
 import org.jspecify.annotations.Nullable;
 
@@ -129,9 +130,16 @@ record LoadedTopic(PersistentTopic topic) {
                 + subscription.getConsumers().stream()
                         .mapToLong(Consumer::getMsgOutCounter)
                         .sum();
-        CompletableFuture<Optional<TopicFacts.Unreadable>> next = unread > 0 && consumers.ready() > 0
-                ? reads.failure(log, log.getNextValidPosition(read))
-                : CompletableFuture.completedFuture(Optional.empty());
+        Position awaited = unread > 0 && consumers.ready() > 0 ? log.getNextValidPosition(read) : null;
+        boolean untried = awaited != null && reads.isBeyondLimit(awaited);
+        CompletableFuture<Optional<TopicFacts.Unreadable>> next = awaited == null
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : reads.failure(
+                        log,
+                        awaited,
+                        entries(
+                                subscription.getCursor().getMarkDeletedPosition(),
+                                PositionFactory.create(awaited.getLedgerId(), -1)));
         return next.thenApply(failure -> new TopicFacts.Subscription(
                 subscription.getName(),
                 isRecovered(subscription),
@@ -139,9 +147,11 @@ record LoadedTopic(PersistentTopic topic) {
                 backlog,
                 unread,
                 progress,
-                failure.orElse(null)));
+                failure.orElse(null),
+                untried));
     }
 
+    @SuppressWarnings("deprecation") // The successor of getLastConsumedTimestamp returns formatted text.
     private static TopicFacts.Consumers consumers(PersistentSubscription subscription) {
         Dispatcher dispatcher = StockInternals.dispatcher(subscription);
         List<Consumer> connected = List.copyOf(subscription.getConsumers());
@@ -156,6 +166,12 @@ record LoadedTopic(PersistentTopic topic) {
                 (int) active.stream().filter(Consumer::isBlocked).count(),
                 dispatcher instanceof AbstractPersistentDispatcherMultipleConsumers shared
                         && shared.isBlockedDispatcherOnUnackedMsgs(),
-                active.stream().mapToLong(Consumer::getUnackedMessages).sum());
+                active.stream().mapToLong(Consumer::getUnackedMessages).sum(),
+                // The statistics of a Key_Shared consumer take a lock of its dispatcher.
+                active.stream()
+                        .filter(each -> each.subType() != SubType.Key_Shared)
+                        .mapToLong(each -> each.getStats().getLastConsumedTimestamp())
+                        .max()
+                        .orElse(0));
     }
 }

@@ -53,6 +53,7 @@ record TopicFacts(
      * @param unread those after the read position that no transaction holds back
      * @param progress changes whenever the subscription reads or delivers
      * @param unreadable null if the next entry can be read, or no consumer waits for it
+     * @param untried whether the limit of reads has left it open if the next entry can be read
      */
     record Subscription(
             String name,
@@ -61,7 +62,8 @@ record TopicFacts(
             long backlog,
             long unread,
             String progress,
-            @Nullable Unreadable unreadable) {}
+            @Nullable Unreadable unreadable,
+            boolean untried) {}
 
     /**
      * The consumers of a subscription. Those on standby count only as connected.
@@ -69,11 +71,25 @@ record TopicFacts(
      * @param ready those that have permits and are below their limit of unacknowledged messages
      * @param atLimit those that have reached that limit
      * @param allAtLimit whether the limit of the subscription or the broker is reached
+     * @param lastDelivery in milliseconds since 1970; 0 if it is not known
      */
-    record Consumers(int connected, int ready, int atLimit, boolean allAtLimit, long unacknowledged) {}
+    record Consumers(
+            int connected, int ready, int atLimit, boolean allAtLimit, long unacknowledged, long lastDelivery) {}
 
-    /** The failed read of a topic's entry. */
-    record Unreadable(long ledger, long entry, boolean lost, String error, List<String> bookies) {}
+    /**
+     * The failed read of a topic's entry.
+     *
+     * @param nextLedger null unless the whole ledger is gone and another follows
+     * @param backlogBefore the entries of the subscription's backlog in earlier ledgers
+     */
+    record Unreadable(
+            long ledger,
+            long entry,
+            boolean lost,
+            String error,
+            List<String> bookies,
+            @Nullable Long nextLedger,
+            long backlogBefore) {}
 
     static TopicFacts notLoaded(String topic, Owner owner) {
         return new TopicFacts(topic, owner, State.NOT_LOADED, List.of(), List.of(), List.of(), List.of());

@@ -39,10 +39,10 @@ class ExplainerTest {
 
     private static final TxnId ID = new TxnId(0, 17);
     private static final Owner OWNER = Owner.answering("a:1");
-    private static final Consumers READY = new Consumers(1, 1, 0, false, 0);
-    private static final Consumers FULL = new Consumers(1, 0, 0, false, 0);
-    private static final Consumers NONE = new Consumers(0, 0, 0, false, 0);
-    private static final Subscription IDLE = new Subscription("s", true, READY, 0, 0, "", null);
+    private static final Consumers READY = new Consumers(1, 1, 0, false, 0, 0);
+    private static final Consumers FULL = new Consumers(1, 0, 0, false, 0, 0);
+    private static final Consumers NONE = new Consumers(0, 0, 0, false, 0, 0);
+    private static final Subscription IDLE = new Subscription("s", true, READY, 0, 0, "", null, false);
     private static final String BUFFER = LogKind.bufferOf("t/n/persistent/orders");
 
     private final FakeSources cluster = new FakeSources();
@@ -126,7 +126,10 @@ class ExplainerTest {
                 .singleElement()
                 .asString()
                 .contains("transaction-metadata");
-        assertThat(cluster.diagnose().incomplete()).containsExactly("Not examined: broker tc:1.");
+        assertThat(cluster.diagnose().incomplete())
+                .containsExactly(
+                        "Not examined: broker tc:1.",
+                        "Not examined: some transaction coordinators: broker tc:1 did not answer.");
     }
 
     @Test
@@ -141,6 +144,8 @@ class ExplainerTest {
         Finding found = only("coordinator_unavailable");
         assertThat(found.summary() + found.details())
                 .containsSubsequence("(0,17)", "coordinator 0", "ledger 44", "bk1:3181 (registered), bk2:3181 (down)");
+        assertThat(commands(found)).singleElement().asString().endsWith("--bookie 'bk2:3181'");
+        assertThat(found.steps().toString()).contains("Adapt the path");
         assertThat(found.endsByItself()).isTrue();
     }
 
@@ -217,8 +222,9 @@ class ExplainerTest {
         "2,1,1,false,not_dispatched"
     })
     void namesTheReasonsOfPulsar(int connected, int ready, int atLimit, boolean allAtLimit, String cause) {
-        loaded(TOPIC, waiting(new Consumers(connected, ready, atLimit, allAtLimit, 5), ""));
+        loaded(TOPIC, waiting(new Consumers(connected, ready, atLimit, allAtLimit, 5, NOW - 60_000), ""));
         assertThat(only(cause).subscription()).isEqualTo("s");
+        assertThat(only(cause).since()).isEqualTo(connected == 0 ? null : "2026-01-01T11:59:00Z");
     }
 
     @Test
@@ -232,13 +238,34 @@ class ExplainerTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"true,messages_lost,3", "false,messages_unavailable,0"})
-    void onlyLostMessagesAreSkipped(boolean lost, String cause, int commands) {
-        loaded(
-                TOPIC,
-                new Subscription(
-                        "s", true, READY, 9, 9, "", new TopicFacts.Unreadable(44, 0, lost, "error", List.of())));
-        assertThat(commands(only(cause))).hasSize(commands);
+    @CsvSource({
+        "true,47,0,messages_lost,1",
+        "true,47,3,messages_lost,0",
+        "true,,0,messages_lost,0",
+        "false,,0,messages_unavailable,0"
+    })
+    void onlyLostMessagesAreSkipped(boolean lost, Long next, long before, String cause, int commands) {
+        TopicFacts.Unreadable entry = new TopicFacts.Unreadable(44, 0, lost, "error", List.of(), next, before);
+        loaded(TOPIC, new Subscription("s", true, READY, 9, 9, "", entry, false));
+        assertThat(commands(only(cause)))
+                .hasSize(commands)
+                .isSubsetOf("pulsar-admin topics reset-cursor --subscription s --messageId 47:0 " + TOPIC);
+    }
+
+    @Test
+    void anEntryThatWasNotReadDoesNotCountAsReadable() {
+        loaded(TOPIC, new Subscription("s", true, READY, 9, 9, "", null, true));
+        assertThat(cluster.diagnose().findings()).isEmpty();
+        assertThat(cluster.diagnose().incomplete()).singleElement().asString().contains("name a partition");
+        cluster.betweenLooks = () -> loaded(TOPIC, new Subscription("s", true, READY, 9, 9, "moved", null, true));
+        assertThat(cluster.diagnose().incomplete()).isEmpty();
+    }
+
+    @Test
+    void aSilentCoordinatorMayExplainAMissingConsumer() {
+        loaded(TOPIC, waiting(NONE, ""));
+        cluster.silent.add("tc:1");
+        assertThat(cluster.diagnose().incomplete()).singleElement().asString().contains("coordinators", "tc:1");
     }
 
     @ParameterizedTest
@@ -314,7 +341,7 @@ class ExplainerTest {
     }
 
     private static Subscription waiting(Consumers consumers, String progress) {
-        return new Subscription("s", true, consumers, 9, 9, progress, null);
+        return new Subscription("s", true, consumers, 9, 9, progress, null, false);
     }
 
     private void loaded(String topic, Subscription subscription, Hold... holds) {

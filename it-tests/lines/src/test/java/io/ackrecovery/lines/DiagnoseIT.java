@@ -44,6 +44,7 @@ import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
 import org.apache.pulsar.client.admin.PulsarAdmin;
 import org.apache.pulsar.client.api.Consumer;
+import org.apache.pulsar.client.api.Message;
 import org.apache.pulsar.client.api.Schema;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.client.api.transaction.TxnID;
@@ -253,20 +254,18 @@ class DiagnoseIT {
         paste(await(topic, "recovery_stopped"), " skip ");
         paste(await(topic, "transaction_in_doubt"), "--commit");
         try (Consumer<Integer> consumer = client.subscribe(topic)) {
-            assertThat(TransactionClient.receive(consumer, 10))
-                    .extracting(message -> message.getValue())
-                    .isEqualTo(range(0, 10));
+            List<Message<Integer>> readable = TransactionClient.receive(consumer, 10);
+            assertThat(readable).extracting(Message::getValue).isEqualTo(range(0, 10));
+            assertThat(await(topic, "messages_lost", "up to 10 entries of earlier")
+                            .toString())
+                    .contains("ledger " + lost)
+                    .doesNotContain("pulsar-admin");
+            for (Message<Integer> message : readable) {
+                consumer.acknowledge(message);
+            }
+            paste(await(topic, "messages_lost", "reset-cursor"), "reset-cursor");
         }
-        JsonNode gap;
-        try (Consumer<Integer> waiting = client.subscribe(topic)) {
-            gap = await(waiting.getTopic(), "messages_lost", "ledger " + lost);
-        }
-        paste(gap, "--value true");
-        paste(gap, " unload ");
-        assertThat(delivered(topic))
-                .containsExactlyElementsOf(Stream.concat(range(0, 10).stream(), range(20, 25).stream())
-                        .toList());
-        paste(gap, "--value false");
+        assertThat(delivered(topic)).isEqualTo(range(20, 25));
     }
 
     @Test
@@ -326,7 +325,8 @@ class DiagnoseIT {
             assertThat(paste(await(topic, "no_permits"), " stats ")).contains(idle.getConsumerName());
         }
         List<Consumer<Integer>> consumers = new ArrayList<>(List.of(client.subscribe(topic)));
-        await(topic, "unacked_limit", "per consumer");
+        assertThat(await(topic, "unacked_limit", "per consumer").hasNonNull("since"))
+                .isTrue();
         consumers.addAll(List.of(client.subscribe(topic), client.subscribe(topic)));
         await(topic, "unacked_limit", "per subscription");
         for (Consumer<Integer> consumer : consumers) {
@@ -349,6 +349,8 @@ class DiagnoseIT {
         for (String invalid : List.of("", "a/b", "non-persistent://a/b/c", "..")) {
             assertThat(request(second, invalid).statusCode()).as(invalid).isEqualTo(400);
         }
+        assertThat(first.broker().getPulsarResources().getLocalPolicies().getLocalPolicies(topic.getNamespaceObject()))
+                .isEmpty();
         NamespaceService namespaces = first.broker().getNamespaceService();
         assertThat(namespaces.getOwnerAsync(namespaces.getBundle(topic)).get()).isEmpty();
         assertThat(namespaces

@@ -26,10 +26,20 @@ public final class AdminCommands {
 
     /** A command of the plug-in for the recovery of one subscription, such as {@code retry}. */
     public static String onSubscription(String command, String topic, String subscription) {
+        return program(topic + subscription) + " ack-recovery " + command + " --topic " + quoted(topic)
+                + option(subscription);
+    }
+
+    /** Acknowledges all messages before the first entry of this ledger, and none from there on. */
+    public static String resetCursor(String topic, String subscription, long ledger) {
+        return program(topic + subscription) + " topics reset-cursor" + option(subscription) + " --messageId " + ledger
+                + ":0 " + quoted(topic);
+    }
+
+    private static String option(String subscription) {
         // As a word of its own, such a name would be taken for an option or a file of arguments.
         String separator = subscription.startsWith("-") || subscription.startsWith("@") ? "=" : " ";
-        return program(topic + subscription) + " ack-recovery " + command + " --topic " + quoted(topic)
-                + " --subscription" + separator + quoted(subscription);
+        return " --subscription" + separator + quoted(subscription);
     }
 
     /** Skips the lost data at which the recovery of a subscription stops. */
