@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.PulsarClient;
@@ -25,6 +26,7 @@ import org.apache.pulsar.client.api.PulsarClientException;
 final class ServiceBenchmark implements Sides.Workload {
 
     private static final int LIMIT_MINUTES = 10;
+    private static final int GIVE_UP_SECONDS = 30;
     private static final List<Integer> COPIES = List.of(0, 1);
 
     /** Between the outages of the two sides, so that the first has ended before the second is due. */
@@ -36,7 +38,7 @@ final class ServiceBenchmark implements Sides.Workload {
     private final List<Topic> topics = new ArrayList<>();
     private List<Waiting> waiting = List.of();
     private long outageBegan;
-    private int namespaces;
+    private int names;
 
     private record Topic(RunningBroker owner, String name, int subscriptions, ManySubscriptions logs) {}
 
@@ -162,16 +164,36 @@ final class ServiceBenchmark implements Sides.Workload {
         cluster.heal(COPIES.get(0));
         long returned = System.nanoTime();
         for (Waiting consumers : waiting) {
-            figures.put(consumers.topic().subscriptions() + " logs s", consumers.secondsSince(returned));
+            String logs = consumers.topic().subscriptions() + " logs ";
+            try {
+                consumers.served().get(GIVE_UP_SECONDS, TimeUnit.SECONDS);
+                figures.put(logs + "s", consumers.secondsSince(returned));
+            } catch (TimeoutException stuck) {
+                // Its replay threads are lost, so the broker takes no part in later rounds.
+                figures.put(logs + "not served", (double) consumers.consumers().stream()
+                        .filter(consumer -> !consumer.isDone())
+                        .count());
+                topics.remove(consumers.topic());
+            }
         }
         return figures;
     }
 
     private void unload() throws Exception {
         cluster.heal();
+        // The outage also takes the schema of the snapshots. A neighbour keeps their reader and writer connected.
+        for (Topic topic : topics) {
+            client.newConsumer()
+                    .topic(topic.name() + "Neighbour" + names++)
+                    .subscriptionName("sub")
+                    .subscribe()
+                    .close();
+        }
         for (Waiting consumers : waiting) {
-            consumers.close();
-            consumers.topic().logs().unload();
+            if (topics.contains(consumers.topic())) {
+                consumers.close();
+                consumers.topic().logs().unload();
+            }
         }
     }
 
@@ -189,7 +211,7 @@ final class ServiceBenchmark implements Sides.Workload {
 
     /** Also loads the logs once, to warm up. */
     private Topic write(RunningBroker owner, Quorums quorums, int subscriptions, int entries) throws Exception {
-        String name = cluster.createNamespace(owner, "service-" + namespaces++, quorums) + "topic";
+        String name = cluster.createNamespace(owner, "service-" + names++, quorums) + "topic";
         Topic topic = new Topic(owner, name, subscriptions, new ManySubscriptions(owner, name, subscriptions, entries));
         topic.logs().unload();
         subscribe(topic).close();
