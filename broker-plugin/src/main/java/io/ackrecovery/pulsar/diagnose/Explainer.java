@@ -300,7 +300,7 @@ record Explainer(Observations seen, long now) {
                         "A topic that is already recovered is not held back. At a load, a topic that lacks its snapshot is read whole while its consumers wait, and on a stock broker it may not load.")
                 .lasts()
                 .step(
-"DO NOT just delete the snapshot topic: that can deliver aborted messages. Stop the producers and consumers of the namespace. This audit changes nothing, and prints the repair: save its output."
+                        "DO NOT just delete the snapshot topic: that can deliver aborted messages. Stop the producers and consumers of the namespace. This audit changes nothing, and prints the repair: save its output."
                                 + ADAPT_PATH,
                         AUDIT + " --namespace " + TopicName.get(seen.topic()).getNamespace());
     }

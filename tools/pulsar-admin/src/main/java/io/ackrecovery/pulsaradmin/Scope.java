@@ -74,7 +74,10 @@ final class Scope {
         if (wanted.broker.isPresent()) {
             return new Scope(Kind.NAMED, wanted.broker.get());
         }
-        if (forwards && (wanted.all || wanted.wide)) {
+        // Programs rely on a cluster's addresses in the field "node".
+        boolean areAllMembers =
+                state.equals("joined") && cluster.path("unresponsive").isEmpty();
+        if (forwards && (wanted.all || (wanted.wide && !areAllMembers))) {
             return new Scope(Kind.BROKERS, "");
         }
         if (!state.equals("none")) {

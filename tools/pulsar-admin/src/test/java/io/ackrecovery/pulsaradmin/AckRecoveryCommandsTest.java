@@ -363,9 +363,17 @@ class AckRecoveryCommandsTest {
     }
 
     @Test
+    void aClusterOfAllBrokersAnswersAListItself() throws Exception {
+        broker.on("GET cluster", 200, "{\"state\":\"joined\",\"broker\":\"a\",\"unresponsive\":[]}")
+                .on("GET recoveries?scope=cluster", 200, page("null", recovery("orders", "billing", "stopped")));
+
+        assertThat(run("list", Map.of())).contains("billing");
+    }
+
+    @Test
     void inAClusterAListAsksAllBrokersAndAChangeToleratesASilentMember() throws Exception {
         String silent = "null, \"unresponsive\":[\"b\"]";
-        broker.on("GET cluster", 200, "{\"state\":\"joined\",\"broker\":\"a\"}")
+        broker.on("GET cluster", 200, "{\"state\":\"joined\",\"broker\":\"a\",\"unresponsive\":[\"b\"]}")
                 .on("GET recoveries?scope=brokers", 200, page(silent))
                 .on("POST recoveries/retry?scope=cluster", 200, "{\"retried\":1,\"unresponsive\":[\"b\"]}")
                 .on("GET recoveries?scope=cluster&phase=stopped", 200, page(silent, "{\"id\":\"p\"}"))
