@@ -76,7 +76,7 @@ record SnapshotNamespace(RunningBroker broker, String name) {
     static void stopGarbageCollection(BrokerCluster cluster) throws ReflectiveOperationException {
         for (BookieServer bookie : cluster.bookies()) {
             DbLedgerStorage storage = (DbLedgerStorage) bookie.getBookie().getLedgerStorage();
-            for (Object directory : storage.getLedgerStorageList()) {
+            for (Object directory : (List<?>) Interception.field(DbLedgerStorage.class, "ledgerStorageList", storage)) {
                 Object collector = Interception.field(directory.getClass(), "gcThread", directory);
                 Object schedule = Interception.field(GarbageCollectorThread.class, "scheduledFuture", collector);
                 ((Future<?>) schedule).cancel(false);
