@@ -29,7 +29,7 @@ final class SnapshotScans {
         if (other != null) {
             return other.copy();
         }
-        Stages.forward(Stages.call(scan::get).whenComplete((damage, failure) -> running.remove(namespace)), fresh);
+        Stages.forward(Stages.call(scan).whenComplete((damage, failure) -> running.remove(namespace)), fresh);
         return fresh.copy();
     }
 }
