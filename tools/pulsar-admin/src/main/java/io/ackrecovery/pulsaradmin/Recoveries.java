@@ -88,7 +88,7 @@ final class Recoveries {
         boolean ownerHasAnswered = atOwner.isPresent() && !scope().misses(atOwner.get());
         if (!ownerHasAnswered && !scope().missing().isEmpty()) {
             if (!wanted.all() && (topicFound || !wanted.wide())) {
-                scope().missing().forEach(reason -> Scope.warn("The answer may be incomplete: " + reason));
+                scope().missing().forEach(reason -> Scope.printNote("The answer may be incomplete: " + reason));
                 return;
             }
             List<String> lines = new ArrayList<>(List.of("The answer is incomplete. " + consequence));

@@ -84,10 +84,10 @@ final class Scope {
             return new Scope(Kind.CLUSTER, "");
         }
         if (forwards) {
-            warn("Only broker " + asked + " is examined; add --all-brokers for the others");
+            printNote("Only broker " + asked + " is examined; add --all-brokers for the others");
             return new Scope(Kind.NAMED, asked);
         }
-        warn("Only the broker that answers is examined; select another with --admin-url");
+        printNote("Only the broker that answers is examined; select another with --admin-url");
         Scope scope = new Scope(Kind.NODE, "");
         if (wanted.wide) {
             scope.missOthers(api, cluster.at("/nodes/0/name").asText());
@@ -104,7 +104,7 @@ final class Scope {
                             "broker " + other + " was not asked, because " + asked
                                     + " runs an earlier version of the plug-in"));
         } catch (PulsarAdminException unlisted) {
-            warn("The other brokers are not known: " + unlisted.getMessage());
+            printNote("The other brokers are not known: " + unlisted.getMessage());
         }
     }
 
@@ -204,7 +204,7 @@ final class Scope {
         return kind == Kind.NAMED ? Optional.of(broker) : Optional.empty();
     }
 
-    static void warn(String line) {
+    static void printNote(String line) {
         System.err.println(Output.escaped(line));
     }
 }
