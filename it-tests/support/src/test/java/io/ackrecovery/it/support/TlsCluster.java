@@ -29,7 +29,7 @@ public final class TlsCluster implements AutoCloseable {
     private final Path key;
     private final Path trust;
     private final Path password;
-    private final LocalBookkeeperEnsemble ensemble = new LocalBookkeeperEnsemble(1, 0, () -> 0);
+    private final LocalBookkeeperEnsemble ensemble = new LocalBookkeeperEnsemble(1, 0, 0, null, null, true, null);
     private final Map<String, String> serverSettings;
     private final ServerCnxnFactory secure;
     private final BookieRequests requests;
