@@ -5,9 +5,11 @@ import java.lang.reflect.Method;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.apache.bookkeeper.mledger.Position;
+import org.apache.bookkeeper.mledger.impl.ManagedLedgerImpl;
 import org.apache.commons.lang3.tuple.Pair;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.service.Dispatcher;
@@ -97,6 +99,16 @@ public final class StockInternals {
         return PULSAR.supports(Member.DISPATCHER.feature)
                 ? (Dispatcher) readNullable(Member.DISPATCHER, subscription)
                 : null;
+    }
+
+    /** @deprecated The plug-in does not use it. Call {@code getExecutor()}, whose type differs between the lines. */
+    @Deprecated
+    public static Executor thread(ManagedLedgerImpl topic) {
+        try {
+            return (Executor) ManagedLedgerImpl.class.getMethod("getExecutor").invoke(topic);
+        } catch (ReflectiveOperationException missing) {
+            throw new IllegalStateException("Pulsar lacks getExecutor() in ManagedLedgerImpl", missing);
+        }
     }
 
     /** The broker whose coordinator is recovered. */

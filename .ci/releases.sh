@@ -1,0 +1,34 @@
+# shellcheck shell=bash
+# Builds earlier releases from the git history. Source it in the project's root, after stages.sh.
+
+# The plug-in's internal classes are in a nested jar, which is not compared.
+libraries=(supervisor bookkeeper-io bookkeeper-io/metadata store-actors tools/admin tools/simulation broker-plugin)
+
+# Takes the root of a checkout that is built.
+jars() {
+  local module version
+  version=$(sed -n 's|^  <version>\(.*\)</version>|\1|p' "$1/pom.xml")
+  for module in "${libraries[@]}"; do
+    [ ! -d "$1/$module" ] || echo "$1/$module/target/ack-recovery-${module##*/}-$version.jar"
+  done
+}
+
+# Takes a commit. Prints the folder with its libraries and its servlet archive, which it builds unless they are there.
+build_release() (
+  set -e
+  [ "$(git rev-parse --is-shallow-repository)" = false ] || git fetch --quiet --unshallow
+  commit=$(git rev-parse --quiet --verify "$1^{commit}") ||
+    { echo "This clone has no commit $1: fetch it first" >&2; exit 2; }
+  released=$PWD/target/released/$commit
+  if [ ! -f "$released/ack-recovery.nar" ]; then
+    # Outside the checkout, because tests read all sources in it.
+    checkout=$(mktemp -d)
+    trap 'rm -rf "$checkout"' EXIT
+    git archive "$commit" -- . ':!*/src/test/*' | tar -x -C "$checkout"
+    maven -q -f "$checkout" -pl broker-plugin,tools/simulation -am package -DskipTests -Dspotless.check.skip >&2
+    mkdir -p "$released"
+    jars "$checkout" | xargs -d '\n' cp -t "$released"
+    cp "$checkout/broker-plugin/target/ack-recovery.nar" "$released"
+  fi
+  echo "$released"
+)
