@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -60,6 +61,28 @@ class ReleaseScriptIT {
     }
 
     @Test
+    void buildsTheCommitThatItTags() throws Exception {
+        Path built = folder.resolve("built");
+
+        release("git describe --always --dirty --abbrev=40 >" + built, "1.3.0").succeeded();
+
+        assertThat(built).content().isEqualToIgnoringNewLines(git("rev-parse", "v1.3.0^{commit}"));
+    }
+
+    @Test
+    void tagsAVersionThatIsCommittedAlready() throws Exception {
+        Files.writeString(repository.resolve("pom.xml"), POM.replace("-SNAPSHOT", ""));
+        git("commit", "--quiet", "--all", "--message=Second");
+        String prepared = git("rev-parse", "HEAD");
+
+        assertThat(release("true", "1.3.0").output()).contains("pom.xml has the version 1.2.3");
+        release("true", "1.2.3").succeeded();
+
+        assertThat(git("rev-parse", "v1.2.3^{commit}")).isEqualTo(prepared);
+        assertThat(git("show", "HEAD:pom.xml")).contains("<version>1.2.4-SNAPSHOT</version>");
+    }
+
+    @Test
     void aFailedBuildChangesNothing() throws Exception {
         String before = git("rev-parse", "HEAD");
 
@@ -82,7 +105,8 @@ class ReleaseScriptIT {
     /** Runs the script. Every call of Maven runs {@code maven} instead. */
     private Ran release(String maven, String version) throws Exception {
         Path path = Files.createTempDirectory(folder, "path");
-        Ran.link(path, "mvn", Path.of("/bin", maven));
+        Path script = Files.writeString(path.resolve("mvn"), "#!/bin/sh\n" + maven + "\n");
+        Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
         return Ran.in(
                 repository,
                 Map.of("PATH", path + ":" + System.getenv("PATH"), "HOME", identity()),
