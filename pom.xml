@@ -6,7 +6,7 @@
 
   <groupId>io.ackrecovery</groupId>
   <artifactId>ack-recovery</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>1.0.0</version>
   <packaging>pom</packaging>
 
   <name>Ack Recovery</name>
@@ -35,7 +35,7 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Makes every jar byte for byte the same from the same sources. -->
-    <project.build.outputTimestamp>2026-11-30T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2026-12-30T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>17</maven.compiler.release>
 
     <pekko.version>1.7.0</pekko.version>
@@ -416,7 +416,11 @@
               <manifest>
                 <!-- They name Maven's JDK, so that a run with another one would build all modules again. -->
                 <addDefaultEntries>false</addDefaultEntries>
+                <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
               </manifest>
+              <manifestEntries>
+                <Implementation-Commit>${build.commit}</Implementation-Commit>
+              </manifestEntries>
             </archive>
           </configuration>
         </plugin>
@@ -439,6 +443,11 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
           <version>3.11.0</version>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-antrun-plugin</artifactId>
+          <version>3.1.0</version>
         </plugin>
         <plugin>
           <!-- Writes the licences and the SBOM of what a module ships to its ${legal.directory}. -->
@@ -539,6 +548,33 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- Sets build.commit. Without Git it is "unknown", unless the command line sets it. -->
+            <id>commit</id>
+            <phase>initialize</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <exportAntProperties>true</exportAntProperties>
+              <target>
+                <!-- Git must not search upwards: unpacked sources may lie in another repository. -->
+                <exec executable="git" dir="${maven.multiModuleProjectDirectory}" failifexecutionfails="false"
+                      outputproperty="git.output" errorproperty="git.error" resultproperty="git.result">
+                  <arg line="--git-dir=.git describe --always --dirty --abbrev=8 --exclude=*"/>
+                </exec>
+                <condition property="build.commit" value="${git.output}" else="unknown">
+                  <equals arg1="${git.result}" arg2="0"/>
+                </condition>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.ackrecovery</groupId>
     <artifactId>ack-recovery</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>1.0.0</version>
   </parent>
 
   <artifactId>ack-recovery-broker-plugin</artifactId>
@@ -315,7 +315,6 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
-        <version>3.1.0</version>
         <executions>
           <execution>
             <!-- The archive that a broker loads the servlet from. -->
@@ -326,7 +325,11 @@
             </goals>
             <configuration>
               <target>
-                <zip destfile="${project.build.directory}/ack-recovery.nar" basedir="src/main/nar" modificationtime="${project.build.outputTimestamp}"/>
+                <!-- Ant compares only times, which are fixed, and would keep the manifest of an earlier build. -->
+                <delete file="${project.build.directory}/ack-recovery.nar"/>
+                <zip destfile="${project.build.directory}/ack-recovery.nar" basedir="src/main/nar" modificationtime="${project.build.outputTimestamp}">
+                  <zipfileset src="${project.build.directory}/${project.build.finalName}.jar" includes="META-INF/MANIFEST.MF"/>
+                </zip>
                 <attachartifact file="${project.build.directory}/ack-recovery.nar" type="nar"/>
               </target>
             </configuration>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.ackrecovery</groupId>
     <artifactId>ack-recovery</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>1.0.0</version>
   </parent>
 
   <artifactId>ack-recovery-distribution</artifactId>
@@ -134,7 +134,6 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
-        <version>3.1.0</version>
         <executions>
           <execution>
             <id>texts</id>

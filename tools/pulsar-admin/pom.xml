@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.ackrecovery</groupId>
     <artifactId>ack-recovery</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>1.0.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
@@ -54,7 +54,6 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
-        <version>3.1.0</version>
         <executions>
           <execution>
             <id>nar</id>
@@ -65,6 +64,7 @@
             <configuration>
               <target>
                 <zip destfile="${project.build.directory}/ack-recovery-pulsar-admin.nar" modificationtime="${project.build.outputTimestamp}">
+                  <zipfileset src="${project.build.directory}/${project.build.finalName}.jar" includes="META-INF/MANIFEST.MF"/>
                   <zipfileset dir="${project.build.outputDirectory}" includes="META-INF/services/**"/>
                   <zipfileset dir="${project.build.directory}" includes="${project.build.finalName}.jar" prefix="META-INF/bundled-dependencies"/>
                 </zip>

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.jar.Attributes;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.regex.Pattern;
@@ -69,6 +70,7 @@ class ReleaseArchiveIT {
                         "LICENSE",
                         "NOTICE",
                         "THIRD-PARTY.txt",
+                        "VERSION",
                         "sbom.cdx.json",
                         "bin/ack-recovery",
                         PLUGIN,
@@ -76,6 +78,32 @@ class ReleaseArchiveIT {
                         "pulsar/cliextensions/ack-recovery-pulsar-admin.nar");
         assertThat(Files.mismatch(brokerHome.resolve(PLUGIN), home.resolve(PLUGIN)))
                 .isNegative();
+    }
+
+    @Test
+    void commandsAndManifestsNameTheVersionAndTheCommit() throws Exception {
+        String version = NAME.replace("ack-recovery-", "");
+        Ran git = Ran.in(Path.of(".."), "git", "--git-dir=.git", "rev-parse", "--short=8", "HEAD");
+        String commit = git.code() == 0 ? git.output().strip() + "(-dirty)?" : "unknown";
+
+        assertThat(List.of(
+                        command("--version"),
+                        Ran.in(
+                                brokerHome,
+                                brokerHome.resolve("bin/ack-recovery").toString(),
+                                "--version")))
+                .allSatisfy(ran -> assertThat(ran.output().strip())
+                        .matches("ack-recovery " + version + " \\(commit " + commit + "\\)"));
+        assertThat(files(home, "ar"))
+                .filteredOn(file -> file.getFileName().toString().startsWith("ack-recovery"))
+                .hasSizeGreaterThan(8)
+                .allSatisfy(file -> {
+                    try (JarFile jar = new JarFile(file.toFile())) {
+                        Attributes manifest = jar.getManifest().getMainAttributes();
+                        assertThat(manifest.getValue("Implementation-Version")).isEqualTo(version);
+                        assertThat(manifest.getValue("Implementation-Commit")).matches(commit);
+                    }
+                });
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.ackrecovery.pulsar.runtime;
 
+import io.ackrecovery.admin.BuildInfo;
 import io.ackrecovery.admin.PrometheusText;
 import io.ackrecovery.admin.RecoveryMetrics;
 import io.ackrecovery.admin.http.AdminServlet;
@@ -95,7 +96,11 @@ public final class BrokerSupervision {
         });
         // Closing a client blocks.
         system.getWhenTerminated().thenRunAsync(batches::close);
-        LOG.info("Ack Recovery is active: {}", ActiveFeatures.describe(settings, broker.getConfiguration()));
+        LOG.info(
+                "Ack Recovery is active: {} version={} commit={}",
+                ActiveFeatures.describe(settings, broker.getConfiguration()),
+                BuildInfo.CURRENT.version(),
+                BuildInfo.CURRENT.commit());
     }
 
     /** Uses the broker's settings for TLS and authentication, and as few connections and threads as possible. */

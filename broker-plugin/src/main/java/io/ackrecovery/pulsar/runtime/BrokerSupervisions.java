@@ -1,12 +1,15 @@
 package io.ackrecovery.pulsar.runtime;
 
 import io.ackrecovery.admin.ActiveMetric;
+import io.ackrecovery.admin.BuildInfo;
 import io.ackrecovery.admin.PrometheusText;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.guard.Guard;
 import io.ackrecovery.pulsar.pendingack.LogLookup;
 import io.ackrecovery.supervisor.policy.Causes;
+import io.opentelemetry.api.metrics.Meter;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -103,8 +106,11 @@ public final class BrokerSupervisions {
         if (MEASURED.add(broker)) {
             PrometheusText prometheus = new PrometheusText();
             BooleanSupplier isActive = () -> BROKERS.containsKey(broker);
-            ActiveMetric.register(prometheus.meter(), isActive);
-            ActiveMetric.register(broker.getOpenTelemetry().getMeter(), isActive);
+            for (Meter meter :
+                    List.of(prometheus.meter(), broker.getOpenTelemetry().getMeter())) {
+                ActiveMetric.register(meter, isActive);
+                BuildInfo.CURRENT.register(meter);
+            }
             broker.addPrometheusRawMetricsProvider(new BrokerMetrics(prometheus));
         }
     }

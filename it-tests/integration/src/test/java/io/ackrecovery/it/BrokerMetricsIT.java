@@ -2,6 +2,7 @@ package io.ackrecovery.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ackrecovery.admin.BuildInfo;
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.Metrics;
 import io.ackrecovery.it.support.Pause;
@@ -21,6 +22,9 @@ import org.junit.jupiter.api.Timeout;
 /** The plug-in's metrics on the broker's own port. OpenTelemetry is disabled in this JVM, as it is in a broker by default. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 class BrokerMetricsIT {
+
+    static final String BUILD = "ack_recovery_build_info{ack_recovery_commit=\"%s\",ack_recovery_version=\"%s\"}"
+            .formatted(BuildInfo.CURRENT.commit(), BuildInfo.CURRENT.version());
 
     private static final String RECOVERED =
             "ack_recovery_recoveries{ack_recovery_kind=\"%s\",ack_recovery_phase=\"recovered\"}";
@@ -43,6 +47,7 @@ class BrokerMetricsIT {
                                 .containsEntry(RECOVERED.formatted("subscription"), 1.0)
                                 .containsEntry(RECOVERED.formatted("transaction_coordinator"), 1.0)
                                 .containsEntry("ack_recovery_active", 1.0)
+                                .containsEntry(BUILD, 1.0)
                                 .containsEntry("ack_recovery_entries_left", 0.0)
                                 .containsEntry("ack_recovery_replay_longest_seconds", 0.0)
                                 .containsEntry("ack_recovery_untrimmable_logs", 1.0)

@@ -4,6 +4,7 @@ import static io.ackrecovery.it.support.TransactionClient.SUBSCRIPTION;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
+import io.ackrecovery.admin.BuildInfo;
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.LogLines;
 import io.ackrecovery.it.support.Pause;
@@ -89,7 +90,10 @@ class BrokerPluginIT {
             assertThat(client.deliveredBeforeNext(consumer)).containsExactly(7, 8, 9);
         }
         assertThat(lines.at(Level.INFO)).anyMatch(line -> line.contains(log(topic)) && line.contains("complete"));
-        assertThat(lines.at(Level.INFO)).anyMatch(line -> line.startsWith("Ack Recovery is active"));
+        assertThat(lines.at(Level.INFO))
+                .anyMatch(line -> line.startsWith("Ack Recovery is active")
+                        && line.endsWith(
+                                " version=" + BuildInfo.CURRENT.version() + " commit=" + BuildInfo.CURRENT.commit()));
     }
 
     @Test

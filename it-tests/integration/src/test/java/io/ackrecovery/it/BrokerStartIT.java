@@ -92,7 +92,7 @@ class BrokerStartIT {
                     .filteredOn(line -> line.startsWith("Invalid setting"))
                     .containsExactly("Invalid setting, Ack Recovery is not active: " + MISSPELLED);
             assertThat(Metrics.ofPlugin(broker.broker().getWebServiceAddress()))
-                    .isEqualTo(Map.of("ack_recovery_active", 0.0));
+                    .isEqualTo(Map.of("ack_recovery_active", 0.0, BrokerMetricsIT.BUILD, 1.0));
         }
     }
 

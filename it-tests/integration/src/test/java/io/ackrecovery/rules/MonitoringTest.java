@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import io.ackrecovery.admin.ActiveMetric;
+import io.ackrecovery.admin.BuildInfo;
 import io.ackrecovery.admin.PrometheusText;
 import io.ackrecovery.admin.RecoveryMetrics;
 import io.ackrecovery.admin.diagnose.HeldBackMetric;
@@ -104,7 +105,7 @@ class MonitoringTest {
                 .map(found -> found.group(1).replaceFirst("_(bucket|sum|count)$", ""))
                 .collect(Collectors.toCollection(TreeSet::new));
         assertThat(families)
-                .hasSize(16)
+                .hasSize(17)
                 .allSatisfy(family -> assertThat(dashboard).contains(family));
     }
 
@@ -112,7 +113,7 @@ class MonitoringTest {
         Set<String> metrics = METRIC.matcher(query)
                 .results()
                 .map(found -> found.group())
-                .filter(name -> !name.matches("ack_recovery_(kind|phase|verdict|outcome)"))
+                .filter(name -> !name.matches("ack_recovery_(kind|phase|verdict|outcome|version|commit)"))
                 .collect(Collectors.toSet());
         assertThat(metrics).isNotEmpty();
         assertThat(names(SAMPLE)).containsAll(metrics);
@@ -141,6 +142,7 @@ class MonitoringTest {
         try (PrometheusText text = new PrometheusText()) {
             RecoveryMetrics metrics = RecoveryMetrics.create(text.meter());
             ActiveMetric.register(text.meter(), () -> true);
+            BuildInfo.CURRENT.register(text.meter());
             HangingMetrics.register(text.meter(), () -> HangingReport.EMPTY);
             HeldBackMetric.register(text.meter(), () -> 0);
             metrics.phaseChanged("a", null, RecoveryPhase.OPENING);

@@ -1,5 +1,6 @@
 package io.ackrecovery.cli;
 
+import io.ackrecovery.admin.BuildInfo;
 import io.ackrecovery.cli.audit.AuditCommand;
 import io.ackrecovery.cli.check.CheckCommand;
 import io.ackrecovery.cli.demo.DemoCommand;
@@ -78,13 +79,12 @@ public final class AckRecovery implements Runnable {
                 .setExecutionExceptionHandler(AckRecovery::onFailure);
     }
 
-    /** The version in the jar's manifest. */
     static final class Version implements CommandLine.IVersionProvider {
 
         @Override
         public String[] getVersion() {
-            String version = AckRecovery.class.getPackage().getImplementationVersion();
-            return new String[] {"ack-recovery " + (version == null ? "(from source)" : version)};
+            BuildInfo build = BuildInfo.CURRENT;
+            return new String[] {"ack-recovery " + build.version() + " (commit " + build.commit() + ")"};
         }
     }
 

@@ -4,6 +4,7 @@ import static java.util.Map.entry;
 
 import io.ackrecovery.admin.AdminContext;
 import io.ackrecovery.admin.AdminSettings;
+import io.ackrecovery.admin.BuildInfo;
 import io.ackrecovery.admin.brokers.Brokers;
 import io.ackrecovery.admin.diagnose.Diagnoses;
 import io.ackrecovery.admin.diagnose.DiagnosisRequests;
@@ -77,6 +78,7 @@ final class Routes {
         routes.add(
                 open("ready", (request, none) -> supervised.status("", 1).thenApply(status -> Answer.state("ready"))));
         routes.add(read("metrics", (request, none) -> done(metrics(operations))));
+        routes.add(read("api/v1/version", (request, none) -> done(version(request))));
         routes.add(read("api/v1/recoveries", scoped(all, GatheredRequests::page, recoveries::page)));
         routes.add(read("api/v1/recoveries/{id}", only(recoveries, Type.find)));
         routes.add(read("api/v1/recoveries/{id}/preview", only(recoveries, Type.preview)));
@@ -160,6 +162,11 @@ final class Routes {
                 .metrics()
                 .map(text -> Answer.ok(Content.text(Content.METRICS, text.get())))
                 .orElse(NO_METRICS);
+    }
+
+    private static Answer version(Request request) {
+        request.allowParameters(List.of());
+        return Answer.ok(BuildInfo.CURRENT);
     }
 
     private static Answer events(Request request, EventHub events) {

@@ -36,6 +36,14 @@ class ApiTest {
     }
 
     @Test
+    void namesTheBuildWithoutTheSupervisor() {
+        recoveries.failure = new IllegalStateException();
+        assertThat(text(api.answer(TestRequests.get("api/v1/version", ""))))
+                .matches(
+                        "200 \\{\"version\":\"\\d+\\.\\d+\\.\\d+[^\"]*\",\"commit\":\"([0-9a-f]{8,}(-dirty)?|unknown)\"}");
+    }
+
+    @Test
     void readyDependsOnSupervisor() {
         assertThat(text(api.answer(TestRequests.get("ready", "")))).isEqualTo("200 {\"status\":\"ready\"}");
         timeOut();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ackrecovery.admin.AdminContext;
+import io.ackrecovery.admin.BuildInfo;
 import io.ackrecovery.admin.Description;
 import io.ackrecovery.admin.ScriptedRecoveries;
 import io.ackrecovery.admin.Settings;
@@ -69,6 +70,11 @@ class RoutesTest {
                 assertThat(operation.path("security").toString()).isEqualTo(expected);
             }
         }
+    }
+
+    @Test
+    void describesTheBuild() {
+        Description.assertHasFieldsOf("BuildInfo", BuildInfo.class);
     }
 
     @Test

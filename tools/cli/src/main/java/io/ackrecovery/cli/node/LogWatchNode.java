@@ -3,6 +3,7 @@ package io.ackrecovery.cli.node;
 import com.typesafe.config.Config;
 import io.ackrecovery.admin.AdminContext;
 import io.ackrecovery.admin.AdminSettings;
+import io.ackrecovery.admin.BuildInfo;
 import io.ackrecovery.admin.PrometheusText;
 import io.ackrecovery.admin.RecoveryFeed;
 import io.ackrecovery.admin.RecoveryHistory;
@@ -72,6 +73,7 @@ public final class LogWatchNode implements AutoCloseable {
         CompletionTimes completed = new CompletionTimes(Ticker.system());
         ClusterMembership membership = ClusterMembership.create(config);
         PrometheusText metrics = new PrometheusText();
+        BuildInfo.CURRENT.register(metrics.meter());
         RecoveryService service = RecoveryService.of(config, watched.logs())
                 .name("ack-recovery-node")
                 .observe(
