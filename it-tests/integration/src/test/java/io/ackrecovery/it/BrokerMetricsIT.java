@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 class BrokerMetricsIT {
 
-    static final String BUILD = "ack_recovery_build_info{ack_recovery_commit=\"%s\",ack_recovery_version=\"%s\"}"
+    static final String BUILD = "ack_recovery_build{ack_recovery_commit=\"%s\",ack_recovery_version=\"%s\"}"
             .formatted(BuildInfo.CURRENT.commit(), BuildInfo.CURRENT.version());
 
     private static final String RECOVERED =

@@ -38,7 +38,8 @@ public record BuildInfo(String version, String commit) {
         Attributes attributes = Attributes.of(
                 AttributeKey.stringKey("ack_recovery.version"), version,
                 AttributeKey.stringKey("ack_recovery.commit"), commit);
-        meter.gaugeBuilder("ack_recovery.build.info")
+        // Prometheus' client reserves the usual suffix "_info", and would then format no metric at all.
+        meter.gaugeBuilder("ack_recovery.build")
                 .setDescription("Always 1. The attributes name the version and the commit.")
                 .buildWithCallback(gauge -> gauge.record(1, attributes));
     }
