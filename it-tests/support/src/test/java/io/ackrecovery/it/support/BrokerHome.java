@@ -1,6 +1,5 @@
 package io.ackrecovery.it.support;
 
-import io.ackrecovery.pulsar.ActorPendingAckStoreProvider;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,16 +17,7 @@ public final class BrokerHome {
      */
     public static void install(Path home, String metadataUrl, int port, int webPort, List<String> lines)
             throws Exception {
-        Path plugin = Path.of(ActorPendingAckStoreProvider.class
-                .getProtectionDomain()
-                .getCodeSource()
-                .getLocation()
-                .toURI());
-        String servlet = plugin.getFileName().toString().replace(".jar", ".nar");
-        Files.copy(plugin, Files.createDirectory(home.resolve("lib")).resolve(plugin.getFileName()));
-        Files.copy(
-                Path.of("target", "servlets", servlet),
-                Files.createDirectory(home.resolve("brokerAdditionalServlet")).resolve(servlet));
+        PluginFiles.current().install(home);
         List<String> conf = new ArrayList<>(
                 List.of("""
                 clusterName=it

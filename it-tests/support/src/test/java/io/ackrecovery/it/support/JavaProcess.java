@@ -24,6 +24,8 @@ public final class JavaProcess implements AutoCloseable {
 
     private static final Pattern DASHBOARD = Pattern.compile("The dashboard is at (http://[0-9.]+:[0-9]+)/");
 
+    private static final String JAVA = ProcessHandle.current().info().command().orElse("java");
+
     private final Path temporary;
     private final Path out;
     private final Path err;
@@ -60,7 +62,33 @@ public final class JavaProcess implements AutoCloseable {
      * @param home has the folder {@code lib} with plug-ins, and {@code conf/broker.conf}
      */
     public static JavaProcess broker(Path home) throws IOException {
-        return server(home, List.of(), "org.apache.pulsar.PulsarBrokerStarter", "--broker-conf", "conf/broker.conf");
+        return broker(home, List.of(), "conf/broker.conf");
+    }
+
+    /** As {@link #server}. Pulsar 5 logs to Log4j, whose jar the module of that line provides. */
+    public static JavaProcess broker(Path home, List<String> prefix, String conf) throws IOException {
+        // Since Pulsar 5, the transactions are not in the messages but in their context, %X.
+        Path logging = Files.writeString(home.resolve("log4j2.xml"), """
+                <Configuration>
+                  <Appenders>
+                    <Console name="OUT">
+                      <PatternLayout pattern="%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %level %c{1} %msg %X%n%ex"/>
+                    </Console>
+                  </Appenders>
+                  <Loggers><Root level="info"><AppenderRef ref="OUT"/></Root></Loggers>
+                </Configuration>
+                """);
+        Path log4j = Path.of("target", "broker-libraries", "*").toAbsolutePath();
+        return new JavaProcess(
+                home,
+                prefix,
+                serverClassPath(home) + File.pathSeparator + log4j,
+                List.of(
+                        logToOut(home),
+                        "-Dlog4j2.configurationFile=" + logging,
+                        "org.apache.pulsar.PulsarBrokerStarter",
+                        "--broker-conf",
+                        conf));
     }
 
     /**
@@ -73,13 +101,28 @@ public final class JavaProcess implements AutoCloseable {
     public static JavaProcess server(Path home, List<String> prefix, String... main) throws IOException {
         List<String> command = new ArrayList<>(List.of(logToOut(home)));
         command.addAll(List.of(main));
-        return new JavaProcess(
-                home, prefix, home.resolve("lib/*") + File.pathSeparator + classPath("ack-recovery-"), command);
+        return new JavaProcess(home, prefix, serverClassPath(home), command);
+    }
+
+    private static String serverClassPath(Path home) {
+        return home.resolve("lib/*") + File.pathSeparator + classPath("ack-recovery-");
     }
 
     /** Runs a main class of the tests. */
     public static JavaProcess test(Path folder, List<String> prefix, String... main) throws IOException {
         return new JavaProcess(folder, prefix, System.getProperty("java.class.path"), List.of(main));
+    }
+
+    /**
+     * Runs a program with its own libraries, on the JVM that the system property {@code ackrecovery.it.java} names, if any.
+     *
+     * @param main options of the JVM, class and arguments
+     */
+    public static JavaProcess foreign(Path folder, List<String> prefix, String classPath, List<String> main)
+            throws IOException {
+        List<String> command = new ArrayList<>(List.of(logToOut(folder)));
+        command.addAll(main);
+        return new JavaProcess(folder, prefix, System.getProperty("ackrecovery.it.java", JAVA), classPath, command);
     }
 
     /**
@@ -104,14 +147,19 @@ public final class JavaProcess implements AutoCloseable {
                 """);
     }
 
-    /** @param folder the process's working directory, also for temporary files and output */
     private JavaProcess(Path folder, List<String> prefix, String classPath, List<String> main) throws IOException {
+        this(folder, prefix, JAVA, classPath, main);
+    }
+
+    /** @param folder the process's working directory, also for temporary files and output */
+    private JavaProcess(Path folder, List<String> prefix, String java, String classPath, List<String> main)
+            throws IOException {
         temporary = Files.createDirectories(folder.resolve("tmp"));
         out = folder.resolve("out");
         err = folder.resolve("err");
         outRead = out.toFile().length();
         List<String> command = new ArrayList<>(prefix);
-        command.add(ProcessHandle.current().info().command().orElse("java"));
+        command.add(java);
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .filter(option ->
                         option.startsWith("-X") || option.startsWith("--add-opens") || option.startsWith("-D"))
