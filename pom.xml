@@ -583,6 +583,7 @@
     <profile>
       <id>long-tests</id>
       <modules>
+        <module>it-tests/applications</module>
         <module>it-tests/peer</module>
         <module>it-tests/lines</module>
       </modules>

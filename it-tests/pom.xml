@@ -14,7 +14,7 @@
   <name>Ack Recovery: it-tests</name>
   <description>Parent of the test modules that have the whole product on their class path.</description>
 
-  <!-- "lines" and "peer" have only the plug-in's jar, so their parent is the root. -->
+  <!-- "lines" and "peer" have only the plug-in's jar, and "applications" nothing, so their parent is the root. -->
   <modules>
     <module>support</module>
     <module>differential</module>

@@ -13,7 +13,11 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        script: [run, long]
+        # A pull request gets only .ci/run. The stages of .ci/long together need more than the time limit of one job.
+        script: >-
+          ${{ fromJSON(github.event_name == 'pull_request' && '["run"]' || '["run",
+          "long install build tagged seeds peer", "long install build pulsar-4.0 pulsar-4.2 pulsar-5.0",
+          "long install build faults-4.0 faults-4.2 faults-5.0 applications upgrade"]') }}
     runs-on: ubuntu-24.04
     # The scripts install what they need from Debian's packages.
     container:
@@ -44,5 +48,5 @@ jobs:
       - uses: actions/upload-artifact@v4
         if: failure()
         with:
-          name: test-reports-${{ matrix.script }}
+          name: test-reports-${{ strategy.job-index }}
           path: '**/target/*-reports/'

@@ -12,14 +12,10 @@ import io.ackrecovery.it.support.TransactionClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.apache.bookkeeper.client.BookKeeper;
-import org.apache.bookkeeper.conf.ClientConfiguration;
-import org.apache.bookkeeper.meta.MetadataDrivers;
 import org.apache.pulsar.broker.transaction.pendingack.impl.MLPendingAckStore;
 import org.apache.pulsar.client.admin.PulsarAdmin;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.transaction.Transaction;
-import org.apache.pulsar.metadata.bookkeeper.PulsarMetadataClientDriver;
 import org.awaitility.core.ConditionTimeoutException;
 
 /**
@@ -28,6 +24,7 @@ import org.awaitility.core.ConditionTimeoutException;
  */
 final class DamagedLog {
 
+    /** Each topic that the test damages has a name that begins with this one. */
     static final String TOPIC = "persistent://public/default/damaged";
 
     private static final int LEDGERS = 3;
@@ -37,26 +34,29 @@ final class DamagedLog {
     private final PulsarCluster cluster;
     private final PulsarAdmin admin;
     private final TransactionClient client;
+    private final String topic;
     private final long ledger;
     private boolean lost;
 
-    DamagedLog(PulsarCluster cluster, PulsarAdmin admin, TransactionClient client, Transaction open) throws Exception {
+    DamagedLog(PulsarCluster cluster, PulsarAdmin admin, TransactionClient client, Transaction open, String topic)
+            throws Exception {
         this.cluster = cluster;
         this.admin = admin;
         this.client = client;
+        this.topic = topic;
         for (int i = 0; i < LEDGERS; i++) {
-            try (Consumer<Integer> consumer = client.subscribe(TOPIC)) {
-                client.produce(TOPIC, i * MESSAGES_PER_LEDGER, MESSAGES_PER_LEDGER);
+            try (Consumer<Integer> consumer = client.subscribe(topic)) {
+                client.produce(topic, i * MESSAGES_PER_LEDGER, MESSAGES_PER_LEDGER);
                 TransactionClient.ack(consumer, open, MESSAGES_PER_LEDGER);
             }
             // The next load begins a new ledger.
-            admin.topics().unload(TOPIC);
+            admin.topics().unload(topic);
         }
         ledger = ledgersWithEntries().get(1);
     }
 
     private List<Long> ledgersWithEntries() throws Exception {
-        String log = MLPendingAckStore.getTransactionPendingAckStoreSuffix(TOPIC, TransactionClient.SUBSCRIPTION);
+        String log = MLPendingAckStore.getTransactionPendingAckStoreSuffix(topic, TransactionClient.SUBSCRIPTION);
         List<Long> ledgers = new ArrayList<>();
         for (JsonNode each :
                 new ObjectMapper().readTree(admin.topics().getInternalInfo(log)).get("ledgers")) {
@@ -67,23 +67,19 @@ final class DamagedLog {
         return ledgers;
     }
 
+    String topic() {
+        return topic;
+    }
+
     /** The broker notices the loss when it loads the topic again. */
     void loseLedger() throws Exception {
-        MetadataDrivers.registerClientDriver("metadata-store", PulsarMetadataClientDriver.class);
-        ClientConfiguration conf = new ClientConfiguration();
-        conf.setMetadataServiceUri("metadata-store:" + cluster.metadataUrl());
-        BookKeeper bookKeeper = PulsarCluster.retry(() -> new BookKeeper(conf));
-        try {
-            bookKeeper.deleteLedger(ledger);
-        } finally {
-            bookKeeper.close();
-        }
+        cluster.deleteLedger(ledger);
         lost = true;
     }
 
     /** Requests a consumer, which loads the topic. */
     void connect() {
-        client.subscribeAsync(TOPIC).thenAccept(Consumer::closeAsync);
+        client.subscribeAsync(topic).thenAccept(Consumer::closeAsync);
     }
 
     /** The messages whose acknowledgements were in the lost ledger. */
@@ -103,14 +99,13 @@ final class DamagedLog {
         try {
             PulsarCluster.awaitRecovery()
                     .untilAsserted(() -> assertThatThrownBy(
-                                    () -> client.subscribe(TOPIC).close())
+                                    () -> client.subscribe(topic).close())
                             .hasMessageFindingMatch("ledger " + ledger + "\\b"));
         } catch (ConditionTimeoutException silent) {
-            return List.of(new Violation(Rule.LOSS_NOT_REPORTED, TOPIC, "ledger " + ledger, null));
+            return List.of(new Violation(Rule.LOSS_NOT_REPORTED, topic, "ledger " + ledger, null));
         }
-        String broker = cluster.brokerOf(admin.lookups().lookupTopic(TOPIC));
-        RecoveryResource recovery =
-                new RecoveryResource(cluster.webUrl(broker) + "/admin/v3/ack-recovery", SubscriptionLogs.name(TOPIC));
+        String broker = cluster.brokerOf(admin.lookups().lookupTopic(topic));
+        RecoveryResource recovery = cluster.recovery(broker, SubscriptionLogs.name(topic));
         recovery.skip();
         recovery.awaitRecovered();
         return List.of();

@@ -9,6 +9,7 @@ import io.ackrecovery.faults.Checker.Rule;
 import io.ackrecovery.faults.Checker.Violation;
 import io.ackrecovery.faults.Event.History;
 import io.ackrecovery.faults.Event.What;
+import io.ackrecovery.it.support.PluginFiles;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,6 +47,15 @@ public final class FaultRun {
 
     private static final List<String> RESULT_READERS = List.of("reader-1", "reader-2");
 
+    /** Lines of {@code broker.conf} with which a few minutes have many ledgers, checkpoints and waiting replays. */
+    private static final List<String> STRESS = List.of(
+            "managedLedgerMaxEntriesPerLedger=200",
+            "managedLedgerMinLedgerRolloverTimeMinutes=0",
+            "numTransactionReplayThreadPoolSize=1",
+            "ackRecoveryCheckpointEnabled=true",
+            "ackRecoveryCheckpointMinEntries=200",
+            "ackRecoveryCheckpointInterval=2s");
+
     private static final ObjectMapper JSON = new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
 
     private final Path folder;
@@ -60,10 +70,7 @@ public final class FaultRun {
         this.options = options;
         folder = options.folder();
         client = Application.client(cluster.serviceUrl());
-        admin = PulsarAdmin.builder()
-                .serviceHttpUrl(cluster.webServiceUrl())
-                .readTimeout(30, TimeUnit.SECONDS)
-                .build();
+        admin = cluster.admin();
         history = new History(folder.resolve("test.json"));
     }
 
@@ -87,9 +94,20 @@ public final class FaultRun {
         try {
             List<String> settings = options.brokerSettings();
             say("Broker settings: %s", settings.isEmpty() ? "the defaults of this line" : String.join(",", settings));
-            cluster.startAll(options.provider(), settings);
-            FaultRun test = new FaultRun(cluster, options);
-            status = test.report(test.run()) ? 0 : 1;
+            PluginFiles plugin = options.release().isPresent()
+                    ? PluginFiles.released(options.release().get())
+                    : PluginFiles.current();
+            if (options.applications().isEmpty()) {
+                cluster.startAll(
+                        options.provider(),
+                        plugin,
+                        Stream.concat(STRESS.stream(), settings.stream()).toList());
+                FaultRun test = new FaultRun(cluster, options);
+                status = test.report(test.run(plugin)) ? 0 : 1;
+            } else {
+                cluster.startAll(options.provider(), plugin, settings);
+                status = new ApplicationRun(cluster, options).run() ? 0 : 1;
+            }
         } catch (Exception | Error failed) {
             failed.printStackTrace();
         } finally {
@@ -98,7 +116,7 @@ public final class FaultRun {
         }
     }
 
-    private List<Violation> run() throws Exception {
+    private List<Violation> run(PluginFiles plugin) throws Exception {
         for (String reader : RESULT_READERS) {
             Application.subscribe(client, Application.RESULTS, reader).close();
         }
@@ -117,7 +135,11 @@ public final class FaultRun {
                 Boolean.toString(SeededSettings.storesBatchIndexes(options.brokerSettings())));
         say("The cluster runs with %,d idle subscriptions.", options.subscriptions());
 
-        injectAll(open, idle);
+        if (options.release().isPresent()) {
+            new RollingUpgrade(cluster, admin).run(plugin);
+        } else {
+            injectAll(open, idle);
+        }
         cluster.awaitReady();
         say("All servers run again.");
 
@@ -388,7 +410,7 @@ public final class FaultRun {
                 .orElse("");
     }
 
-    private static void say(String format, Object... arguments) {
+    static void say(String format, Object... arguments) {
         System.out.printf("%tT %s%n", System.currentTimeMillis(), format.formatted(arguments));
     }
 }

@@ -77,7 +77,7 @@ final class Faults {
         }
     }
 
-    private interface Command {
+    interface Command {
         void run() throws Exception;
     }
 

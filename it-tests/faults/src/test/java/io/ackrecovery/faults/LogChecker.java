@@ -2,7 +2,6 @@ package io.ackrecovery.faults;
 
 import io.ackrecovery.faults.Checker.Rule;
 import io.ackrecovery.faults.Checker.Violation;
-import io.ackrecovery.it.support.SubscriptionLogs;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -10,11 +9,14 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.pulsar.common.naming.TopicName;
 
 /** Finds bugs in the log of a broker with the plug-in. The application often does not notice them, because a retry or the next fault repairs the damage. */
 final class LogChecker {
 
     private static final Pattern STOPPED = Pattern.compile("Recovery stopped: id=([^,]+),.*(cause=.*)");
+
+    private static final String DAMAGED = TopicName.get(DamagedLog.TOPIC).getPersistenceNamingEncoding();
 
     /** No fault of the cluster should cause these. */
     private static final Pattern PROGRAMMING_ERROR =
@@ -49,7 +51,7 @@ final class LogChecker {
             } else if (line.contains("Recovery stopped")) {
                 STOPPED.matcher(line)
                         .results()
-                        .filter(stop -> !stop.group(1).equals(SubscriptionLogs.name(DamagedLog.TOPIC)))
+                        .filter(stop -> !stop.group(1).startsWith(DAMAGED))
                         .forEach(stop ->
                                 violations.add(new Violation(Rule.NEEDLESS_STOP, stop.group(1), stop.group(2), null)));
             } else if (!line.startsWith("\tat ")) {

@@ -28,7 +28,7 @@ final class LongTransaction {
         client = clients.call();
         transaction = client.begin(TIMEOUT);
         replayed = new ReplayedLog(admin, client, transaction);
-        damaged = new DamagedLog(cluster, admin, client, transaction);
+        damaged = new DamagedLog(cluster, admin, client, transaction, DamagedLog.TOPIC);
     }
 
     ReplayedLog replayed() {

@@ -18,6 +18,8 @@ import java.util.stream.Stream;
  * @param kinds from which the seed chooses
  * @param skipped kinds that are left out after this choice
  * @param settings further lines of {@code broker.conf}
+ * @param applications run instead of the test's own application and faults
+ * @param release the folder of an earlier plug-in; an upgrade from it replaces the faults
  * @param folder for the logs and histories of this run
  */
 record Options(
@@ -30,6 +32,8 @@ record Options(
         int subscriptions,
         List<String> settings,
         Optional<Path> json,
+        List<RealApplication> applications,
+        Optional<Path> release,
         Path folder) {
 
     /**
@@ -48,6 +52,7 @@ record Options(
                 "--settings", "",
                 "--json", "",
                 "--out", "target/fault-test"));
+        values.putAll(Map.of("--applications", "", "--upgrade-from", ""));
         for (int i = 0; i < arguments.length; i += 2) {
             require(
                     values.containsKey(arguments[i]) && i + 1 < arguments.length,
@@ -56,6 +61,11 @@ record Options(
         }
         String provider = values.get("--provider");
         require(List.of("ours", "stock").contains(provider), "--provider " + provider + ": use ours or stock");
+        require(
+                values.get("--upgrade-from").isEmpty()
+                        || provider.equals("ours")
+                                && values.get("--applications").isEmpty(),
+                "--upgrade-from: omit --provider and --applications");
         int seed = positive(values, "--seed");
         return new Options(
                 provider,
@@ -66,9 +76,9 @@ record Options(
                 kinds(values, "--skip"),
                 positive(values, "--subscriptions"),
                 settings(values),
-                Optional.of(values.get("--json"))
-                        .filter(file -> !file.isEmpty())
-                        .map(Path::of),
+                path(values, "--json"),
+                applications(values),
+                path(values, "--upgrade-from"),
                 Path.of(values.get("--out"), provider + "-" + seed).toAbsolutePath());
     }
 
@@ -95,6 +105,22 @@ record Options(
     private static List<String> list(Map<String, String> values, String option) {
         String value = values.get(option);
         return value.isEmpty() ? List.of() : List.of(value.split(",", -1));
+    }
+
+    private static Optional<Path> path(Map<String, String> values, String option) {
+        return Optional.of(values.get(option)).filter(file -> !file.isEmpty()).map(Path::of);
+    }
+
+    private static List<RealApplication> applications(Map<String, String> values) {
+        List<RealApplication> all = List.of(RealApplication.values());
+        return values.get("--applications").equals("all")
+                ? all
+                : list(values, "--applications").stream()
+                        .distinct()
+                        .map(name -> RealApplication.named(name)
+                                .orElseThrow(() -> new IllegalArgumentException(
+                                        "--applications " + name + ": use all, or some of " + all)))
+                        .toList();
     }
 
     private static List<String> settings(Map<String, String> values) {

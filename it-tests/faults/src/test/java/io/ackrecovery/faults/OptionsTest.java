@@ -2,6 +2,7 @@ package io.ackrecovery.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ackrecovery.faults.Fault.Kind;
 import java.util.List;
@@ -10,6 +11,19 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class OptionsTest {
+
+    @Test
+    void selectsApplicationsByName() {
+        assertThat(Options.parse(true).applications()).isEmpty();
+        assertThat(Options.parse(true, "--applications", "all").applications())
+                .containsExactly(RealApplication.values());
+        assertThat(Options.parse(true, "--applications", "flink,client-2.10").applications())
+                .containsExactly(RealApplication.FLINK, RealApplication.CLIENT_2_10);
+        assertThatThrownBy(() -> Options.parse(true, "--applications", "kafka"))
+                .hasMessageContaining("use all, or some of [spring,");
+        assertThatThrownBy(() -> Options.parse(true, "--upgrade-from", "jars", "--provider", "stock"))
+                .hasMessageContaining("omit --provider");
+    }
 
     @Test
     void aRunHasAllFaultsThatItsHostsAllow() {

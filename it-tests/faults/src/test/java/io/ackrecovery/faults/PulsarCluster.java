@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.fail;
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.BrokerHome;
 import io.ackrecovery.it.support.JavaProcess;
+import io.ackrecovery.it.support.PluginFiles;
+import io.ackrecovery.it.support.RecoveryResource;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
@@ -34,7 +37,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.bookkeeper.client.BookKeeper;
+import org.apache.bookkeeper.conf.ClientConfiguration;
+import org.apache.bookkeeper.meta.MetadataDrivers;
 import org.apache.pulsar.PulsarClusterMetadataSetup;
+import org.apache.pulsar.client.admin.PulsarAdmin;
+import org.apache.pulsar.client.api.PulsarClientException;
+import org.apache.pulsar.metadata.bookkeeper.PulsarMetadataClientDriver;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 
@@ -66,6 +75,8 @@ final class PulsarCluster implements AutoCloseable {
 
     /** Time for a process to start on a busy machine. */
     static final Duration START = Duration.ofMinutes(4);
+
+    private static final String PLUGIN = "/admin/v3/ack-recovery";
 
     private static final HttpClient HTTP =
             HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(2)).build();
@@ -101,7 +112,7 @@ final class PulsarCluster implements AutoCloseable {
      * @param provider of pending-ack stores, {@code stock} or {@code ours}
      * @param settings lines of {@code broker.conf} that override the test's own
      */
-    void startAll(String provider, List<String> settings) throws Exception {
+    void startAll(String provider, PluginFiles plugin, List<String> settings) throws Exception {
         Files.writeString(
                 folder.resolve(ZOOKEEPER).resolve("zoo.cfg"), """
                 dataDir=data
@@ -139,6 +150,7 @@ final class PulsarCluster implements AutoCloseable {
         BOOKIES.forEach(this::awaitPort);
         for (String broker : BROKERS) {
             installBroker(broker, settings);
+            install(broker, plugin);
             providers.put(broker, provider);
             launch(broker);
         }
@@ -153,39 +165,15 @@ final class PulsarCluster implements AutoCloseable {
                 managedLedgerDefaultEnsembleSize=2
                 managedLedgerDefaultWriteQuorum=2
                 managedLedgerDefaultAckQuorum=2
-                managedLedgerMaxEntriesPerLedger=200
-                managedLedgerMinLedgerRolloverTimeMinutes=0
                 metadataStoreSessionTimeoutMillis=10000
                 brokerDeleteInactiveTopicsEnabled=false
-                numTransactionReplayThreadPoolSize=1
                 loadBalancerSheddingEnabled=false
                 additionalServletDirectory=brokerAdditionalServlet
                 additionalServlets=ack-recovery
-                ackRecoveryCheckpointEnabled=true
-                ackRecoveryCheckpointMinEntries=200
-                ackRecoveryCheckpointInterval=2s
                 """.formatted(hosts.address(broker)).split("\n")));
         lines.addAll(settings);
         Path home = folder.resolve(broker);
         BrokerHome.install(home, metadataUrl(), port(broker), webPort(broker), lines);
-        Path libraries = Path.of("target", "broker-libraries");
-        if (Files.exists(libraries)) {
-            // For Pulsar 5, which logs to Log4j.
-            try (Stream<Path> jars = Files.list(libraries)) {
-                for (Path jar : jars.toList()) {
-                    Files.copy(jar, home.resolve("lib").resolve(jar.getFileName()));
-                }
-            }
-        }
-        // Since Pulsar 5, the transactions are not in the messages but in their context, %X.
-        Files.writeString(home.resolve("conf/log4j2.xml"), """
-                <Configuration>
-                  <Appenders>
-                    <Console name="OUT"><PatternLayout pattern="%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %level %c{1} %msg %X%n%ex"/></Console>
-                  </Appenders>
-                  <Loggers><Root level="info"><AppenderRef ref="OUT"/></Root></Loggers>
-                </Configuration>
-                """);
         Path conf = home.resolve("conf/broker.conf");
         Files.writeString(
                 home.resolve("conf/ours.conf"), Files.readString(conf) + "\n" + """
@@ -259,6 +247,11 @@ final class PulsarCluster implements AutoCloseable {
         providerChanged = System.currentTimeMillis();
     }
 
+    /** For the next start of this broker, which must not be running. */
+    void install(String broker, PluginFiles plugin) throws IOException {
+        plugin.install(folder.resolve(broker));
+    }
+
     /** When the last stock broker ended, in milliseconds since 1970; 0 if there was none. */
     long stockUntil() {
         return providers.containsValue("stock") ? Long.MAX_VALUE : providerChanged;
@@ -299,13 +292,7 @@ final class PulsarCluster implements AutoCloseable {
                     "--conf",
                     "bookkeeper.conf");
         } else if (BROKERS.contains(name)) {
-            process = JavaProcess.server(
-                    home,
-                    prefix,
-                    "-Dlog4j2.configurationFile=conf/log4j2.xml",
-                    "org.apache.pulsar.PulsarBrokerStarter",
-                    "--broker-conf",
-                    "conf/" + provider(name) + ".conf");
+            process = JavaProcess.broker(home, prefix, "conf/" + provider(name) + ".conf");
         } else {
             process = JavaProcess.test(home, prefix, application);
         }
@@ -487,6 +474,46 @@ final class PulsarCluster implements AutoCloseable {
                 .timeout(Duration.ofSeconds(1))
                 .build();
         return HTTP.sendAsync(request, BodyHandlers.ofString());
+    }
+
+    /** Sends a GET to the plug-in's API. */
+    HttpResponse<String> api(String broker, String path) throws IOException, InterruptedException {
+        return HTTP.send(apiRequest(broker, path).build(), BodyHandlers.ofString());
+    }
+
+    /** Sends a POST to the plug-in's API. */
+    HttpResponse<String> api(String broker, String path, String body) throws IOException, InterruptedException {
+        return HTTP.send(
+                apiRequest(broker, path).POST(BodyPublishers.ofString(body)).build(), BodyHandlers.ofString());
+    }
+
+    private HttpRequest.Builder apiRequest(String broker, String path) {
+        return HttpRequest.newBuilder(URI.create(webUrl(broker) + PLUGIN + "/api/v1/" + path))
+                .timeout(RECOVERY);
+    }
+
+    RecoveryResource recovery(String broker, String log) {
+        return new RecoveryResource(webUrl(broker) + PLUGIN, log);
+    }
+
+    /** A new client for all brokers. */
+    PulsarAdmin admin() throws PulsarClientException {
+        return PulsarAdmin.builder()
+                .serviceHttpUrl(webServiceUrl())
+                .readTimeout(30, TimeUnit.SECONDS)
+                .build();
+    }
+
+    void deleteLedger(long ledger) throws Exception {
+        MetadataDrivers.registerClientDriver("metadata-store", PulsarMetadataClientDriver.class);
+        ClientConfiguration conf = new ClientConfiguration();
+        conf.setMetadataServiceUri("metadata-store:" + metadataUrl());
+        BookKeeper bookKeeper = retry(() -> new BookKeeper(conf));
+        try {
+            bookKeeper.deleteLedger(ledger);
+        } finally {
+            bookKeeper.close();
+        }
     }
 
     /** The output of a server, with all its starts. */

@@ -30,6 +30,7 @@ import org.apache.pulsar.client.api.Message;
 import org.apache.pulsar.client.api.PulsarClient;
 import org.apache.pulsar.client.api.PulsarClientException;
 import org.apache.pulsar.client.api.SubscriptionType;
+import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.client.impl.ClientCnx;
 import org.apache.pulsar.client.impl.PulsarClientImpl;
@@ -91,6 +92,29 @@ class StockDefectsIT {
 
             // Both messages twice. Counted in the broker, because the consumer does not always receive both duplicates.
             Pause.until(() -> stock.subscription(topic).getConsumers().get(0).getMsgOutCounter() == 4);
+        }
+    }
+
+    /** The handle then has an empty ack set for the batch, which overlaps no other. */
+    @Test
+    void acceptsASecondAcknowledgementOnceTransactionsHaveTheWholeBatch() throws Exception {
+        String topic = "persistent://public/default/last-of-batch";
+        TransactionClient client = stock.client();
+        try (Consumer<Integer> consumer = client.subscribeToBatches(topic)) {
+            client.produceBatches(topic, 10, 10);
+            List<Message<Integer>> batch = TransactionClient.receive(consumer, 10);
+            Transaction first = client.begin();
+            TransactionClient.ack(consumer, first, batch.subList(0, 9));
+            assertThatThrownBy(() -> TransactionClient.ack(consumer, client.begin(), batch.subList(8, 9)))
+                    .hasMessageContaining("in pending ack status");
+
+            TransactionClient.ack(consumer, first, batch.subList(9, 10));
+            Transaction second = client.begin();
+            TransactionClient.ack(consumer, second, batch.subList(9, 10));
+            TransactionClient.commit(first);
+            TransactionClient.commit(second);
+
+            assertThat(List.of(first.getState(), second.getState())).containsOnly(Transaction.State.COMMITTED);
         }
     }
 
