@@ -4,6 +4,8 @@ import static io.ackrecovery.faults.FaultRun.say;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ackrecovery.it.support.PluginFiles;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.pulsar.client.admin.PulsarAdmin;
@@ -55,8 +57,10 @@ final class RollingUpgrade {
             for (StoredState state : stored) {
                 state.check();
             }
-            assertThat(cluster.api(broker, "version").statusCode())
-                    .isEqualTo(plugin.equals(PluginFiles.current()) ? 200 : 404);
+            // Releases before 1.0.0 lack the route.
+            HttpResponse<String> version = cluster.api(broker, "version");
+            assertThat(plugin.jar().toString())
+                    .endsWith("-" + new ObjectMapper().readTree(version.body()).path("version").asText("0.1.0-SNAPSHOT") + ".jar");
             say("%s runs %s, and what was stored holds.", broker, plugin.jar().getFileName());
         }
     }
