@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,6 +46,10 @@ final class ApplicationRun {
     /** After this time without a result, an application with waiting inputs has stalled. */
     private static final Duration STALL = Duration.ofSeconds(15);
 
+    /** For the backlog after the faults, in which refused messages come again only after a minute. */
+    private static final Duration DRAIN = Duration.ofMinutes(8);
+
+    private static final String NO_COORDINATOR = "Could not get response from transaction meta store";
     private static final String CHECKPOINT = "Notified of checkpoint";
     private static final String BEGIN_FAILED = "CannotCreateTransactionException";
 
@@ -191,36 +196,53 @@ final class ApplicationRun {
 
     private void awaitResults() throws Exception {
         say("All servers run again.");
+        Map<Pipeline, Long> timeouts = new HashMap<>();
         for (Pipeline pipeline : pipelines) {
             pipeline.flush();
+            timeouts.put(pipeline, pipeline.logged(NO_COORDINATOR));
         }
         if (pipeline(FLINK).isPresent()) {
             abortLeftovers(pipeline(FLINK).get());
         }
-        if (pipeline(SPRING).isPresent()) {
-            restartIfStalled(pipeline(SPRING).get());
+        long end = System.nanoTime() + DRAIN.toNanos();
+        while (System.nanoTime() < end && !pipelines.stream().allMatch(Pipeline::isDone)) {
+            for (Pipeline pipeline : List.copyOf(timeouts.keySet())) {
+                Optional<String> reason = reasonToRestart(pipeline, timeouts.get(pipeline));
+                if (reason.isPresent()) {
+                    say("%s: restarting it, because %s", pipeline.application(), reason.get());
+                    pipeline.restart();
+                    timeouts.remove(pipeline);
+                }
+            }
+            TimeUnit.SECONDS.sleep(2);
         }
-        PulsarCluster.awaitRecovery()
-                .atMost(PulsarCluster.START)
-                .until(() -> pipelines.stream()
-                        .allMatch(pipeline -> pipeline.withoutResult().isEmpty()
-                                || !worksSince(pipeline, ago(PulsarCluster.RECOVERY))));
+    }
+
+    /**
+     * The cases in which the manual advises a restart. An application gets at most one.
+     *
+     * @param timeouts how many of its requests to a coordinator had timed out when the faults ended
+     */
+    private Optional<String> reasonToRestart(Pipeline pipeline, long timeouts) throws IOException {
+        if (pipeline.isDone()) {
+            return Optional.empty();
+        }
+        if (pipeline.logged(NO_COORDINATOR) > timeouts) {
+            return Optional.of("its client is stuck on a closed connection to a coordinator");
+        }
+        if (pipeline.application() == SPRING
+                && !worksSince(pipeline, ago(STALL))
+                && pipeline.logged(BEGIN_FAILED) > 0) {
+            return Optional.of("it holds %d messages after %d failures to begin a transaction"
+                    .formatted(
+                            PulsarCluster.retry(() -> stats(pipeline)).getUnackedMessages(),
+                            pipeline.logged(BEGIN_FAILED)));
+        }
+        return Optional.empty();
     }
 
     private static long ago(Duration time) {
         return System.currentTimeMillis() - time.toMillis();
-    }
-
-    /** If Spring cannot begin a transaction, it neither acknowledges the message nor asks for it again. */
-    private void restartIfStalled(Pipeline spring) throws Exception {
-        holds(() -> spring.withoutResult().isEmpty() || !worksSince(spring, ago(STALL)));
-        long failures = spring.logged(BEGIN_FAILED);
-        if (!spring.withoutResult().isEmpty() && failures > 0) {
-            say(
-                    "spring: restarting it, because it holds %d messages after %d failures to begin a transaction",
-                    PulsarCluster.retry(() -> stats(spring)).getUnackedMessages(), failures);
-            spring.restart();
-        }
     }
 
     private SubscriptionStats stats(Pipeline pipeline) throws PulsarAdminException {

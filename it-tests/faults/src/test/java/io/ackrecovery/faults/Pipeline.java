@@ -116,6 +116,10 @@ final class Pipeline implements AutoCloseable {
         return missing;
     }
 
+    boolean isDone() {
+        return withoutResult().isEmpty();
+    }
+
     /** How often the application has logged this text, in all its starts. */
     long logged(String text) throws IOException {
         try (Stream<String> lines = Files.lines(folder.resolve("out"), StandardCharsets.ISO_8859_1)) {

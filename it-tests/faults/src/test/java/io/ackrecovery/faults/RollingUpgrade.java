@@ -3,8 +3,8 @@ package io.ackrecovery.faults;
 import static io.ackrecovery.faults.FaultRun.say;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ackrecovery.it.support.PluginFiles;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ackrecovery.it.support.PluginFiles;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,7 +60,11 @@ final class RollingUpgrade {
             // Releases before 1.0.0 lack the route.
             HttpResponse<String> version = cluster.api(broker, "version");
             assertThat(plugin.jar().toString())
-                    .endsWith("-" + new ObjectMapper().readTree(version.body()).path("version").asText("0.1.0-SNAPSHOT") + ".jar");
+                    .endsWith("-"
+                            + new ObjectMapper()
+                                    .readTree(version.body())
+                                    .path("version")
+                                    .asText("0.1.0-SNAPSHOT") + ".jar");
             say("%s runs %s, and what was stored holds.", broker, plugin.jar().getFileName());
         }
     }
