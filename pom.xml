@@ -571,6 +571,13 @@
                 <condition property="build.commit" value="${git.output}" else="unknown">
                   <equals arg1="${git.result}" arg2="0"/>
                 </condition>
+                <!-- An archive is not rebuilt for its manifest alone, so those of another commit must go. -->
+                <property name="stamp" value="${project.build.directory}/commit"/>
+                <condition property="outdated" value="none" else="*.jar,*.nar">
+                  <resourcecontains resource="${stamp}" substring="[${build.commit}]"/>
+                </condition>
+                <echo file="${stamp}" message="[${build.commit}]"/>
+                <delete dir="${project.build.directory}" includes="${outdated}"/>
               </target>
             </configuration>
           </execution>

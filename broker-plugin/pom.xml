@@ -325,8 +325,6 @@
             </goals>
             <configuration>
               <target>
-                <!-- Ant compares only times, which are fixed, and would keep the manifest of an earlier build. -->
-                <delete file="${project.build.directory}/ack-recovery.nar"/>
                 <zip destfile="${project.build.directory}/ack-recovery.nar" basedir="src/main/nar" modificationtime="${project.build.outputTimestamp}">
                   <zipfileset src="${project.build.directory}/${project.build.finalName}.jar" includes="META-INF/MANIFEST.MF"/>
                 </zip>
