@@ -32,8 +32,8 @@ import org.apache.pulsar.common.policies.data.TransactionMetadata;
 import org.awaitility.core.ConditionTimeoutException;
 
 /**
- * Runs {@link RealApplication}s through unloads, the kill of a broker and an outage of bookies. Each input must then have
- * a result, and each further result a known cause.
+ * Runs {@link RealApplication}s through unloads, the kill of a broker and an outage of bookies. Each input must then
+ * have a result, and each further result a known cause.
  */
 final class ApplicationRun {
 
@@ -169,7 +169,7 @@ final class ApplicationRun {
         return pipelines.stream().allMatch(pipeline -> !pipeline.results().isEmpty());
     }
 
-    /** Waits until each application has processed an input that was sent after this call, so that a fault hits traffic. */
+    /** Waits until each application has made progress since this call, so that the next fault hits traffic. */
     private void awaitProgress() {
         long since = System.currentTimeMillis();
         if (!holds(() -> pipelines.stream().allMatch(pipeline -> worksSince(pipeline, since)))) {

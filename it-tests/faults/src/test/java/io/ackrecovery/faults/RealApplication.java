@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The programs in {@code it-tests/applications}. Each consumes one topic with the subscription {@link #SUBSCRIPTION}, and
- * writes one {@link Result} per message to another, in transactions.
+ * The programs in {@code it-tests/applications}. Each consumes one topic with the subscription {@link #SUBSCRIPTION},
+ * and writes one {@link Result} per message to another, in transactions.
  */
 enum RealApplication {
     SPRING("spring", "spring", "spring", "SpringListener"),

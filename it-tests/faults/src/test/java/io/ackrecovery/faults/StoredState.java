@@ -20,8 +20,8 @@ import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.naming.TopicName;
 
 /**
- * One of each thing that the plug-in stores: a skip in a subscription and in a topic, the claim of a log, a checkpoint and
- * an operator's decision. One open transaction keeps them all in use. Blocking.
+ * One of each thing that the plug-in stores: a skip in a subscription and in a topic, the claim of a log, a
+ * checkpoint and an operator's decision. One open transaction keeps them all in use. Blocking.
  */
 final class StoredState {
 

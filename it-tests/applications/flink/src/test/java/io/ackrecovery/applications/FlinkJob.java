@@ -25,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A job in Flink's local cluster, from {@code PulsarSource} to the exactly-once {@code PulsarSink}, with the connector's
- * defaults. It continues from the last checkpoint in its working directory.
+ * A job in Flink's local cluster, from {@code PulsarSource} to the exactly-once {@code PulsarSink}, with the
+ * connector's defaults. It continues from the last checkpoint in its working directory.
  */
 public final class FlinkJob {
     private static final Logger LOG = LoggerFactory.getLogger(FlinkJob.class);

@@ -24,6 +24,9 @@ public final class JavaProcess implements AutoCloseable {
 
     private static final Pattern DASHBOARD = Pattern.compile("The dashboard is at (http://[0-9.]+:[0-9]+)/");
 
+    /** Pulsar 5 begins it with a capital. */
+    private static final Pattern READY = Pattern.compile("[Mm]essaging service is ready");
+
     private static final String JAVA = ProcessHandle.current().info().command().orElse("java");
 
     private final Path temporary;
@@ -114,7 +117,7 @@ public final class JavaProcess implements AutoCloseable {
     }
 
     /**
-     * Runs a program with its own libraries, on the JVM that the system property {@code ackrecovery.it.java} names, if any.
+     * Runs a program with its own libraries, on the JVM that the property {@code ackrecovery.it.java} names, if any.
      *
      * @param main options of the JVM, class and arguments
      */
@@ -186,7 +189,7 @@ public final class JavaProcess implements AutoCloseable {
     public void awaitReady() {
         Awaitility.await()
                 .atMost(Duration.ofMinutes(3))
-                .until(() -> out().stream().anyMatch(line -> line.contains("messaging service is ready")));
+                .until(() -> out().stream().anyMatch(line -> READY.matcher(line).find()));
     }
 
     /** Waits until {@code ack-recovery node} serves its dashboard. Returns the URL without a slash at the end. */
