@@ -42,6 +42,7 @@ public final class Benchmarks {
             case "return" -> ServiceBenchmark.compareReturns(options);
             case "slow-copy" -> ServiceBenchmark.compareSlowCopies(options);
             case "long-replay" -> LongReplayBenchmark.compare(options);
+            case "takeover" -> TakeoverBenchmark.compare(options);
             case "side" -> Sides.serve(options);
             case "transactions" -> TransactionBenchmark.run(options);
             case "checkpoint" -> CheckpointBenchmark.run(options);
@@ -50,7 +51,7 @@ public final class Benchmarks {
             case "charts" -> Charts.draw(Path.of("docs/images"));
             default -> {
                 System.err.println(
-                        "usage: bin/benchmark steady|broker|replay|heap|idle|overhead|page|sick|governor|outage|return|slow-copy|long-replay|transactions|checkpoint|cold|hanging|gather|audit|charts [--entries N] [--rounds N]"
+                        "usage: bin/benchmark steady|broker|replay|heap|idle|overhead|page|sick|governor|outage|return|slow-copy|long-replay|takeover|transactions|checkpoint|cold|hanging|gather|audit|charts [--entries N] [--rounds N]"
                                 + " [--stores N] [--brokers N] [--minutes N] [--attempts N] [--starts N] [--bookies N,N] [--case all|long,real,short,sick,growth,threads] [--json FILE] [--jfr DIR]"
                                 + " [--pulsar 4.0,4.2,5.0] [--no-build]");
                 System.exit(1);

@@ -1,6 +1,8 @@
 package io.ackrecovery.benchmark;
 
+import io.ackrecovery.it.support.BookieLoad;
 import io.ackrecovery.it.support.ProductionCluster;
+import io.ackrecovery.it.support.ProductionCluster.Fault;
 import io.ackrecovery.it.support.ProductionCluster.Quorums;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.SubscriptionLogs;
@@ -12,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
 import org.apache.pulsar.broker.transaction.pendingack.TransactionPendingAckStoreProvider;
@@ -91,15 +94,41 @@ final class LongReplayBenchmark implements Sides.Workload {
             SubscriptionLogs.addAll(
                     topic.getManagedLedger(), Stream.generate(() -> bytes).limit(LARGE_AT_ONCE));
         }
+        long ledger = topic.getLastPosition().getLedgerId();
+        int stall = options.number("--stall", 0);
         return () -> {
             broker.unload(topic.getName());
+            cluster.loads().forEach(bookie -> bookie.reset(BookieLoad.UNLIMITED));
+            if (stall > 0) {
+                new Thread(() -> stall(ledger, stall)).start();
+            }
             long began = System.nanoTime();
             long open = load(topic.getName()).getTransactionBuffer().getOngoingTxnCount();
             if (open != 1) {
                 throw new IllegalStateException(open + " open transactions");
             }
-            return Map.of("s", (System.nanoTime() - began) / 1e9);
+            return Map.of("s", (System.nanoTime() - began) / 1e9 - stall);
         };
+    }
+
+    /** Lets all bookies hang for some seconds, once a tenth of the ledger is read. */
+    private void stall(long ledger, int seconds) {
+        try {
+            while (cluster.loads().stream()
+                            .mapToInt(bookie -> bookie.reads(ledger))
+                            .sum()
+                    < LARGE_ENTRIES / 10) {
+                Thread.sleep(1);
+            }
+            List<Integer> all =
+                    IntStream.range(0, cluster.loads().size()).boxed().toList();
+            long began = System.nanoTime();
+            cluster.inject(Fault.HANG, all);
+            TimeUnit.NANOSECONDS.sleep(TimeUnit.SECONDS.toNanos(seconds) - (System.nanoTime() - began));
+            cluster.heal();
+        } catch (Exception failed) {
+            throw new IllegalStateException("cannot stall the bookies", failed);
+        }
     }
 
     private PersistentTopic load(String name) throws Exception {

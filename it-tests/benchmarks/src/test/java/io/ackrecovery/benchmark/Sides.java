@@ -110,6 +110,7 @@ final class Sides implements AutoCloseable {
             Workload workload = switch (options.text("--benchmark", "")) {
                 case "steady" -> new SteadyBenchmark(cluster, options);
                 case "long-replay" -> new LongReplayBenchmark(cluster, options);
+                case "takeover" -> new TakeoverBenchmark(cluster, options);
                 default -> new ServiceBenchmark(cluster, options);
             };
             BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));

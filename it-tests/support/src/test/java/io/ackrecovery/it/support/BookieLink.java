@@ -14,6 +14,7 @@ import org.apache.bookkeeper.proto.BookieServer;
 /** The network in front of one bookie in this JVM. The bookie stays registered whatever happens here. Thread-safe. */
 final class BookieLink {
     private final Duration latency;
+    private final BookieLoad load = new BookieLoad();
     private volatile CompletableFuture<Void> passable = CompletableFuture.completedFuture(null);
     private volatile boolean cut;
 
@@ -24,6 +25,11 @@ final class BookieLink {
     /** To be repeated after each start of the bookie. */
     void attach(BookieServer bookie) throws ReflectiveOperationException {
         intercept(bookie, this::onCall);
+        load.attach(bookie);
+    }
+
+    BookieLoad load() {
+        return load;
     }
 
     /** Applies to existing and new connections. Has no effect if the bookie's requests are already intercepted. */
@@ -67,6 +73,7 @@ final class BookieLink {
         }
         // Also after a cut: the bookie releases the request's buffer, and its response is lost.
         Runnable process = () -> ((RequestProcessor) real).processRequest(arguments[0], connection);
+        load.onRequest(arguments[0], connection.ctx().channel());
         passable.thenRun(() -> connection.ctx().executor().schedule(process, latency.toNanos(), TimeUnit.NANOSECONDS));
         return null;
     }

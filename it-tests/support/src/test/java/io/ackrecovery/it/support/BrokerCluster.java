@@ -10,6 +10,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.apache.bookkeeper.bookie.storage.ldb.DbLedgerStorage;
+import org.apache.bookkeeper.common.allocator.PoolingPolicy;
+import org.apache.bookkeeper.conf.ServerConfiguration;
 import org.apache.bookkeeper.proto.BookieServer;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.ServiceConfiguration;
@@ -55,11 +58,44 @@ public final class BrokerCluster implements AutoCloseable {
      * @param data folder for the data of ZooKeeper and the bookies, which may have data of an earlier cluster; null for a temporary one
      */
     public BrokerCluster(int bookies, Path data) throws Exception {
+        this(bookies, data, false);
+    }
+
+    /** With bookies that queue and refuse reads as they do in production. Others read on their network thread. */
+    static BrokerCluster withProductionQueues(int bookies) throws Exception {
+        return new BrokerCluster(bookies, null, true);
+    }
+
+    private BrokerCluster(int bookies, Path data, boolean hasQueues) throws Exception {
         String zooKeeper = data == null ? null : data.resolve("zookeeper").toString();
         String ledgers = data == null ? null : data.resolve("bookies").toString();
         prepared = data != null && Files.exists(data);
         ensemble = new LocalBookkeeperEnsemble(bookies, 0, 0, zooKeeper, ledgers, false, "127.0.0.1");
-        ensemble.start();
+        if (hasQueues) {
+            ensemble.startStandalone(smallBookieWithQueues(), false);
+        } else {
+            ensemble.start();
+        }
+    }
+
+    private static ServerConfiguration smallBookieWithQueues() {
+        ServerConfiguration conf = new ServerConfiguration();
+        conf.setLedgerStorageClass(DbLedgerStorage.class.getName());
+        conf.setProperty("dbStorage_writeCacheMaxSizeMb", 8);
+        conf.setProperty("dbStorage_readAheadCacheMaxSizeMb", 16);
+        conf.setProperty("dbStorage_rocksDB_writeBufferSizeMB", 1);
+        conf.setProperty("dbStorage_rocksDB_blockCacheSize", 1 << 20);
+        conf.setProperty("journalMaxGroupWaitMSec", 0L);
+        conf.setFlushInterval(60_000);
+        conf.setGcWaitTime(60_000);
+        conf.setJournalSyncData(false);
+        conf.setAllowLoopback(true);
+        conf.setNumAddWorkerThreads(0);
+        conf.setServerNumIOThreads(1);
+        conf.setNumLongPollWorkerThreads(1);
+        conf.setAllocatorPoolingPolicy(PoolingPolicy.UnpooledHeap);
+        BookieLoad.useProductionQueues(conf);
+        return conf;
     }
 
     /**

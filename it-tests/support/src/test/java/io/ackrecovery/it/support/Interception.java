@@ -47,7 +47,7 @@ public final class Interception {
         }
     }
 
-    private static Field accessible(Class<?> owner, String name) throws NoSuchFieldException {
+    static Field accessible(Class<?> owner, String name) throws NoSuchFieldException {
         Field field = owner.getDeclaredField(name);
         field.setAccessible(true);
         return field;

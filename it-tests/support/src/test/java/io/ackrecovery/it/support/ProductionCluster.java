@@ -1,5 +1,6 @@
 package io.ackrecovery.it.support;
 
+import com.google.common.cache.Cache;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -14,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.bookkeeper.discover.RegistrationClient;
 import org.apache.bookkeeper.net.BookieId;
@@ -24,7 +26,8 @@ import org.apache.pulsar.common.policies.data.PersistencePolicies;
 
 /**
  * A Pulsar cluster in this JVM that is shaped like production: two brokers behind one address, four bookies, two copies
- * of each entry, 16 coordinators, eight replay threads, and latency to bookies and metadata. Blocking.
+ * of each entry, 16 coordinators, eight replay threads, bounded queues in the bookies, and latency to bookies and
+ * metadata. Blocking.
  */
 public final class ProductionCluster implements AutoCloseable {
     private static final int BROKERS = 2;
@@ -85,7 +88,7 @@ public final class ProductionCluster implements AutoCloseable {
         this.provider = provider;
         this.change = change;
         try {
-            cluster = keep(new BrokerCluster(BOOKIES));
+            cluster = keep(BrokerCluster.withProductionQueues(BOOKIES));
             cluster.setCoordinators(COORDINATORS);
             for (BookieServer bookie : cluster.bookies()) {
                 BookieLink link = new BookieLink(BOOKIE_LATENCY);
@@ -167,6 +170,26 @@ public final class ProductionCluster implements AutoCloseable {
                 .namespaces()
                 .setPersistence(namespace, new PersistencePolicies(quorums.ensemble, COPIES, COPIES, 1));
         return "persistent://" + namespace + "/";
+    }
+
+    /** The reads of each bookie. */
+    public List<BookieLoad> loads() {
+        return links.stream().map(BookieLink::load).toList();
+    }
+
+    /** How often a broker has quarantined a bookie, or would at its next health check. Ends the quarantines. */
+    public int quarantines() throws ReflectiveOperationException {
+        int count = 0;
+        for (RunningBroker running : brokers) {
+            BookKeeper client = running.broker().getBookKeeperClient();
+            Object watcher = Interception.field(BookKeeper.class, "bookieWatcher", client);
+            Cache<?, ?> quarantined =
+                    (Cache<?, ?>) Interception.field(watcher.getClass(), "quarantinedBookies", watcher);
+            count += quarantined.asMap().size()
+                    + client.getClientCtx().getBookieClient().getFaultyBookies().size();
+            quarantined.invalidateAll();
+        }
+        return count;
     }
 
     /** The numbers of the bookies in the ledger's first ensemble. */

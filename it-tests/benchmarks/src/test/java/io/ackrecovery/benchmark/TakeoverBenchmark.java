@@ -1,0 +1,138 @@
+package io.ackrecovery.benchmark;
+
+import io.ackrecovery.it.support.BookieLoad;
+import io.ackrecovery.it.support.OtherReads;
+import io.ackrecovery.it.support.ProductionCluster;
+import io.ackrecovery.it.support.ProductionCluster.Fault;
+import io.ackrecovery.it.support.ProductionCluster.Quorums;
+import io.ackrecovery.it.support.Takeover;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** Brokers load many healthy logs at once while a neighbour reads other ledgers, on each of two {@link Sides}. */
+final class TakeoverBenchmark implements Sides.Workload {
+    private static final List<String> CASES = List.of("small", "large", "long", "hanging");
+    private static final int SUBSCRIPTIONS = 10;
+    private static final int RECORDS = 400;
+    private static final int LONG_LOGS = 10;
+    private static final int LONG_RECORDS = 10_000;
+    private static final int LARGE_TOPICS = 100;
+    private static final int LARGE_ENTRIES = 30;
+    private static final int LARGE_BYTES = 128_000;
+    private static final int HANGING_BOOKIE = 0;
+
+    private final ProductionCluster cluster;
+    private final Options options;
+    private final OtherReads neighbour;
+    private Takeover takeover;
+
+    TakeoverBenchmark(ProductionCluster cluster, Options options) throws Exception {
+        this.cluster = cluster;
+        this.options = options;
+        neighbour = new OtherReads(cluster.brokers().get(0).broker().getBookKeeperClient());
+    }
+
+    static void compare(Options options) throws Exception {
+        List<String> cases = options.list("--case", String.join(",", CASES));
+        if (!CASES.containsAll(cases)) {
+            throw new IllegalArgumentException("--case must be some of " + CASES + ", not " + cases);
+        }
+        Findings findings = new Findings(options);
+        try (Sides sides = new Sides(options)) {
+            for (String name : cases) {
+                for (String brokers : options.list("--brokers", "1,2")) {
+                    sides.prepare("write " + name + " " + brokers);
+                    for (int round = 0; round < options.number("--warm-ups", 2); round++) {
+                        sides.prepare("healthy " + BookieLoad.UNLIMITED);
+                    }
+                    for (String rate : options.list("--rates", "2000,6000," + BookieLoad.UNLIMITED)) {
+                        boolean hangs = name.equals("hanging");
+                        // A stock broker avoids a bookie for a while after it has hung.
+                        Rounds rounds = new Rounds(0, options.number("--rounds", hangs ? 1 : 3));
+                        Samples samples = sides.measure((hangs ? "hanging " : "healthy ") + rate, rounds);
+                        findings.add(name + " brokers=" + brokers + " rate=" + rate, compared(samples, hangs));
+                    }
+                }
+            }
+        }
+        findings.write();
+    }
+
+    private static Map<String, Double> compared(Samples samples, boolean hangs) {
+        for (String figure : hangs ? List.of("spared", "all") : List.of("half", "all", "slowest other")) {
+            samples.withRatio("ours/stock " + figure, "ours " + figure + " s", "stock " + figure + " s");
+        }
+        return samples.medians();
+    }
+
+    @Override
+    public Map<String, Double> run(List<String> command) throws Exception {
+        if (command.get(0).equals("write")) {
+            write(command.get(1), Integer.parseInt(command.get(2)));
+            return Map.of();
+        }
+        int rate = Integer.parseInt(command.get(1));
+        cluster.loads().forEach(bookie -> bookie.reset(rate));
+        Map<String, Double> figures = command.get(0).equals("hanging") ? withHangingBookie() : withNeighbour();
+        figures.put("reads per entry", takeover.readsPerEntry());
+        figures.put("refused", (double)
+                cluster.loads().stream().mapToInt(BookieLoad::refused).sum());
+        figures.put("quarantines", (double) cluster.quarantines());
+        cluster.loads().forEach(bookie -> bookie.reset(BookieLoad.UNLIMITED));
+        takeover.unload();
+        return figures;
+    }
+
+    private void write(String name, int brokers) throws Exception {
+        takeover = new Takeover(cluster, name + brokers, brokers, Quorums.MIRRORED);
+        if (name.equals("large")) {
+            takeover.withMessages(LARGE_TOPICS, LARGE_ENTRIES, LARGE_BYTES);
+        } else {
+            takeover.withSubscriptions(options.number("--logs", 300) / SUBSCRIPTIONS, SUBSCRIPTIONS, RECORDS);
+        }
+        if (name.equals("long")) {
+            takeover.withSubscriptions(LONG_LOGS, 1, LONG_RECORDS);
+        }
+        takeover.unload();
+    }
+
+    private Map<String, Double> withNeighbour() throws Exception {
+        OtherReads.Seen<List<Double>> seen = neighbour.during(this::load);
+        List<Double> seconds = seen.result().stream().sorted().toList();
+        Map<String, Double> figures = new LinkedHashMap<>();
+        figures.put("half s", seconds.get(seconds.size() / 2));
+        figures.put("all s", seconds.get(seconds.size() - 1));
+        figures.put("slowest other s", seen.slowestSeconds());
+        figures.put("failed others", (double) seen.failed());
+        return figures;
+    }
+
+    /** A log is spared if none of its entries is on the hanging bookie. */
+    private Map<String, Double> withHangingBookie() throws Exception {
+        List<Boolean> spared = new ArrayList<>();
+        for (Takeover.Log log : takeover.logs()) {
+            spared.add(!cluster.bookiesOf(log.ledgers().iterator().next()).contains(HANGING_BOOKIE));
+        }
+        cluster.inject(Fault.HANG, List.of(HANGING_BOOKIE));
+        List<Double> seconds = load();
+        cluster.heal();
+        Map<String, Double> figures = new LinkedHashMap<>();
+        for (int log = 0; log < seconds.size(); log++) {
+            figures.merge("spared s", spared.get(log) ? seconds.get(log) : 0, Math::max);
+            figures.merge("all s", seconds.get(log), Math::max);
+        }
+        return figures;
+    }
+
+    /** A log that is not loaded after {@code --seconds} counts as loaded then. */
+    private List<Double> load() {
+        int limit = options.number("--seconds", 600);
+        List<CompletableFuture<Double>> loading = takeover.load();
+        loading.forEach(log -> log.completeOnTimeout((double) limit, limit, TimeUnit.SECONDS));
+        return loading.stream().map(CompletableFuture::join).toList();
+    }
+}

@@ -1,0 +1,83 @@
+package io.ackrecovery.it.support;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.bookkeeper.client.BookKeeper;
+import org.apache.bookkeeper.client.api.DigestType;
+import org.apache.bookkeeper.client.api.ReadHandle;
+import org.apache.bookkeeper.client.api.WriteHandle;
+
+/** A neighbour of the recoveries: reads other ledgers through a broker's client, as its consumers do. Blocking. */
+public final class OtherReads {
+    private static final int LEDGERS = 16;
+    private static final int COPIES = 2;
+    private static final int INTERVAL_MILLIS = 50;
+
+    private final List<ReadHandle> ledgers = new ArrayList<>();
+
+    /** What the neighbour has seen during some work, and the result of that work. */
+    public record Seen<T>(T result, int reads, int failed, double slowestSeconds) {}
+
+    private record Read(boolean failed, long nanos) {}
+
+    /** Writes the ledgers. */
+    public OtherReads(BookKeeper client) throws Exception {
+        for (int i = 0; i < LEDGERS; i++) {
+            WriteHandle ledger = client.newCreateLedgerOp()
+                    .withEnsembleSize(COPIES)
+                    .withWriteQuorumSize(COPIES)
+                    .withAckQuorumSize(COPIES)
+                    .withDigestType(DigestType.CRC32C)
+                    .withPassword(new byte[0])
+                    .execute()
+                    .get(1, TimeUnit.MINUTES);
+            ledger.append(new byte[100]);
+            ledger.close();
+            ledgers.add(ledger);
+        }
+    }
+
+    /** Reads until the work is done, and then waits for all responses. */
+    public <T> Seen<T> during(Callable<T> work) throws Exception {
+        Queue<CompletableFuture<Read>> reads = new ConcurrentLinkedQueue<>();
+        AtomicInteger next = new AtomicInteger();
+        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+        ScheduledFuture<?> reading = timer.scheduleAtFixedRate(
+                () -> reads.add(read(ledgers.get(next.getAndIncrement() % LEDGERS))),
+                0,
+                INTERVAL_MILLIS,
+                TimeUnit.MILLISECONDS);
+        T result;
+        try {
+            result = work.call();
+        } finally {
+            reading.cancel(false);
+            timer.shutdown();
+        }
+        List<Read> answered = reads.stream().map(CompletableFuture::join).toList();
+        return new Seen<>(
+                result,
+                answered.size(),
+                (int) answered.stream().filter(Read::failed).count(),
+                answered.stream().mapToLong(Read::nanos).max().orElse(0) / 1e9);
+    }
+
+    private static CompletableFuture<Read> read(ReadHandle ledger) {
+        long began = System.nanoTime();
+        return ledger.readAsync(0, 0).handle((entries, failure) -> {
+            if (failure == null) {
+                entries.close();
+            }
+            return new Read(failure != null, System.nanoTime() - began);
+        });
+    }
+}
