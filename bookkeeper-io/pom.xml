@@ -15,6 +15,12 @@
 
   <dependencies>
     <dependency>
+      <groupId>org.jspecify</groupId>
+      <artifactId>jspecify</artifactId>
+      <version>${jspecify.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <groupId>io.ackrecovery</groupId>
       <artifactId>ack-recovery-metadata</artifactId>
     </dependency>

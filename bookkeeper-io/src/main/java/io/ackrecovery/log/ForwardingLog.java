@@ -29,6 +29,16 @@ public abstract class ForwardingLog implements PendingAckLog {
     }
 
     @Override
+    public boolean isQueued() {
+        return log.isQueued();
+    }
+
+    @Override
+    public Optional<String> awaitedStorage() {
+        return log.awaitedStorage();
+    }
+
+    @Override
     public Optional<LogPosition> startingPoint() {
         return log.startingPoint();
     }

@@ -85,6 +85,19 @@ public interface PendingAckLog {
     }
 
     /**
+     * Whether the latest read only waits for its turn at a server that keeps answering. That time is no sign of a
+     * failure, and should not count towards a timeout. Makes no remote call.
+     */
+    default boolean isQueued() {
+        return false;
+    }
+
+    /** The server that the latest read waits for, such as a bookie; empty if unknown. Makes no remote call. */
+    default Optional<String> awaitedStorage() {
+        return Optional.empty();
+    }
+
+    /**
      * The gap from this position to the end of its ledger, which is lost if the ledger is skipped. Makes no remote call.
      * Null if the log has no such ledger.
      */

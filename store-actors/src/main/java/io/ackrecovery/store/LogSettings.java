@@ -19,15 +19,8 @@ record LogSettings(
         SettingsBinder.check(LogSettings.class, batchReads, batchTimeout, batchRecheck, pipelineBytes);
     }
 
-    /** @param readTimeout the deadline of a whole read, which must leave time to repeat an unanswered batch entry by entry */
-    static ReadSettings create(Config config, Duration readTimeout) {
+    static ReadSettings create(Config config) {
         LogSettings log = SettingsBinder.read(config, LogSettings.class);
-        ReadSettings settings = new ReadSettings(log.batchReads, log.batchTimeout, log.batchRecheck, log.pipelineBytes);
-        if (log.batchReads && log.batchTimeout.multipliedBy(2).compareTo(readTimeout) > 0) {
-            throw new IllegalArgumentException(
-                    "ack-recovery.log.batch-timeout must be at most half of ack-recovery.store.read-timeout: %d ms of %d ms"
-                            .formatted(log.batchTimeout.toMillis(), readTimeout.toMillis()));
-        }
-        return settings;
+        return new ReadSettings(log.batchReads, log.batchTimeout, log.batchRecheck, log.pipelineBytes);
     }
 }

@@ -25,7 +25,7 @@ public record RecoverySettings(
         return new RecoverySettings(
                 SupervisorSettings.create(config),
                 store,
-                LogSettings.create(config, store.readTimeout()),
+                LogSettings.create(config),
                 SettingsBinder.flag(config, "ack-recovery.skip-lost-data"));
     }
 }

@@ -24,8 +24,7 @@ class RecoverySettingsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {"batch-reads = maybe", "batch-timeout = 1ms", "batch-timeout = soon", "batch-timeout = 16s"})
+    @ValueSource(strings = {"batch-reads = maybe", "batch-timeout = 1ms", "batch-timeout = soon"})
     void namesTheKeyOfAnInvalidValue(String setting) {
         String key = "ack-recovery.log." + setting.substring(0, setting.indexOf(' '));
 

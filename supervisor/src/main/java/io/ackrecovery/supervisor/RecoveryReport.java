@@ -32,6 +32,18 @@ public sealed interface RecoveryReport {
         }
     }
 
+    /**
+     * Repeated while a read takes long.
+     *
+     * @param storage the server that the read waits for, such as a bookie
+     * @param queued whether the read only waits for its turn there. The attempt has then not stalled
+     */
+    record Waiting(String id, int attempt, String storage, boolean queued) implements RecoveryReport {
+        public Waiting {
+            Objects.requireNonNull(storage, "storage");
+        }
+    }
+
     record Skipped(String id, int attempt, Gap gap) implements RecoveryReport {
         public Skipped {
             Objects.requireNonNull(gap, "gap");

@@ -49,6 +49,10 @@ public final class SupervisedRecovery<R> implements TrackedRecovery<R> {
 
     private boolean beganEarly;
     private boolean opened;
+    /** Whether the backoff was ended during this attempt, so before it could begin. */
+    private boolean backoffEnded;
+
+    private String waitingFor;
 
     private long beganAt;
     private long attemptBeganAt;
@@ -77,6 +81,8 @@ public final class SupervisedRecovery<R> implements TrackedRecovery<R> {
 
     void beginAttempt() {
         attempt++;
+        backoffEnded = false;
+        waitingFor = null;
         beganEarly = earlyAttempts > 0;
         earlyAttempts = Math.max(0, earlyAttempts - 1);
         attemptBeganAt = setup.ticker().nanos();
@@ -124,6 +130,7 @@ public final class SupervisedRecovery<R> implements TrackedRecovery<R> {
     }
 
     void endBackoff() {
+        backoffEnded = true;
         if (gate.isIn(RecoveryPhase.BACKING_OFF)) {
             resume(false);
         } else if (failed && gate.isAttempting()) {
@@ -159,11 +166,15 @@ public final class SupervisedRecovery<R> implements TrackedRecovery<R> {
             }
         } else if (report instanceof RecoveryReport.Progressed progressed) {
             onProgressed(progressed.progress());
+        } else if (report instanceof RecoveryReport.Waiting waiting) {
+            onWaiting(waiting);
         } else if (report instanceof RecoveryReport.Skipped skipped) {
             replayed = replayed.with(skipped.gap());
             setup.observer().skipped(id, skipped.gap());
         } else if (report instanceof RecoveryReport.Failed given && given.cause() instanceof AttemptGivenUp) {
             onGivenUp(given);
+        } else if (report instanceof RecoveryReport.Failed deferred && AttemptGivenUp.isCauseOf(deferred.cause())) {
+            onDeferred(deferred);
         } else if (report instanceof RecoveryReport.Failed failed) {
             onFailed(failed);
         } else if (report instanceof RecoveryReport.Recovered recovered) {
@@ -263,10 +274,20 @@ public final class SupervisedRecovery<R> implements TrackedRecovery<R> {
                         ? timeLeft.estimate(replayed.progress(), setup.ticker().nanos())
                         : null,
                 failures.isSkippable(),
-                skipAllowed);
+                skipAllowed,
+                gate.isIn(RecoveryPhase.RECOVERING) ? waitingFor : null);
+    }
+
+    private void onWaiting(RecoveryReport.Waiting report) {
+        waitingFor = report.storage();
+        if (report.queued()) {
+            setup.permits().responded(id);
+        }
+        setup.observer().waiting(id, report.storage(), report.queued());
     }
 
     private void onProgressed(Progress now) {
+        waitingFor = null;
         setup.permits().responded(id);
         if (replayed.isBehind(now)) {
             setup.wakeUps().progressed(id);
@@ -334,6 +355,18 @@ public final class SupervisedRecovery<R> implements TrackedRecovery<R> {
         gate.release();
         setup.observer().attemptFailed(id, attempt, gate.phase(), report.cause(), new Verdict.Restart(Duration.ZERO));
         awaitPermit(false);
+    }
+
+    /** The attempt waits for other recoveries, which is no failure either. It needs no permit until its backoff is ended. */
+    private void onDeferred(RecoveryReport.Failed report) {
+        gate.release();
+        failures.addUncounted(report.cause(), false);
+        Duration delay = backoffEnded
+                ? Duration.ZERO
+                : setup.settings().pacing().backoff().max();
+        setup.observer()
+                .attemptFailed(id, attempt, gate.phase(), report.cause().getCause(), new Verdict.Restart(delay));
+        gate.backOff(delay, attempt);
     }
 
     /**

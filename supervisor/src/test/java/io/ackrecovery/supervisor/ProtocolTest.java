@@ -38,12 +38,13 @@ class ProtocolTest {
                 new RecoveryReport.Skipped("a", 1, new Gap("g", 1)),
                 new RecoveryReport.Failed("a", 1, new Unlisted(), false, false),
                 new RecoveryReport.Recovered("a", 1, some, List.of()),
+                new RecoveryReport.Waiting("a", 1, "bookie", true),
                 new RecoveryReport.Answered("a", 1),
                 new RecoveryReport.TrimBlocked("a", 1, true));
         assertThat(reports.stream().map(Object::getClass)).containsExactlyInAnyOrder(permitted(RecoveryReport.class));
-        // Answered has a visible effect only after its attempt has stalled, TrimBlocked only for observers of a
-        // recovered log.
-        for (RecoveryReport report : reports.subList(0, reports.size() - 2)) {
+        // Waiting has a visible effect only during a replay, Answered after its attempt has stalled, and TrimBlocked
+        // only for observers of a recovered log.
+        for (RecoveryReport report : reports.subList(0, reports.size() - 3)) {
             SupervisorHarness fresh = SupervisorHarness.open();
             fresh.recover("a");
             RecoveryStatus before = fresh.status("a");

@@ -72,6 +72,59 @@ class RecoverySupervisorIsolationTest {
     }
 
     @Test
+    void anAttemptKeepsItsPermitOnlyWhileItsBookieAnswers() {
+        IntStream.range(0, 3).forEach(i -> supervisor.recover("r" + i));
+        supervisor.open("r0", 1);
+        supervisor.open("r1", 1);
+
+        for (int i = 0; i < 10; i++) {
+            supervisor.report(new RecoveryReport.Waiting("r0", 1, "busy", true));
+            supervisor.report(new RecoveryReport.Waiting("r1", 1, "hanging", false));
+            supervisor.advance(STALLED_AFTER.dividedBy(5));
+            supervisor.progress("r2", 1, i + 1);
+        }
+
+        assertThat(supervisor.observed.of("stalled")).containsExactly("stalled r1 1");
+        assertThat(supervisor.status("r0").waitingFor()).isEqualTo("busy");
+        supervisor.progress("r0", 1, 1);
+        assertThat(supervisor.status("r0").waitingFor()).isNull();
+    }
+
+    @Test
+    void manyOpensAtOnceGetMoreTimeUntilTheyAreKnownToHang() {
+        SupervisorHarness broker = SupervisorHarness.open("max-permits = 128");
+        broker.recover("alone");
+        broker.advance(Duration.ofMillis(20));
+        broker.open("alone", 1);
+        broker.recovered("alone", 1);
+        IntStream.range(0, 300).forEach(i -> broker.recover("r" + i));
+
+        broker.advance(STALLED_AFTER.multipliedBy(3));
+        assertThat(broker.observed.of("stalled")).isEmpty();
+
+        broker.advance(STALLED_AFTER);
+        IntStream.range(0, 128).forEach(i -> broker.fail("r" + i, 1, new AttemptGivenUp("permit revoked")));
+        broker.advance(OPEN_STALLED_AFTER);
+        assertThat(broker.status("r128").phase()).isEqualTo(RecoveryPhase.OPENING);
+        assertThat(broker.commandsTo("r128")).contains(new GiveUp(1));
+    }
+
+    @Test
+    void anAttemptThatWaitsForOtherRecoveriesIsNoFailure() {
+        for (int i = 0; i < 9; i++) {
+            supervisor.recover("r" + i);
+            supervisor.fail("r" + i, 1, new IllegalStateException("queued", new AttemptGivenUp("queued")));
+        }
+        assertThat(supervisor.status("", 1).outage()).isEqualTo(OutageState.CLOSED);
+        assertThat(supervisor.status("r8").phase()).isEqualTo(RecoveryPhase.BACKING_OFF);
+
+        supervisor.run(new RecoverySupervisor.EndBackoff("r8"));
+
+        assertThat(supervisor.commandsTo("r8")).endsWith(new BeginAttempt(2, false));
+        assertThat(supervisor.status("", 1).retryPermitsInUse()).isZero();
+    }
+
+    @Test
     void opensStallSoonerThanReads() {
         IntStream.range(0, 3).forEach(i -> supervisor.recover("r" + i));
         supervisor.advance(OPEN_STALLED_AFTER.minusMillis(1));

@@ -1,8 +1,7 @@
 package io.ackrecovery.log.bookkeeper;
 
+import com.google.common.collect.MapMaker;
 import java.time.Duration;
-import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -13,8 +12,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.bookkeeper.client.BKException;
 import org.apache.bookkeeper.client.BookKeeper;
+import org.apache.bookkeeper.client.BookKeeperAdmin;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
-import org.apache.bookkeeper.client.api.ReadHandle;
+import org.apache.bookkeeper.conf.ClientConfiguration;
 import org.apache.bookkeeper.net.BookieId;
 import org.apache.bookkeeper.proto.BookieProtocol;
 import org.apache.bookkeeper.proto.BookkeeperInternalCallbacks.BatchedReadEntryCallback;
@@ -22,9 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides which ledgers are read in batches, and with which client. A bookie older than 4.17 cannot decode a batch
+ * Decides which bookies are read in batches, and with which client. A bookie older than 4.17 cannot decode a batch
  * read: it closes the connection, and every request on that connection fails. So each bookie first gets one probe, and
- * a ledger is read in batches only if all its bookies have answered theirs. Thread-safe.
+ * is read entry by entry until it has answered. Thread-safe.
  */
 public final class BatchReads implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BatchReads.class);
@@ -35,15 +35,17 @@ public final class BatchReads implements AutoCloseable {
      */
     static final long NO_LEDGER = Long.MAX_VALUE;
 
+    private static final Duration DEFAULT_HEDGE_AFTER = Duration.ofMillis(500);
+
     private final ReadSettings settings;
     private final ReadBudget budget;
     private final Map<BookieId, CompletableFuture<Boolean>> bookies = new ConcurrentHashMap<>();
     private final LazyClient client;
-    private final LazyClient speculativeClient;
     private final Optional<Failover> failover;
 
-    /** Incomplete while a slow copy is remembered, so that not every ledger has to find it again. */
-    private volatile CompletableFuture<Void> slowCopy = CompletableFuture.completedFuture(null);
+    /** The clients that are known to use the same BookKeeper cluster as {@link #client}, or are being compared. */
+    private final Map<Object, CompletableFuture<Boolean>> owners =
+            new MapMaker().weakKeys().makeMap();
 
     /**
      * @param connect creates the client for batch reads. Use this client for nothing else: a bookie older than 4.17
@@ -55,7 +57,7 @@ public final class BatchReads implements AutoCloseable {
     }
 
     /**
-     * @param failover if present, a further client repeats slow reads
+     * @param failover if empty, slow reads are repeated after half a second, and get no extra time to ask every copy
      * @param connect creates a client with these properties
      */
     public BatchReads(
@@ -65,10 +67,7 @@ public final class BatchReads implements AutoCloseable {
         this.failover = failover;
         this.settings = settings;
         budget = new ReadBudget(settings.pipelineBytes());
-        // Of two responses to a speculative batch read, BookKeeper 4.17 never releases the later one.
-        client = new LazyClient(() -> connect.apply(Map.of("firstSpeculativeReadTimeout", 0)));
-        speculativeClient =
-                new LazyClient(() -> connect.apply(failover.orElseThrow().speculativeClient()));
+        client = new LazyClient(() -> connect.apply(Map.of()));
     }
 
     /** For a process that only reads: one client for everything. Does not need to be closed. */
@@ -80,8 +79,9 @@ public final class BatchReads implements AutoCloseable {
         return budget;
     }
 
-    ReadSettings settings() {
-        return settings;
+    /** How long a read waits for one copy at least, before it is repeated on another. */
+    Duration hedgeAfter() {
+        return failover.map(Failover::slowAfter).orElse(DEFAULT_HEDGE_AFTER);
     }
 
     /**
@@ -89,64 +89,64 @@ public final class BatchReads implements AutoCloseable {
      *
      * @param owner the client of the ledger's log, which may use another BookKeeper cluster
      */
-    CompletableFuture<Optional<BookKeeper>> clientFor(long ledger, org.apache.bookkeeper.client.api.BookKeeper owner) {
-        if (!settings.batches()) {
+    CompletableFuture<Optional<BookKeeper>> clientFor(long ledger, LedgerMetadata metadata, BookKeeper owner) {
+        if (!settings.batches() || BookieSource.isStriped(metadata)) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        CompletableFuture<LedgerMetadata> own = Stages.call(() -> owner.getLedgerMetadata(ledger));
         return client.get()
-                .thenCompose(batchClient -> (owner == batchClient ? own : batchClient.getLedgerMetadata(ledger))
-                        .thenCompose(metadata -> own.thenCompose(ofOwner -> isSameLedger(ofOwner, metadata)
-                                ? allSupportBatches(batchClient, metadata)
-                                : CompletableFuture.completedFuture(false)))
-                        .thenApply(all -> all ? Optional.of(batchClient) : Optional.<BookKeeper>empty()))
-                .completeOnTimeout(Optional.empty(), settings.batchTimeout().toMillis(), TimeUnit.MILLISECONDS)
+                .thenCompose(batchClient -> (allowsBatches(batchClient)
+                                ? isSameCluster(batchClient, owner, ledger, metadata)
+                                : CompletableFuture.completedFuture(false))
+                        .thenApply(same -> same ? Optional.of(batchClient) : Optional.<BookKeeper>empty()))
                 .exceptionally(failure -> {
                     LOG.debug("Cannot read ledger in batches: ledger={}", ledger, failure);
                     return Optional.empty();
                 });
     }
 
-    /** Empty for a ledger with a single copy. */
-    private Optional<Failover> failover(LedgerMetadata metadata) {
-        return failover.filter(any -> metadata != null && metadata.getWriteQuorumSize() > 1);
+    private static boolean allowsBatches(BookKeeper batchClient) {
+        ClientConfiguration conf = configuration(batchClient);
+        return conf.isBatchReadEnabled() && conf.getUseV2WireProtocol();
+    }
+
+    /** A larger response would break the connection. */
+    static int maxBatchBytes(BookKeeper batchClient) {
+        return configuration(batchClient).getNettyMaxFrameSizeBytes();
+    }
+
+    /** Such an admin owns nothing, and need not be closed. */
+    private static ClientConfiguration configuration(BookKeeper client) {
+        return new BookKeeperAdmin(client).getConf();
+    }
+
+    private CompletableFuture<Boolean> isSameCluster(
+            BookKeeper batchClient, BookKeeper owner, long ledger, LedgerMetadata metadata) {
+        if (owner == batchClient) {
+            return CompletableFuture.completedFuture(true);
+        }
+        CompletableFuture<Boolean> answer = new CompletableFuture<>();
+        // Only a closed ledger has a length, so only it is evidence for the owner's other ledgers.
+        CompletableFuture<Boolean> known = metadata.isClosed() ? owners.putIfAbsent(owner, answer) : owners.get(owner);
+        if (known != null) {
+            return known;
+        }
+        Stages.call(() -> batchClient.getLedgerMetadata(ledger))
+                .thenApply(found -> isSameLedger(metadata, found))
+                .orTimeout(settings.batchTimeout().toMillis(), TimeUnit.MILLISECONDS)
+                .whenComplete((same, failure) -> {
+                    if (failure != null || !same) {
+                        owners.remove(owner, answer);
+                    }
+                    answer.complete(failure == null && same);
+                });
+        return answer;
     }
 
     /** How long a read of this ledger can take until every copy was asked; zero if there is no other copy. */
     Duration failoverTime(LedgerMetadata metadata) {
-        // Before that, the choice of the client and a batch read can time out.
-        return failover(metadata)
-                .map(times -> times.timeToAsk(metadata.getWriteQuorumSize())
-                        .plus(settings.batchTimeout().multipliedBy(2)))
+        return failover.filter(any -> metadata != null && metadata.getWriteQuorumSize() > 1)
+                .map(times -> times.timeToAsk(metadata.getWriteQuorumSize()))
                 .orElse(Duration.ZERO);
-    }
-
-    /**
-     * Empty unless the ledger is closed and replicated.
-     *
-     * @param open opens the ledger of {@code regular} with another client
-     */
-    Optional<HedgedReads> hedge(ReadHandle regular, Function<BookKeeper, CompletableFuture<ReadHandle>> open) {
-        LedgerMetadata metadata = regular.getLedgerMetadata();
-        // The metadata comes first: opening another cluster's ledger of this id would send requests to its bookies.
-        Supplier<CompletableFuture<ReadHandle>> openSame = () -> speculativeClient
-                .get()
-                .thenCompose(own -> own.getLedgerMetadata(regular.getId())
-                        .thenCompose(found -> isSameLedger(metadata, found)
-                                ? open.apply(own)
-                                : CompletableFuture.failedFuture(
-                                        new IllegalStateException("another BookKeeper cluster"))));
-        return failover(metadata)
-                .filter(any -> metadata.isClosed())
-                .map(times -> new HedgedReads(
-                        regular, openSame, times.slowAfter(), !slowCopy.isDone(), this::rememberSlowCopy));
-    }
-
-    private void rememberSlowCopy() {
-        if (slowCopy.isDone()) {
-            slowCopy = new CompletableFuture<Void>()
-                    .completeOnTimeout(null, settings.batchRecheck().toMillis(), TimeUnit.MILLISECONDS);
-        }
     }
 
     /** Ledger ids are unique only within one BookKeeper cluster. */
@@ -156,26 +156,19 @@ public final class BatchReads implements AutoCloseable {
                 && one.getLength() == other.getLength();
     }
 
-    private CompletableFuture<Boolean> allSupportBatches(BookKeeper batchClient, LedgerMetadata metadata) {
-        if (LedgerReader.isStriped(metadata)) {
-            return CompletableFuture.completedFuture(false);
-        }
-        List<CompletableFuture<Boolean>> answers = metadata.getAllEnsembles().values().stream()
-                .flatMap(Collection::stream)
-                .distinct()
-                .map(bookie -> supportsBatches(batchClient, bookie))
-                .toList();
-        // A hanging bookie must not hold up a ledger that has another copy.
-        Duration patience = failover(metadata)
-                .map(times -> slowCopy.isDone() ? times.slowAfter() : Duration.ZERO)
-                .orElse(settings.batchTimeout());
-        return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
-                .completeOnTimeout(null, patience.toMillis(), TimeUnit.MILLISECONDS)
-                .thenApply(all -> answers.stream().allMatch(answer -> answer.getNow(false)));
+    /** Whether the bookie has answered its latest probe. */
+    boolean supports(BookieId bookie) {
+        CompletableFuture<Boolean> answer = bookies.get(bookie);
+        return answer != null && answer.getNow(false);
+    }
+
+    /** The bookie may have been replaced by an older version, so it needs another probe. */
+    void onDisconnected(BookieId bookie) {
+        bookies.computeIfPresent(bookie, (same, answer) -> answer.getNow(false) ? null : answer);
     }
 
     /** Probes the bookie once per {@code batchRecheck}, because it may have been upgraded or restarted. */
-    private CompletableFuture<Boolean> supportsBatches(BookKeeper batchClient, BookieId bookie) {
+    CompletableFuture<Boolean> probe(BookKeeper batchClient, BookieId bookie) {
         CompletableFuture<Boolean> answer = new CompletableFuture<>();
         CompletableFuture<Boolean> previous = bookies.putIfAbsent(bookie, answer);
         if (previous != null) {
@@ -191,17 +184,19 @@ public final class BatchReads implements AutoCloseable {
                 });
         BatchedReadEntryCallback callback = (code, ledgerId, first, entries, context) ->
                 answer.complete(code == BKException.Code.NoSuchLedgerExistsException);
-        batchClient
-                .getClientCtx()
-                .getBookieClient()
-                .batchReadEntries(bookie, NO_LEDGER, 0, 1, 1, callback, null, BookieProtocol.FLAG_NONE);
+        // On a thread of the client, because connecting resolves a name. If that fails, the probe times out.
+        Stages.call(() -> CompletableFuture.runAsync(
+                () -> batchClient
+                        .getClientCtx()
+                        .getBookieClient()
+                        .batchReadEntries(bookie, NO_LEDGER, 0, 1, 1, callback, null, BookieProtocol.FLAG_NONE),
+                batchClient.getMainWorkerPool()));
         return answer;
     }
 
-    /** Ledgers that are opened after this are read entry by entry. May block for several seconds. */
+    /** After this, all ledgers are read entry by entry. May block for several seconds. */
     @Override
     public void close() {
         client.close();
-        speculativeClient.close();
     }
 }

@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
@@ -38,6 +39,7 @@ abstract class BookKeeperLog implements PendingAckLog {
     private final LedgerOpener opener;
     private final LedgerChain chain;
     private final LogPosition first;
+    private final LedgerReader.Lane lane;
     private final Set<Long> abandoned;
     private final ReaderSlot slot = new ReaderSlot();
 
@@ -48,13 +50,17 @@ abstract class BookKeeperLog implements PendingAckLog {
     private final Set<Long> lostCopies = ConcurrentHashMap.newKeySet();
 
     private final AtomicReference<CompletableFuture<Void>> closed = new AtomicReference<>();
+    private final AtomicLong reads = new AtomicLong();
     private volatile Duration failoverTime = Duration.ZERO;
+    /** The read that the caller waits for. Cleared at its end, so that an idle log keeps no entries. */
+    private final AtomicReference<LedgerRead> awaited = new AtomicReference<>();
 
     BookKeeperLog(LedgerOpener opener, LedgerChain chain, LogPosition markDelete, Set<Long> abandoned) {
         this.opener = opener;
         this.chain = chain;
         this.abandoned = Set.copyOf(abandoned);
         first = chain.nextValid(markDelete.next());
+        lane = opener.lane(chain.log(), chain.count(first));
     }
 
     /** The ledger as currently listed; empty if it was trimmed or has no entries after the mark-delete position. */
@@ -103,6 +109,16 @@ abstract class BookKeeperLog implements PendingAckLog {
     @Override
     public final Duration failoverTime() {
         return failoverTime;
+    }
+
+    @Override
+    public final Optional<String> awaitedStorage() {
+        return Optional.ofNullable(awaited.get()).flatMap(LedgerRead::bookie);
+    }
+
+    @Override
+    public final boolean isQueued() {
+        return Optional.ofNullable(awaited.get()).filter(LedgerRead::isQueued).isPresent();
     }
 
     @Override
@@ -169,14 +185,16 @@ abstract class BookKeeperLog implements PendingAckLog {
     private CompletableFuture<LogBatch> readLedger(
             Ledger ledger, Optional<Offloaded> copy, LogPosition start, Limits limits) {
         failoverTime = Duration.ZERO;
+        long number = reads.incrementAndGet();
         LogGap rest = chain.restOf(ledger, start);
-        CompletableFuture<LedgerReader> reader = slot.reader(key(ledger, copy), () -> open(ledger, copy, limits));
+        CompletableFuture<LedgerReader> reader = slot.reader(key(ledger, copy), () -> open(ledger, copy));
         boolean offloaded = copy.isPresent();
         return Stages.classified(
                         reader, FailureContext.openingLedger(name(), rest).offloaded(offloaded))
                 .thenCompose(open -> readEntries(open, offloaded, start, rest, limits))
                 .whenComplete((batch, failure) -> {
-                    if (failure != null) {
+                    // A later read may be using the reader.
+                    if (failure != null && reads.get() == number) {
                         slot.discard(reader);
                     }
                 });
@@ -186,21 +204,23 @@ abstract class BookKeeperLog implements PendingAckLog {
         return new ReaderSlot.Key(ledger.id(), copy.isPresent());
     }
 
-    private CompletableFuture<LedgerReader> open(Ledger ledger, Optional<Offloaded> copy, Limits limits) {
-        return copy.map(offloaded -> opener.openOffloaded(name(), ledger, offloaded))
-                .orElseGet(() -> opener.open(ledger, limits.entries()));
+    private CompletableFuture<LedgerReader> open(Ledger ledger, Optional<Offloaded> copy) {
+        return copy.map(offloaded -> opener.openOffloaded(name(), ledger, offloaded, lane))
+                .orElseGet(() -> opener.open(ledger, lane));
     }
 
     private CompletableFuture<LogBatch> readEntries(
             LedgerReader reader, boolean offloaded, LogPosition start, LogGap rest, Limits limits) {
         failoverTime = offloaded ? Duration.ZERO : opener.batches().failoverTime(reader.metadata());
         long end = start.entryId() + rest.entries();
-        ReadPipeline.Read read = reader.pipeline().read(start.entryId(), end, limits.entries(), limits.bytes());
+        LedgerRead read = reader.pipeline().read(start.entryId(), end, limits.entries(), limits.bytes());
+        awaited.set(read);
+        read.entries().whenComplete((entries, failure) -> awaited.compareAndSet(read, null));
         int count = read.count();
         LogPosition last = new LogPosition(start.ledgerId(), start.entryId() + count - 1);
         LogGap requested = new LogGap(start, chain.nextValid(last.next()), count);
         if (count == rest.entries() || reader.pipeline().reaches(end)) {
-            openInAdvance(chain.ledger(rest.resumeAt().ledgerId()), limits);
+            openInAdvance(chain.ledger(rest.resumeAt().ledgerId()));
         }
         return Stages.classified(
                         read.entries(),
@@ -223,10 +243,10 @@ abstract class BookKeeperLog implements PendingAckLog {
     }
 
     /** @param next may be null */
-    private void openInAdvance(Ledger next, Limits limits) {
+    private void openInAdvance(Ledger next) {
         if (next != null && next.entries() > 0) {
             Optional<Offloaded> copy = offloadedCopy(next);
-            slot.prepare(key(next, copy), () -> open(next, copy, limits));
+            slot.prepare(key(next, copy), () -> open(next, copy));
         }
     }
 

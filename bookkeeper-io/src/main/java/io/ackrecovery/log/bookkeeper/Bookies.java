@@ -106,7 +106,12 @@ final class Bookies {
                 .thenComposeAsync(entry -> read(client, bookie, entry), client.getMainWorkerPool())
                 .handle((bytes, failure) -> failure == null
                         || FailureClassifier.unwrap(failure) instanceof BKException error
-                                && !NO_RESPONSE.contains(error.getCode()));
+                                && !isNoResponse(error.getCode()));
+    }
+
+    /** Whether this code comes from the client, and not from a bookie. */
+    static boolean isNoResponse(int code) {
+        return NO_RESPONSE.contains(code);
     }
 
     /** The running bookies, writable or read-only. */

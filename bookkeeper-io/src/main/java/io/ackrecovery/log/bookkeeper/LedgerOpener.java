@@ -1,6 +1,9 @@
 package io.ackrecovery.log.bookkeeper;
 
+import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.LogRefused;
+import io.ackrecovery.log.bookkeeper.LedgerReader.Lane;
+import io.ackrecovery.log.internal.ReadWindows;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Ledger;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Offloaded;
 import io.netty.buffer.ByteBuf;
@@ -10,11 +13,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ToIntFunction;
 import org.apache.bookkeeper.client.api.BookKeeper;
+import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.bookkeeper.client.api.OpenBuilder;
 import org.apache.bookkeeper.client.api.ReadHandle;
 import org.apache.bookkeeper.mledger.LedgerOffloader;
 import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
 import org.apache.bookkeeper.mledger.impl.NullLedgerOffloader;
+import org.apache.bookkeeper.proto.checksum.DigestManager;
 import org.apache.pulsar.common.policies.data.OffloadPolicies;
 import org.apache.pulsar.common.policies.data.OffloadedReadPriority;
 import org.apache.pulsar.common.protocol.Commands;
@@ -26,6 +31,8 @@ import org.apache.pulsar.common.protocol.Commands;
  */
 record LedgerOpener(
         BookKeeper client, ManagedLedgerConfig config, BatchReads batches, ToIntFunction<ByteBuf> neededBytes) {
+
+    private static final String BOOKKEEPERS_HANDLE = "org.apache.bookkeeper.client.ReadOnlyLedgerHandle";
 
     /** Copies whole entries. */
     LedgerOpener(BookKeeper client, ManagedLedgerConfig config, BatchReads batches) {
@@ -59,28 +66,40 @@ record LedgerOpener(
         return at >= 0 && entry.writerIndex() - at >= Integer.BYTES ? entry.getInt(at) : 0;
     }
 
-    /** @param entriesPerRead a ledger with at most this many entries is not read in batches */
-    CompletableFuture<LedgerReader> open(Ledger ledger, int entriesPerRead) {
-        return ledger.entries() <= entriesPerRead
-                ? open(ledger, client, withoutBatches())
-                : batches.clientFor(ledger.id(), client)
-                        .thenCompose(found -> found.isPresent()
-                                ? open(ledger, found.get(), batches.settings())
-                                : open(ledger, client, withoutBatches()));
+    /** How the reads of a log with this many entries pass the windows of its client. */
+    Lane lane(String log, long entries) {
+        ReadWindows windows = ReadWindows.of(client);
+        return new Lane(
+                windows, windows.priority(LogKind.of(log) == LogKind.COORDINATOR, entries), batches.hedgeAfter());
     }
 
-    private CompletableFuture<LedgerReader> open(Ledger ledger, BookKeeper reader, ReadSettings reads) {
-        return Stages.call(() -> handle(reader, config, ledger.id()))
-                .thenApply(handle -> reader(
-                        ledger,
-                        handle,
-                        reads,
-                        batches.hedge(handle, other -> handle(other, config, ledger.id())),
-                        batches.budget()));
+    CompletableFuture<LedgerReader> open(Ledger ledger, Lane lane) {
+        return Stages.call(() -> handle(client, config, ledger.id()))
+                .thenApply(handle -> reader(ledger, handle, source(ledger, handle), lane, batches.budget()));
     }
 
-    private ReadSettings withoutBatches() {
-        return batches.settings().withoutBatches();
+    /** Any other handle than BookKeeper's own may do more than read from bookies, so it is not bypassed. */
+    private EntrySource source(Ledger ledger, ReadHandle handle) {
+        if (client instanceof org.apache.bookkeeper.client.BookKeeper own
+                && handle.getClass().getName().equals(BOOKKEEPERS_HANDLE)) {
+            LedgerMetadata metadata = handle.getLedgerMetadata();
+            Optional<DigestManager> digests = Digests.of(ledger.id(), metadata, config);
+            if (digests.isPresent()) {
+                CompletableFuture<Optional<org.apache.bookkeeper.client.BookKeeper>> batchClient =
+                        ledger.entries() > EntrySource.MAX_SINGLE_READS
+                                ? batches.clientFor(ledger.id(), metadata, own)
+                                : CompletableFuture.completedFuture(Optional.empty());
+                return new BookieSource(
+                        handle, new ClientLedger(ledger.id(), own, digests.get(), batches, batchClient), this::copy);
+            }
+        }
+        return new HandleSource(handle, HandleSource.UNKNOWN_BOOKIES, this::copy);
+    }
+
+    private byte[] copy(ByteBuf entry) {
+        byte[] payload = new byte[neededBytes.applyAsInt(entry)];
+        entry.getBytes(entry.readerIndex(), payload);
+        return payload;
     }
 
     static CompletableFuture<ReadHandle> handle(BookKeeper client, ManagedLedgerConfig config, long ledger) {
@@ -120,7 +139,7 @@ record LedgerOpener(
                 || policies.getManagedLedgerOffloadedReadPriority() != OffloadedReadPriority.BOOKKEEPER_FIRST;
     }
 
-    CompletableFuture<LedgerReader> openOffloaded(String log, Ledger ledger, Offloaded copy) {
+    CompletableFuture<LedgerReader> openOffloaded(String log, Ledger ledger, Offloaded copy, Lane lane) {
         if (config.getLedgerOffloader() == NullLedgerOffloader.INSTANCE) {
             return CompletableFuture.failedFuture(new LogRefused(
                     "ledger " + ledger.id()
@@ -131,13 +150,18 @@ record LedgerOpener(
         metadata.put("ManagedLedgerName", log);
         return Stages.call(() -> config.getLedgerOffloader().readOffloaded(ledger.id(), copy.id(), metadata))
                 // Such a handle reads a stream, and has its own buffer for reading ahead.
-                .thenApply(handle -> reader(ledger, handle, withoutBatches(), Optional.empty(), new ReadBudget(0)));
+                .thenApply(handle -> reader(
+                        ledger,
+                        handle,
+                        new HandleSource(handle, HandleSource.tieredStorage(metadata), this::copy),
+                        lane,
+                        new ReadBudget(0)));
     }
 
-    private LedgerReader reader(
-            Ledger ledger, ReadHandle handle, ReadSettings reads, Optional<HedgedReads> hedge, ReadBudget budget) {
+    private static LedgerReader reader(
+            Ledger ledger, ReadHandle handle, EntrySource source, Lane lane, ReadBudget budget) {
         long average = ledger.entries() > 0 ? (ledger.bytes() + ledger.entries() - 1) / ledger.entries() : 0;
-        return new LedgerReader(handle, average, reads, neededBytes, hedge, budget);
+        return new LedgerReader(handle, source, average, lane, budget);
     }
 
     /** Omits the configuration, which contains the ledger password. */

@@ -1,83 +1,58 @@
 package io.ackrecovery.log.bookkeeper;
 
 import io.ackrecovery.log.LogEntry;
-import io.ackrecovery.log.LogPosition;
-import io.netty.buffer.ByteBuf;
+import io.ackrecovery.log.internal.Priority;
+import io.ackrecovery.log.internal.Read;
+import io.ackrecovery.log.internal.ReadWindows;
+import io.ackrecovery.log.internal.Ticket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.function.Function;
-import java.util.function.ToIntFunction;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
-import org.apache.bookkeeper.client.api.LedgerEntries;
-import org.apache.bookkeeper.client.api.LedgerEntry;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.bookkeeper.client.api.ReadHandle;
 import org.apache.bookkeeper.net.BookieId;
 
-/**
- * Reads one ledger, in batches if its handle supports them, otherwise entry by entry. Copies the payloads and releases
- * the buffers in the callback of the read, on every path.
- */
+/** Reads one ledger: sizes the reads of its {@link ReadPipeline}, and sends them through the {@link ReadWindows}. */
 final class LedgerReader {
-    /** Only a batch read has a limit in bytes. Others request no more entries than Pulsar's own replays do. */
-    private static final int MAX_SINGLE_READS = 100;
-
     /** Only in a ledger up to this length may more single reads be in flight: their entries cannot be huge. */
     private static final long SHORT_LEDGER_BYTES = 128 << 20;
 
-    /** So that the budget also bounds the requests: a bookie refuses reads when a few thousand wait for one thread. */
-    private static final long MIN_REQUEST_COST = 32 << 10;
+    /** Batches of larger entries save little, and are copied in the client. */
+    private static final int MAX_BATCHED_ENTRY_BYTES = 16 << 10;
+
+    /** How much more than the limit in bytes a read may fetch if only a part of each entry is kept, as of a topic. */
+    private static final int MAX_FETCHED_PER_KEPT = 8;
+
+    /**
+     * The windows of a node, as one log uses them.
+     *
+     * @param hedgeAfter see {@link ReadWindows#submit}
+     */
+    record Lane(ReadWindows windows, Priority priority, Duration hedgeAfter) {}
 
     private final ReadHandle handle;
+    private final EntrySource source;
+    private final Lane lane;
     private final ReadPipeline pipeline;
-    private final boolean isPipelined;
-    private final Optional<HedgedReads> hedge;
-    private final Duration batchTimeout;
-    private final ToIntFunction<ByteBuf> neededBytes;
 
     /** Of the whole ledger; 0 if unknown. The entries that were read last say little about the next ones. */
     private final long ledgerAverageBytes;
 
-    private volatile boolean batches;
     private volatile long averageBytes;
+    private volatile long fetchedPerKept = 1;
 
-    /** Copies whole entries. */
-    LedgerReader(ReadHandle handle, long averageBytes, ReadSettings settings) {
-        this(handle, averageBytes, settings, ByteBuf::readableBytes);
-    }
-
-    /**
-     * @param averageBytes average size of an entry; 0 if unknown, in which case the first read returns a single entry
-     * @param settings whether to use batch reads, and their timeout
-     * @param neededBytes how many bytes of an entry to copy
-     */
-    LedgerReader(ReadHandle handle, long averageBytes, ReadSettings settings, ToIntFunction<ByteBuf> neededBytes) {
-        this(handle, averageBytes, settings, neededBytes, Optional.empty(), new ReadBudget(0));
-    }
-
-    /** @param hedge repeats slow reads, entry by entry */
-    LedgerReader(
-            ReadHandle handle,
-            long averageBytes,
-            ReadSettings settings,
-            ToIntFunction<ByteBuf> neededBytes,
-            Optional<HedgedReads> hedge,
-            ReadBudget budget) {
-        this.hedge = hedge;
-        this.neededBytes = neededBytes;
-        batchTimeout = settings.batchTimeout();
+    /** @param averageBytes average size of an entry; 0 if unknown, in which case the first read returns a single entry */
+    LedgerReader(ReadHandle handle, EntrySource source, long averageBytes, Lane lane, ReadBudget budget) {
         this.handle = handle;
+        this.source = source;
+        this.lane = lane;
         this.averageBytes = averageBytes;
         ledgerAverageBytes =
                 averageBytes > 0 ? averageBytes : handle.getLength() / Math.max(1, handle.getLastAddConfirmed() + 1);
-        batches = settings.batches() && !isStriped(handle.getLedgerMetadata());
-        isPipelined = settings.pipelineBytes() > 0;
         pipeline = new ReadPipeline(this, budget, ReadPipeline.EXPIRY);
     }
 
@@ -88,27 +63,22 @@ final class LedgerReader {
     /** The first entry that must not be requested in advance while the caller waits for this one. */
     long limitOfAdvance(long first) {
         long unconfirmed = handle.getLastAddConfirmed() + 1;
-        return readsBatches() || handle.getLength() <= SHORT_LEDGER_BYTES
+        return (isWorthBatches() && source.readsBatch(first)) || handle.getLength() <= SHORT_LEDGER_BYTES
                 ? unconfirmed
-                : Math.min(unconfirmed, first + MAX_SINGLE_READS);
+                : Math.min(unconfirmed, first + EntrySource.MAX_SINGLE_READS);
     }
 
-    private boolean readsBatches() {
-        return batches && !hedge.map(HedgedReads::isSpeculativeFirst).orElse(false);
+    private boolean isWorthBatches() {
+        return expectedBytes() <= MAX_BATCHED_ENTRY_BYTES;
     }
 
-    /** What a read takes from the {@link ReadBudget}, in bytes. */
+    /** What a read takes from the {@link ReadBudget}, in bytes. An average does not bound the next entries. */
     long cost(int count, int maxBytes) {
-        long expected = count * Math.max(averageBytes, ledgerAverageBytes);
-        return Math.max(expected, readsBatches() ? Math.max(maxBytes, MIN_REQUEST_COST) : count * MIN_REQUEST_COST);
+        return Math.max(count * expectedBytes(), maxBytes);
     }
 
-    /**
-     * No bookie of a striped ledger has consecutive entries. The client would fall back to single reads and ignore the
-     * size limit.
-     */
-    static boolean isStriped(LedgerMetadata metadata) {
-        return metadata != null && metadata.getEnsembleSize() != metadata.getWriteQuorumSize();
+    private long expectedBytes() {
+        return Math.max(averageBytes, ledgerAverageBytes);
     }
 
     /** Null if the handle has none. */
@@ -129,92 +99,63 @@ final class LedgerReader {
     }
 
     /** The number of entries to request; at least 1. */
-    int entriesPerRead(long available, int maxEntries, int maxBytes) {
-        long average = averageBytes;
-        long bySize = average == 0 ? 1 : Math.max(1, maxBytes / Math.max(average, ledgerAverageBytes));
-        int count = (int) Math.min(Math.min(available, maxEntries), bySize);
-        return readsBatches() ? count : withoutBatch(count, maxBytes);
+    int entriesPerRead(long first, long available, int maxEntries, int maxBytes) {
+        long bySize = averageBytes == 0 ? 1 : Math.max(1, maxBytes * fetchedPerKept / expectedBytes());
+        int fitting = source.entriesPerRead(first, lane.windows());
+        fitting = isWorthBatches() ? fitting : Math.min(fitting, EntrySource.MAX_SINGLE_READS);
+        return (int) Math.min(Math.min(available, maxEntries), Math.min(bySize, fitting));
     }
 
-    /** An average does not bound the next entries. The length of the ledger does. A pipeline needs no large reads. */
-    private int withoutBatch(int count, int maxBytes) {
-        long length = handle.getLength();
-        return !isPipelined && length > 0 && length <= maxBytes ? count : Math.min(count, MAX_SINGLE_READS);
-    }
-
-    /** Returns 1 to {@code count} consecutive entries, starting at {@code first}. */
-    CompletableFuture<List<LogEntry>> read(long first, int count, int maxBytes) {
-        return read(first, count, maxBytes, CompletableFuture.completedFuture(true));
-    }
-
-    /** @param wanted whether the caller needs the entries. Only then is a slow read repeated, which has no budget */
-    CompletableFuture<List<LogEntry>> read(long first, int count, int maxBytes, CompletableFuture<Boolean> wanted) {
-        if (first + count - 1 > handle.getLastAddConfirmed()) {
-            long last = first + Math.min(count, MAX_SINGLE_READS) - 1;
-            return copyPayloads(first, count, Stages.call(() -> handle.readUnconfirmedAsync(first, last)));
+    /**
+     * Reads 1 to {@code count} consecutive entries, starting at {@code first}.
+     *
+     * @param awaited false for a read in advance
+     */
+    LedgerRead read(long first, int count, int maxBytes, boolean awaited) {
+        EntrySource.Range range = source.range(
+                first,
+                count,
+                isWorthBatches() ? (int) Math.min(Integer.MAX_VALUE, maxBytes * fetchedPerKept) : 0,
+                expectedBytes());
+        CompletableFuture<List<LogEntry>> answer = new CompletableFuture<>();
+        AtomicInteger open = new AtomicInteger(range.parts().size());
+        List<Ticket> tickets = new ArrayList<>();
+        for (Read part : range.parts()) {
+            Ticket ticket = lane.windows().submit(part, lane.priority(), awaited, lane.hedgeAfter());
+            tickets.add(ticket);
+            ticket.done().whenComplete((complete, failure) -> {
+                try {
+                    if (failure != null) {
+                        answer.completeExceptionally(failure);
+                    } else if (!complete || open.decrementAndGet() == 0) {
+                        List<LogEntry> entries = complete ? range.entries() : range.entriesWithout(part);
+                        learnSizes(range, entries);
+                        answer.complete(entries);
+                    }
+                } catch (Throwable thrown) {
+                    answer.completeExceptionally(thrown);
+                }
+            });
         }
-        long last = first + withoutBatch(count, maxBytes) - 1;
-        Function<ReadHandle, CompletableFuture<List<LogEntry>>> read = from -> batches && count > 1 && from == handle
-                ? readBatch(first, last, count, maxBytes, wanted)
-                : copyPayloads(first, count, Stages.call(() -> from.readAsync(first, last)));
-        return hedge.map(both -> both.read(read, wanted)).orElseGet(() -> read.apply(handle));
+        return new LedgerRead(first, count, answer, tickets);
     }
 
-    /** @param last where to end if the entries must be read one by one after all */
-    private CompletableFuture<List<LogEntry>> readBatch(
-            long first, long last, int count, int maxBytes, CompletableFuture<Boolean> wanted) {
-        // The timeout applies to a copy, so that the buffers of a late response are still released.
-        CompletableFuture<List<LogEntry>> batch = copyPayloads(
-                        first, count, Stages.call(() -> handle.batchReadAsync(first, count, maxBytes)))
-                .copy();
-        wanted.thenRun(() -> batch.orTimeout(batchTimeout.toMillis(), TimeUnit.MILLISECONDS));
-        return batch.exceptionallyCompose(failure -> {
-            if (!needsSingleReads(FailureClassifier.unwrap(failure)) || !wanted.getNow(true)) {
-                return CompletableFuture.failedFuture(failure);
-            }
-            batches = false;
-            return copyPayloads(first, count, Stages.call(() -> handle.readAsync(first, last)));
-        });
-    }
-
-    private static boolean needsSingleReads(Throwable failure) {
-        return failure instanceof UnsupportedOperationException || failure instanceof TimeoutException;
-    }
-
-    private CompletableFuture<List<LogEntry>> copyPayloads(
-            long first, int count, CompletableFuture<LedgerEntries> read) {
-        return read.thenApply(entries -> {
-            try (entries) {
-                return copy(first, count, entries);
-            }
-        });
-    }
-
-    private List<LogEntry> copy(long first, int count, LedgerEntries entries) {
-        List<LogEntry> copies = new ArrayList<>(count);
-        long bytes = 0;
-        for (LedgerEntry entry : entries) {
-            long expected = first + copies.size();
-            if (entry.getEntryId() != expected) {
-                throw new IllegalStateException("expected entry " + expected + ", received " + entry.getEntryId());
-            }
-            ByteBuf buffer = entry.getEntryBuffer();
-            byte[] payload = new byte[neededBytes.applyAsInt(buffer)];
-            buffer.getBytes(buffer.readerIndex(), payload);
-            copies.add(new LogEntry(new LogPosition(handle.getId(), expected), payload));
-            bytes += buffer.readableBytes();
+    private void learnSizes(EntrySource.Range range, List<LogEntry> entries) {
+        averageBytes = Math.max(1, range.averageBytes());
+        if (source instanceof HandleSource) {
+            // Tiered storage has its own buffer, so larger reads would only take memory.
+            return;
         }
-        if (copies.isEmpty()) {
-            throw new IllegalStateException("expected entry " + first + ", received none");
+        long kept = 0;
+        for (LogEntry entry : entries) {
+            kept += entry.payload().length;
         }
-        averageBytes = Math.max(1, bytes / copies.size());
-        return copies;
+        fetchedPerKept = Math.max(1, Math.min(MAX_FETCHED_PER_KEPT, averageBytes * entries.size() / Math.max(1, kept)));
     }
 
     /** Safe while a read is outstanding: its buffers are still released. */
     CompletableFuture<Void> close() {
-        pipeline.stop();
-        hedge.ifPresent(HedgedReads::close);
+        pipeline.close();
         return Stages.call(handle::closeAsync);
     }
 }

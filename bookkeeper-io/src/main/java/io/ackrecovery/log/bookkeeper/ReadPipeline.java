@@ -12,43 +12,43 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Keeps several reads of one ledger in flight for a caller that asks for one after the other. Nothing is requested in
- * advance until the caller continues where a read has ended, so a retry in an outage costs one read. The window then
- * grows whenever the caller has to wait. The read that the caller asks for needs no budget.
+ * advance until the caller continues where a read has ended, so a retry in an outage costs one read. The depth then
+ * grows whenever the caller has to wait for a bookie whose window has room. The {@link ReadBudget} bounds the memory.
  *
- * <p>Thread-safe. Takes its monitor before that of the budget, and calls BookKeeper without it.
+ * <p>Thread-safe. A call of the reader can complete reads of other pipelines, so it is made without the monitor.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // The callbacks only keep the accounts.
 final class ReadPipeline {
+    /** A caller that has its entries and does not ask for more within this time loses its part of the budget. */
+    static final Duration EXPIRY = Duration.ofSeconds(30);
 
-    /** A read that is not asked for within this time shows slow bookies, or a caller that has stopped. */
-    static final Duration EXPIRY = Duration.ofSeconds(5);
+    private static final int MAX_DEPTH = 64;
+    private static final int DEPTH_STEP = 2;
 
-    private static final int MAX_WINDOW = 64;
-    private static final int WINDOW_STEP = 2;
+    /** A caller that jumps, as over deleted entries, must make this many reads in order for each that it has wasted. */
+    private static final int READS_PER_WASTED = 10;
 
-    /** More would only queue in the bookie, which serves a ledger on one thread, and make the reads look slow. */
-    private static final int MAX_ENTRIES = 3_000;
-
-    /** @param count the requested entries, to which a failure applies; a success can have fewer */
-    record Read(long first, int count, CompletableFuture<List<LogEntry>> entries) {
-
-        long end() {
-            return first + count;
-        }
-    }
-
-    /** @param wanted true when the caller asks for the read; false when it is dropped or has expired */
-    private record Request(Read read, long cost, CompletableFuture<Boolean> wanted) {}
+    /** @param left completes when the read is no longer ahead of the caller */
+    private record Ahead(LedgerRead read, long cost, CompletableFuture<Void> left) {}
 
     private final LedgerReader reader;
     private final ReadBudget budget;
     private final Duration expiry;
-    private final Deque<Request> ahead = new ArrayDeque<>();
-    private int window;
-    private boolean stopped;
+    private final Deque<Ahead> ahead = new ArrayDeque<>();
 
-    /** Completes with the entry after the latest read, if that read succeeds. */
-    private CompletableFuture<Long> expected = new CompletableFuture<>();
+    /** The read that the caller has asked for last, until it ends. An idle log must not keep its entries. */
+    private Optional<LedgerRead> current = Optional.empty();
+
+    /** The entry after the result of that read; -1 while it has none. */
+    private long expected = -1;
+
+    /** How many reads may be ahead. Negative while the caller makes up for wasted ones. */
+    private int depth;
+
+    private boolean closed;
+
+    /** Completes when the caller asks for another read. Reads in advance that were planned before are outdated then. */
+    private CompletableFuture<Boolean> askedAgain = new CompletableFuture<>();
 
     ReadPipeline(LedgerReader reader, ReadBudget budget, Duration expiry) {
         this.reader = reader;
@@ -57,101 +57,169 @@ final class ReadPipeline {
     }
 
     /** @param end the first entry that must not be read */
-    Read read(long first, long end, int maxEntries, int maxBytes) {
-        List<Request> unsent = new ArrayList<>();
-        CompletableFuture<Long> ended = new CompletableFuture<>();
-        Read read;
+    LedgerRead read(long first, long end, int maxEntries, int maxBytes) {
+        CompletableFuture<Boolean> call = new CompletableFuture<>();
+        Optional<LedgerRead> previous;
+        boolean continues;
+        boolean jumps;
         synchronized (this) {
-            boolean continues = first == expected.getNow(-1L) && maxEntries > 1;
-            expected = ended;
-            if (!ahead.isEmpty() && (!continues || ahead.element().read().count() > maxEntries)) {
-                // A caller that jumps, as over deleted entries, would make us read much of the ledger twice.
-                stop();
+            continues = first == expected && maxEntries > 1;
+            jumps = expected >= 0 && first > expected;
+            expected = -1;
+            askedAgain.complete(true);
+            askedAgain = call;
+            previous = current;
+        }
+        // A caller that has given up a read and asks again keeps its place in the queue, and its reads in advance.
+        Optional<LedgerRead> givenUp = previous.filter(read -> read.first() == first && read.count() <= maxEntries);
+        Optional<LedgerRead> repeated = givenUp.filter(read -> read.isUnsent() || read.isQueued());
+        if (repeated.isEmpty()) {
+            givenUp.ifPresent(LedgerRead::abandon);
+        }
+        if ((!continues && givenUp.isEmpty())
+                || nextAhead().filter(next -> next.count() > maxEntries).isPresent()) {
+            dropAhead(jumps);
+        }
+        LedgerRead read = repeated.or(() -> take(first)).orElseGet(() -> {
+            // After a batch with fewer entries than requested, the reads in advance start later.
+            long next = nextAhead().map(LedgerRead::first).orElse(end);
+            return reader.read(first, reader.entriesPerRead(first, next - first, maxEntries, maxBytes), maxBytes, true);
+        });
+        if (!setCurrent(read)) {
+            read.abandon();
+        } else if (continues && adjustDepth(read)) {
+            fill(read, end, maxEntries, maxBytes, call);
+        }
+        CompletableFuture<List<LogEntry>> noted = read.entries().whenComplete((entries, failure) -> {
+            onEnded(call, failure == null ? first + entries.size() : -1);
+            expireUnless(call);
+        });
+        return new LedgerRead(first, read.count(), noted, read.tickets());
+    }
+
+    private synchronized void onEnded(CompletableFuture<Boolean> call, long next) {
+        if (askedAgain == call) {
+            current = Optional.empty();
+            expected = next;
+        }
+    }
+
+    private synchronized Optional<LedgerRead> nextAhead() {
+        return Optional.ofNullable(ahead.peek()).map(Ahead::read);
+    }
+
+    private Optional<LedgerRead> take(long first) {
+        Ahead taken;
+        synchronized (this) {
+            if (ahead.isEmpty() || ahead.element().read().first() != first) {
+                return Optional.empty();
             }
-            read = take(first).orElseGet(() -> {
-                // After a batch with fewer entries than requested, the window starts later.
-                long next = ahead.isEmpty() ? end : ahead.element().read().first();
-                int count = reader.entriesPerRead(next - first, maxEntries, maxBytes);
-                Read missing = new Read(first, count, new CompletableFuture<>());
-                unsent.add(new Request(missing, 0, CompletableFuture.completedFuture(true)));
-                return missing;
-            });
-            if (continues && !stopped && !hasFailed(read)) {
-                window = read.entries().isDone() ? window : Math.min(MAX_WINDOW, window + WINDOW_STEP);
-                unsent.addAll(fill(read, end, maxEntries, maxBytes));
-            }
+            taken = ahead.remove();
         }
-        for (Request request : unsent) {
-            Read next = request.read();
-            Stages.forward(
-                    Stages.call(() -> reader.read(next.first(), next.count(), maxBytes, request.wanted())),
-                    next.entries());
-        }
-        return new Read(first, read.count(), read.entries().thenApply(entries -> {
-            ended.complete(first + entries.size());
-            return entries;
-        }));
+        taken.left().complete(null);
+        taken.read().promote();
+        return Optional.of(taken.read());
     }
 
-    private Optional<Read> take(long first) {
-        if (ahead.isEmpty() || ahead.element().read().first() != first) {
-            return Optional.empty();
+    private synchronized boolean setCurrent(LedgerRead read) {
+        current = Optional.of(read);
+        return !closed;
+    }
+
+    /** Returns whether more reads are of use. They are not behind a failure, or behind one that waits for room. */
+    private boolean adjustDepth(LedgerRead awaited) {
+        List<LedgerRead> reads = new ArrayList<>(List.of(awaited));
+        synchronized (this) {
+            ahead.forEach(next -> reads.add(next.read()));
         }
-        Request taken = ahead.remove();
-        return taken.wanted().complete(true) ? Optional.of(taken.read()) : Optional.empty();
+        if (reads.get(reads.size() - 1).isUnsent()
+                || reads.stream().anyMatch(read -> read.entries().isCompletedExceptionally())) {
+            return false;
+        }
+        synchronized (this) {
+            depth = awaited.entries().isDone() ? depth : Math.min(MAX_DEPTH, depth + DEPTH_STEP);
+        }
+        return true;
     }
 
-    private boolean hasFailed(Read current) {
-        return current.entries().isCompletedExceptionally()
-                || ahead.stream().anyMatch(next -> next.read().entries().isCompletedExceptionally());
-    }
-
-    private List<Request> fill(Read current, long end, int maxEntries, int maxBytes) {
-        List<Request> added = new ArrayList<>();
-        long held = ahead.stream().mapToLong(Request::cost).sum();
-        long from = ahead.isEmpty() ? current.end() : ahead.getLast().read().end();
-        long limit = Math.min(end, reader.limitOfAdvance(current.first()));
-        while (ahead.size() < window && from < limit && from - current.end() < MAX_ENTRIES) {
+    private void fill(LedgerRead awaited, long end, int maxEntries, int maxBytes, CompletableFuture<Boolean> call) {
+        long limit = Math.min(end, reader.limitOfAdvance(awaited.first()));
+        long from;
+        long held;
+        int room;
+        synchronized (this) {
+            from = ahead.isEmpty() ? awaited.end() : ahead.getLast().read().end();
+            held = ahead.stream().mapToLong(Ahead::cost).sum();
+            room = depth - ahead.size();
+        }
+        for (; room > 0 && from < limit; room--) {
             // A bookie counts its headers towards the size of a batch. Each batch that it cuts short costs a round
             // trip.
-            int count = reader.entriesPerRead(limit - from, maxEntries, maxBytes - maxBytes / 4);
+            int count = reader.entriesPerRead(from, limit - from, maxEntries, maxBytes - maxBytes / 4);
             long cost = reader.cost(count, maxBytes);
             if (!budget.tryTake(cost, held)) {
-                break;
+                return;
             }
-            Read read = new Read(from, count, new CompletableFuture<>());
-            added.add(enqueue(read, cost));
+            Ahead next = new Ahead(reader.read(from, count, maxBytes, false), cost, new CompletableFuture<>());
+            // A dropped read keeps its part of the budget until the response has arrived.
+            CompletableFuture.allOf(next.read().entries(), next.left())
+                    .whenComplete((both, failure) -> budget.release(cost));
+            if (!append(next, call)) {
+                drop(next);
+                return;
+            }
+            if (next.read().isUnsent()) {
+                return;
+            }
             held += cost;
-            from = read.end();
+            from = next.read().end();
         }
-        return added;
     }
 
-    /** A dropped read keeps its part of the budget until the response has arrived. */
-    private Request enqueue(Read read, long cost) {
-        CompletableFuture<Boolean> wanted = new CompletableFuture<>();
-        Request request = new Request(read, cost, wanted);
-        ahead.add(request);
-        CompletableFuture.allOf(read.entries(), wanted).whenComplete((both, failure) -> budget.release(cost));
-        wanted.thenAccept(isWanted -> {
-            if (!isWanted) {
-                stop();
-            }
-        });
-        wanted.completeOnTimeout(false, expiry.toMillis(), TimeUnit.MILLISECONDS);
-        return request;
+    private synchronized boolean append(Ahead next, CompletableFuture<Boolean> call) {
+        return !closed && !call.isDone() && ahead.add(next);
     }
 
-    /** Whether the window contains the entry before this one. */
+    private void expireUnless(CompletableFuture<Boolean> call) {
+        if (nextAhead().isPresent()) {
+            call.completeOnTimeout(false, expiry.toMillis(), TimeUnit.MILLISECONDS)
+                    .thenAccept(asked -> {
+                        if (!asked) {
+                            dropAhead(false);
+                        }
+                    });
+        }
+    }
+
+    private void dropAhead(boolean afterJump) {
+        List<Ahead> dropped;
+        synchronized (this) {
+            dropped = List.copyOf(ahead);
+            ahead.clear();
+            depth = Math.min(depth, 0) - (afterJump ? dropped.size() * READS_PER_WASTED * DEPTH_STEP : 0);
+        }
+        dropped.forEach(ReadPipeline::drop);
+    }
+
+    private static void drop(Ahead dropped) {
+        dropped.left().complete(null);
+        dropped.read().abandon();
+    }
+
+    /** Whether the reads in advance contain the entry before this one. */
     synchronized boolean reaches(long end) {
         return !ahead.isEmpty() && ahead.getLast().read().end() >= end;
     }
 
-    /** Drops the window. Later reads are sent one at a time. */
-    synchronized void stop() {
-        stopped = true;
-        List<Request> dropped = List.copyOf(ahead);
-        ahead.clear();
-        dropped.forEach(request -> request.wanted().complete(false));
+    /** Sends nothing more. */
+    void close() {
+        Optional<LedgerRead> last;
+        synchronized (this) {
+            closed = true;
+            askedAgain.complete(true);
+            last = current;
+        }
+        dropAhead(false);
+        last.ifPresent(LedgerRead::abandon);
     }
 }

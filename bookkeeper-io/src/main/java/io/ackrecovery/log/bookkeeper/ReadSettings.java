@@ -8,15 +8,13 @@ import java.time.Duration;
  * @param batches whether to request many entries at once, which is 2 to 3 times faster than single reads. Must be false
  *     if the client does not use wire protocol v2 ({@code ClientConfiguration.getUseV2WireProtocol()}): with v3, a
  *     batch read is never answered
- * @param batchTimeout after which the entries of a batch are requested one by one, at least 100 ms. Keep it well below
- *     the read timeout of the caller. Up to BookKeeper 4.17.3, a batch with a digest mismatch is never answered; only
- *     single reads report the mismatch. Too small: slow bookies receive requests twice
+ * @param batchTimeout how long a bookie may take to answer the check for batch reads, at least 100 ms
  * @param batchRecheck how long to remember whether a bookie supports batch reads, at least 1 s
  * @param pipelineBytes how much all logs together may request in advance; 0 for one read at a time
  */
 public record ReadSettings(boolean batches, Duration batchTimeout, Duration batchRecheck, int pipelineBytes) {
 
-    /** For a client with wire protocol v2, like a broker's: batch reads with a timeout of 5 s. */
+    /** For a client with wire protocol v2, like a broker's: batch reads, one at a time. */
     public static final ReadSettings DEFAULT = new ReadSettings(true, Duration.ofSeconds(5));
 
     public ReadSettings {

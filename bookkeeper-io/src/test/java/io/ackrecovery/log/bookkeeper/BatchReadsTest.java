@@ -6,9 +6,14 @@ import static org.awaitility.Awaitility.await;
 import io.ackrecovery.log.Answers;
 import io.ackrecovery.log.LogPosition;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.bookkeeper.client.BookKeeper;
+import org.apache.bookkeeper.client.api.LedgerMetadata;
+import org.apache.bookkeeper.net.BookieId;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -31,6 +36,14 @@ class BatchReadsTest {
         logs.close();
     }
 
+    private static LedgerMetadata metadata() {
+        return Answers.of(logs.client.getLedgerMetadata(ledger));
+    }
+
+    private static CompletableFuture<Optional<BookKeeper>> clientFor(BatchReads batches) {
+        return batches.clientFor(ledger, metadata(), logs.client);
+    }
+
     private static BookKeeper newClient() {
         try {
             return logs.bookKeeper.newClient();
@@ -48,14 +61,14 @@ class BatchReadsTest {
             return CompletableFuture.completedFuture(own);
         });
 
-        assertThat(Answers.of(batches.clientFor(ledger, logs.client))).containsSame(own);
-        assertThat(Answers.of(batches.clientFor(ledger, logs.client))).containsSame(own);
+        assertThat(Answers.of(clientFor(batches))).containsSame(own);
+        assertThat(Answers.of(clientFor(batches))).containsSame(own);
         assertThat(created).hasValue(1);
 
         batches.close();
 
         await().until(() -> own.getClientCtx().isClientClosed());
-        assertThat(Answers.of(batches.clientFor(ledger, logs.client))).isEmpty();
+        assertThat(Answers.of(clientFor(batches))).isEmpty();
     }
 
     @Test
@@ -67,28 +80,34 @@ class BatchReadsTest {
                         ? CompletableFuture.failedFuture(new IllegalStateException("not yet"))
                         : CompletableFuture.completedFuture(logs.client));
 
-        assertThat(Answers.of(batches.clientFor(ledger, logs.client))).isEmpty();
-        assertThat(Answers.of(batches.clientFor(ledger, logs.client))).isPresent();
+        assertThat(Answers.of(clientFor(batches))).isEmpty();
+        assertThat(Answers.of(clientFor(batches))).isPresent();
     }
 
     @Test
-    void timesOutIfNoClientIsCreated() {
-        BatchReads batches = new BatchReads(READS, CompletableFuture::new);
+    void noReadWaitsForTheClient() {
+        String name = "it/ns/persistent/no-batch-client";
+        List<LogPosition> written = logs.write(name, 1, 150);
+        BatchReads batches = new BatchReads(new ReadSettings(true, Duration.ofHours(1)), CompletableFuture::new);
+        ReadOnlyLogs readOnly = new ReadOnlyLogs(logs.factory.getMetaStore(), logs.client, logs.config(), batches);
 
-        assertThat(Answers.of(batches.clientFor(ledger, logs.client))).isEmpty();
+        assertThat(Answers.positions(Answers.readAll(Answers.of(readOnly.open(name, Set.of())))))
+                .isEqualTo(written);
     }
 
     @Test
     void probesAnUnresponsiveBookieAgain() throws Exception {
         BatchReads batches = BatchReads.through(logs.client, READS);
+        BookieId bookie = metadata().getEnsembleAt(0).get(0);
         logs.bookKeeper.stopAllBookies();
         try {
-            assertThat(Answers.of(batches.clientFor(ledger, logs.client))).isEmpty();
+            assertThat(Answers.of(batches.probe(logs.client, bookie))).isFalse();
+            assertThat(batches.supports(bookie)).isFalse();
         } finally {
             logs.bookKeeper.startAllBookies();
         }
 
-        await().until(() -> Answers.of(batches.clientFor(ledger, logs.client)).isPresent());
+        await().until(() -> Answers.of(batches.probe(logs.client, bookie)) && batches.supports(bookie));
     }
 
     @Test
@@ -97,6 +116,6 @@ class BatchReadsTest {
             throw new AssertionError("created a client");
         });
 
-        assertThat(Answers.of(batches.clientFor(ledger, logs.client))).isEmpty();
+        assertThat(Answers.of(clientFor(batches))).isEmpty();
     }
 }

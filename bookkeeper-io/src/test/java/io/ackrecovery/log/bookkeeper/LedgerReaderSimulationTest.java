@@ -7,7 +7,6 @@ import io.ackrecovery.log.Answers;
 import io.ackrecovery.log.LogEntry;
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -65,12 +64,12 @@ class LedgerReaderSimulationTest {
     /** Makes several reads. The last one may be outstanding when the reader is closed. */
     private static void read(int seed, UnreliableHandle handle) {
         Random random = new Random(~seed);
-        LedgerReader reader =
-                new LedgerReader(handle, 10, new ReadSettings(random.nextInt(4) != 0, Duration.ofMillis(100)));
+        LedgerReader reader = TestReaders.of(handle, 10);
         for (int i = 1; i <= READS; i++) {
             int first = random.nextInt(PAYLOADS.size());
             int count = 1 + random.nextInt(PAYLOADS.size() - first);
-            CompletableFuture<List<LogEntry>> read = reader.read(first, count, 1_000);
+            CompletableFuture<List<LogEntry>> read =
+                    reader.read(first, count, 1_000, true).entries();
             if (i == READS && random.nextBoolean()) {
                 Answers.of(reader.close());
             }
@@ -96,7 +95,7 @@ class LedgerReaderSimulationTest {
         String calls =
                 handles.values().stream().map(handle -> handle.calls).toList().toString();
         assertThat(UnreliableHandle.Behavior.values()).allMatch(behavior -> calls.contains(behavior.name()));
-        assertThat(calls).contains("batch", "read ");
+        assertThat(calls).contains("read ");
         assertThat(handles.values().stream()
                         .mapToInt(handle -> handle.buffers.size())
                         .sum())

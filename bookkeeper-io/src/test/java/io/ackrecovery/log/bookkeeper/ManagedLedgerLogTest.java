@@ -2,6 +2,7 @@ package io.ackrecovery.log.bookkeeper;
 
 import static io.ackrecovery.log.bookkeeper.RealLogs.READS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.ackrecovery.log.Answers;
 import io.ackrecovery.log.DigestMismatch;
@@ -15,6 +16,7 @@ import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.LogRefused;
 import io.ackrecovery.log.PendingAckLog;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -162,7 +164,10 @@ class ManagedLedgerLogTest {
         logs.write(name, 1, 500);
         PendingAckLog log = logs.open(name);
 
-        assertThat(Answers.of(log.read(log.first(), 400, BYTES)).entries()).hasSize(400);
+        // The first reads are entry by entry, until the bookie has answered its probe. Then the window has to grow.
+        await().pollInterval(Duration.ofMillis(1))
+                .until(() ->
+                        Answers.of(log.read(log.first(), 400, BYTES)).entries().size() == 400);
         Answers.of(log.close());
     }
 
@@ -233,8 +238,8 @@ class ManagedLedgerLogTest {
                 logs.client, written.get(5).ledgerId(), written.get(5).entryId());
         PendingAckLog log = logs.open(name, fragile, READS);
 
-        EntryLost range = Answers.failure(log.read(written.get(0), 10, BYTES), EntryLost.class);
-        assertThat(range.gap()).isEqualTo(new LogGap(written.get(0), written.get(10), 10));
+        // The lost entry has its own ensemble, and a read ends where the ensemble changes.
+        assertThat(Answers.of(log.read(written.get(0), 10, BYTES)).next()).isEqualTo(written.get(5));
         for (int i = 0; i < 5; i++) {
             assertThat(Answers.of(log.read(written.get(i), 1, BYTES)).next()).isEqualTo(written.get(i + 1));
         }

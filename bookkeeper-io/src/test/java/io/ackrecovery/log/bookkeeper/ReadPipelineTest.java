@@ -5,14 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ackrecovery.log.LogEntry;
-import io.ackrecovery.log.bookkeeper.ReadPipeline.Read;
-import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.apache.bookkeeper.client.api.LedgerEntries;
@@ -23,7 +20,7 @@ class ReadPipelineTest {
     private static final int ENTRIES = 2_000;
     private static final int PER_READ = 10;
     private static final int BYTES = 1_000;
-    private static final long BUDGET = 8 << 20;
+    private static final long BUDGET = 25 * BYTES;
 
     private final SlowHandle handle = new SlowHandle();
     private final ReadBudget budget = new ReadBudget(BUDGET);
@@ -42,12 +39,7 @@ class ReadPipelineTest {
 
         @Override
         public CompletableFuture<LedgerEntries> readAsync(long first, long last) {
-            return batchReadAsync(first, (int) (last - first + 1), 0);
-        }
-
-        @Override
-        public CompletableFuture<LedgerEntries> batchReadAsync(long first, int count, long bytes) {
-            Request request = new Request(first, count, new CompletableFuture<>());
+            Request request = new Request(first, (int) (last - first + 1), new CompletableFuture<>());
             open.add(request);
             return request.response();
         }
@@ -70,13 +62,12 @@ class ReadPipelineTest {
         }
     }
 
-    private ReadPipeline pipeline(SlowHandle ledger, boolean batches, Duration expiry) {
-        return new ReadPipeline(
-                new LedgerReader(ledger, 1, new ReadSettings(batches, Duration.ofHours(1))), budget, expiry);
+    private ReadPipeline pipeline(SlowHandle ledger, Duration expiry) {
+        return new ReadPipeline(TestReaders.of(ledger, 1), budget, expiry);
     }
 
     private ReadPipeline afterReads(SlowHandle ledger, int reads) {
-        ReadPipeline pipeline = pipeline(ledger, false, Duration.ofHours(1));
+        ReadPipeline pipeline = pipeline(ledger, Duration.ofHours(1));
         for (long i = 0; i < reads; i++) {
             pipeline.read(i * PER_READ, ENTRIES, PER_READ, BYTES);
             ledger.respond(0, ENTRIES);
@@ -95,7 +86,7 @@ class ReadPipelineTest {
     }
 
     @Test
-    void theWindowGrowsToHalfOfWhatOthersLeaveOfTheBudget() {
+    void theDepthGrowsToHalfOfWhatOthersLeaveOfTheBudget() {
         SlowHandle second = new SlowHandle();
         afterReads(handle, 30);
         afterReads(second, 30);
@@ -106,7 +97,7 @@ class ReadPipelineTest {
 
     @Test
     void aReplayContinuesWithoutBudget() {
-        while (budget.tryTake(1 << 10, 0)) {
+        while (budget.tryTake(1, 0)) {
             assertThat(budget.used()).isLessThan(BUDGET);
         }
         afterReads(handle, 30);
@@ -136,7 +127,7 @@ class ReadPipelineTest {
 
     @Test
     void aCallerThatHasStoppedLosesItsBudget() {
-        ReadPipeline pipeline = pipeline(handle, false, Duration.ofMillis(50));
+        ReadPipeline pipeline = pipeline(handle, Duration.ofMillis(50));
         pipeline.read(0, ENTRIES, PER_READ, BYTES);
         handle.respondToAll();
         pipeline.read(PER_READ, ENTRIES, PER_READ, BYTES);
@@ -147,23 +138,47 @@ class ReadPipelineTest {
     }
 
     @Test
-    void aBatchThatTheCallerHasNotAskedForIsNeverRepeated() {
-        SlowHandle other = new SlowHandle();
-        HedgedReads hedge = new HedgedReads(
-                handle, () -> CompletableFuture.completedFuture(other), Duration.ofMillis(1), false, () -> {});
-        LedgerReader reader = new LedgerReader(
-                handle,
-                1,
-                new ReadSettings(true, Duration.ofMillis(100)),
-                ByteBuf::readableBytes,
-                Optional.of(hedge),
-                budget);
+    void readsInAdvanceAgainAfterAPause() {
+        ReadPipeline pipeline = pipeline(handle, Duration.ofMillis(50));
+        pipeline.read(0, ENTRIES, PER_READ, BYTES);
+        handle.respondToAll();
+        pipeline.read(PER_READ, ENTRIES, PER_READ, BYTES);
+        handle.respondToAll();
+        await().until(() -> budget.used() == 0);
 
-        CompletableFuture<?> dropped = reader.read(0, PER_READ, BYTES, CompletableFuture.completedFuture(false));
+        int most = 0;
+        for (long next = 2 * PER_READ; next < ENTRIES / 2; next += PER_READ) {
+            pipeline.read(next, ENTRIES, PER_READ, BYTES);
+            most = Math.max(most, handle.open.size());
+            handle.respondToAll();
+        }
 
-        await().until(dropped::isCompletedExceptionally);
-        assertThat(handle.open).hasSize(1);
-        assertThat(other.open).isEmpty();
+        assertThat(most).isGreaterThan(1);
+    }
+
+    @Test
+    void aCallerThatJumpsWastesFewReads() {
+        ReadPipeline pipeline = afterReads(handle, 0);
+        int asked = 0;
+
+        for (long next = 0; next < ENTRIES - PER_READ; next += PER_READ + ++asked % 2) {
+            pipeline.read(next, ENTRIES, PER_READ, BYTES);
+            handle.respondToAll();
+        }
+
+        assertThat(handle.buffers).hasSizeLessThan(asked * PER_READ * 12 / 10);
+    }
+
+    @Test
+    void aCallerThatAsksAgainGetsTheReadThatIsQueued() {
+        ReadPipeline pipeline = afterReads(handle, 0);
+        pipeline.read(0, ENTRIES, PER_READ, BYTES);
+
+        LedgerRead again = pipeline.read(0, ENTRIES, PER_READ, BYTES);
+        handle.respond(0, ENTRIES);
+
+        assertThat(again.entries().getNow(List.of())).hasSize(PER_READ);
+        assertThat(handle.open).isEmpty();
     }
 
     /** Responses are reordered, short or failed, and the caller times out, skips and changes its limit. */
@@ -172,11 +187,11 @@ class ReadPipelineTest {
         for (int seed = 0; seed < 100; seed++) {
             Random random = new Random(seed);
             SlowHandle ledger = new SlowHandle();
-            ReadPipeline pipeline = pipeline(ledger, random.nextBoolean(), Duration.ofHours(1));
+            ReadPipeline pipeline = pipeline(ledger, Duration.ofHours(1));
             long end = random.nextInt(1, ENTRIES);
             for (long next = 0; next < end; next += random.nextInt(200) == 0 ? random.nextInt(30) : 0) {
                 int limit = random.nextInt(100) == 0 ? random.nextInt(1, 2 * PER_READ) : PER_READ;
-                Read read = pipeline.read(next, end, limit, BYTES);
+                LedgerRead read = pipeline.read(next, end, limit, BYTES);
                 assertThat(read.count()).as("seed %d", seed).isBetween(1, limit);
                 assertThat(ledger.open).allMatch(request -> request.first() + request.count() <= end);
                 assertThat(budget.used()).isBetween(0L, BUDGET);
@@ -191,7 +206,7 @@ class ReadPipelineTest {
                     assertThat(entry.position().entryId()).as("seed %d", seed).isEqualTo(next++);
                 }
             }
-            pipeline.stop();
+            pipeline.close();
             ledger.respondToAll();
             assertThat(budget.used()).as("seed %d", seed).isZero();
             assertThat(ledger.buffers).allMatch(buffer -> buffer.refCnt() == 0);

@@ -16,7 +16,7 @@ class ReaderSlotTest {
     private final FakeHandle second = new FakeHandle(2, List.of());
 
     private static CompletableFuture<LedgerReader> reader(FakeHandle handle) {
-        return CompletableFuture.completedFuture(new LedgerReader(handle, 0, ReadSettings.DEFAULT));
+        return CompletableFuture.completedFuture(TestReaders.of(handle, 0));
     }
 
     @Test

@@ -15,7 +15,6 @@ import org.apache.bookkeeper.client.api.LedgerEntries;
 
 /** A ledger whose reads succeed or fail at random. */
 final class UnreliableHandle extends FakeHandle {
-    /** Up to more than twice the timeout of a batch read, which is 100 ms. */
     private static final int LATEST_MILLIS = 250;
 
     /** The behavior of one read. */
@@ -45,11 +44,6 @@ final class UnreliableHandle extends FakeHandle {
     /** Whether a delayed response is outstanding or being processed. */
     boolean isPending() {
         return pending.get() > 0;
-    }
-
-    @Override
-    public CompletableFuture<LedgerEntries> batchReadAsync(long first, int count, long bytes) {
-        return answer("batch", first, first + count - 1);
     }
 
     @Override

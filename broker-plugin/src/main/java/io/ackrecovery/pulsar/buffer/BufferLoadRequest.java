@@ -20,6 +20,7 @@ import io.ackrecovery.store.BufferTransactions;
 import io.ackrecovery.store.LogRecovery;
 import io.ackrecovery.store.TransactionRecovery;
 import io.ackrecovery.store.record.TxnId;
+import io.ackrecovery.supervisor.policy.AttemptGivenUp;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -271,6 +272,10 @@ final class BufferLoadRequest implements LoadRequest {
     private final class OpenTopic implements OpenLog {
         private final LogParts parts;
         private boolean wakesAtStart;
+        private CompletableFuture<Void> wakesAtFailureOf;
+
+        /** Whether the latest attempt has found its read of the snapshot queued behind those of other topics. */
+        private boolean deferred;
 
         OpenTopic(LogParts parts) {
             this.parts = parts;
@@ -288,16 +293,19 @@ final class BufferLoadRequest implements LoadRequest {
 
         @Override
         public CompletionStage<PendingAckLog> read(Set<Long> abandoned) {
-            if (reading.isDone() && !start.isDone()) {
+            // The next attempt after a deferred one reports the failure of its read, before that is repeated.
+            boolean reportsFailure = deferred && reading.isCompletedExceptionally();
+            if (reading.isDone() && !start.isDone() && !reportsFailure) {
                 follow(recovery.readSnapshot());
             }
+            deferred = !reportsFailure && recovery.isSnapshotQueued();
             if (!wakesAtStart && !start.isDone()) {
                 // The read of the snapshot can outlast this attempt.
                 wakesAtStart = true;
                 start.thenRun(() -> supervision.endBackoff(log));
             }
-            if (recovery.isSnapshotQueued()) {
-                return releasePermit();
+            if (deferred) {
+                return defer();
             }
             return reading.thenCompose(read -> start)
                     .thenCompose(from ->
@@ -306,9 +314,16 @@ final class BufferLoadRequest implements LoadRequest {
         }
 
         /** Otherwise the topics of one namespace could hold all retry permits, only to wait for each other. */
-        private CompletionStage<PendingAckLog> releasePermit() {
-            return CompletableFuture.failedStage(new LogUnavailable(
-                    "cannot read the snapshot of topic " + topic.getName() + " before those of other topics", null));
+        private CompletionStage<PendingAckLog> defer() {
+            if (wakesAtFailureOf != reading) {
+                wakesAtFailureOf = reading;
+                reading.exceptionally(failure -> {
+                    supervision.endBackoff(log);
+                    return null;
+                });
+            }
+            String what = "cannot read the snapshot of topic " + topic.getName() + " before those of other topics";
+            return CompletableFuture.failedStage(new LogUnavailable(what, new AttemptGivenUp(what)));
         }
 
         /** The topic notices itself that it was fenced. */

@@ -17,6 +17,7 @@ import io.ackrecovery.store.record.MalformedRecord;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -52,6 +53,16 @@ final class CoordinatorLog extends ForwardingLog {
                         ? readWithDeleted(from, maxEntries, maxBytes)
                         : super.read(from, maxEntries, maxBytes).thenApply(this::upToFirstBatch);
         return Stages.classified(read, FailureContext.of(name(), "read from " + from));
+    }
+
+    @Override
+    public boolean isQueued() {
+        return super.isQueued() || withDeleted.isQueued();
+    }
+
+    @Override
+    public Optional<String> awaitedStorage() {
+        return withDeleted.awaitedStorage().or(super::awaitedStorage);
     }
 
     private LogBatch upToFirstBatch(LogBatch read) {

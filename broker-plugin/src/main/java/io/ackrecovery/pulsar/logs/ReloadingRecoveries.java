@@ -72,7 +72,8 @@ public record ReloadingRecoveries(Recoveries supervised, ActorRef<BrokerLogs.Com
                         status.nextRetryIn(),
                         status.timeLeft(),
                         skippable,
-                        status.skipAllowed()));
+                        status.skipAllowed(),
+                        status.waitingFor()));
     }
 
     @Override

@@ -25,6 +25,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import org.apache.commons.lang3.BooleanUtils;
 import org.apache.pulsar.broker.ServiceConfiguration;
 
 /**
@@ -55,6 +56,8 @@ public record BrokerSettings(
         boolean leaseFirstAttempts) {
 
     private static final String READ_TIMEOUT = "ack-recovery.store.read-timeout";
+    private static final String SLOW_READ_AFTER = "ack-recovery.broker.slow-read-after";
+    private static final Duration MIN_SLOW_READ_AFTER = Duration.ofMillis(10);
     private static final Duration MAX_READ_TIMEOUT = Duration.ofHours(1);
     private static final Pattern KEY = Pattern.compile("ack-recovery(\\.[a-z-]+)+");
 
@@ -69,40 +72,45 @@ public record BrokerSettings(
 
     /** @param warnings receives a line for each property that may not have the intended effect */
     static BrokerSettings read(Properties brokerConf, boolean batchReads, Consumer<String> warnings) {
-        return read(brokerConf, batchReads, Duration.ZERO, Map.of(), warnings);
+        return read(brokerConf, batchReads, Duration.ZERO, Duration.ZERO, warnings);
     }
 
-    /** Also considers the timeout and throttle of the broker's BookKeeper client. */
+    /** Also considers the settings of the broker's BookKeeper client. */
     static BrokerSettings read(ServiceConfiguration conf, Consumer<String> warnings) {
-        String override = String.valueOf(conf.getProperties().get("bookkeeper_readEntryTimeoutSec"))
-                .trim();
-        long seconds =
-                override.matches("\\d{1,9}") ? Long.parseLong(override) : conf.getBookkeeperClientTimeoutInSeconds();
+        long seconds = ofClient(conf, "readEntryTimeoutSec", conf.getBookkeeperClientTimeoutInSeconds());
         Duration clientTimeout = Duration.ofSeconds(Math.min(seconds, MAX_READ_TIMEOUT.toSeconds()));
-        Object throttle =
-                conf.getProperties().getOrDefault("bookkeeper_throttle", conf.getBookkeeperClientThrottleValue());
-        // A throttled client blocks the thread that sends a read.
-        Map<String, ?> implied =
-                throttle.toString().trim().equals("0") ? Map.of() : Map.of("ack-recovery.log.pipeline-bytes", 0);
-        return read(conf.getProperties(), conf.isBookkeeperUseV2WireProtocol(), clientTimeout, implied, warnings);
+        long speculativeAfter = ofClient(
+                conf,
+                "firstSpeculativeReadTimeout",
+                ofClient(conf, "speculativeReadTimeout", conf.getBookkeeperClientSpeculativeReadTimeoutInMillis()));
+        Object batchesEnabled = conf.getProperties().getOrDefault("bookkeeper_batchReadEnabled", true);
+        boolean batchReads = conf.isBookkeeperUseV2WireProtocol()
+                && BooleanUtils.toBoolean(batchesEnabled.toString().trim());
+        return read(conf.getProperties(), batchReads, clientTimeout, Duration.ofMillis(speculativeAfter), warnings);
+    }
+
+    /** A number of the BookKeeper client, which a property with the prefix {@code bookkeeper_} overrides. */
+    private static long ofClient(ServiceConfiguration conf, String key, long otherwise) {
+        String override =
+                String.valueOf(conf.getProperties().get("bookkeeper_" + key)).trim();
+        return override.matches("\\d{1,9}") ? Long.parseLong(override) : otherwise;
     }
 
     private static BrokerSettings read(
             Properties brokerConf,
             boolean batchReads,
             Duration clientTimeout,
-            Map<String, ?> implied,
+            Duration speculativeAfter,
             Consumer<String> warnings) {
         ClassLoader own = BrokerSettings.class.getClassLoader();
         Config defaults = ConfigFactory.defaultReferenceUnresolved(own);
         boolean clientWaitsLonger = clientTimeout.compareTo(defaults.getDuration(READ_TIMEOUT)) > 0;
         Config given = new BrokerProperties(defaults, warnings).read(brokerConf);
-        boolean hasClusterLimit = given.hasPath("ack-recovery.cluster.max-attempts")
-                || given.hasPath("ack-recovery.cluster.fallback-permits");
+        boolean clientAsksSooner = speculativeAfter.compareTo(MIN_SLOW_READ_AFTER) >= 0
+                && speculativeAfter.compareTo(defaults.getDuration(SLOW_READ_AFTER)) < 0;
+        Map<String, ?> implied = clientAsksSooner ? Map.of(SLOW_READ_AFTER, speculativeAfter) : Map.of();
         Config config = CheckpointSettings.withImplied(given)
                 .withFallback(ConfigFactory.parseMap(implied))
-                .withFallback(
-                        ConfigFactory.parseMap(Map.of("ack-recovery.broker.lease-first-attempts", hasClusterLimit)))
                 .withFallback(
                         ConfigFactory.parseMap(batchReads ? Map.of() : Map.of("ack-recovery.log.batch-reads", false)))
                 .withFallback(ConfigFactory.parseResources(BrokerSettings.class, "embedded.conf"))

@@ -75,6 +75,7 @@ public final class BrokerSupervision {
                 properties -> newClient(broker, properties));
         claims = new LogClaims(broker);
         List<Meter> meters = List.of(broker.getOpenTelemetry().getMeter(), prometheus.meter());
+        BrokerReads reads = new BrokerReads(broker, meters);
         api = admin.servlet(settings, broker, claims, batches, system, logs, peers, clock, meters);
         checkpoints = new CheckpointSchedule(
                 settings.checkpoints(),
@@ -86,7 +87,7 @@ public final class BrokerSupervision {
         watch(settings.checkpoints().interval(), checkpoints::check);
         storage.start(system);
         watch(settings.bookieProbeInterval(), storage::tick);
-        system.getWhenTerminated().thenRun(storage::close);
+        system.getWhenTerminated().thenRun(storage::close).thenRun(reads::close);
 
         system.getWhenTerminated().thenRun(telemetry::close).thenRun(prometheus::close);
         system.getWhenTerminated().thenRun(() -> {

@@ -61,22 +61,24 @@ class BrokerSettingsTest {
     }
 
     @Test
-    void aConfiguredLimitOfTheClusterAlsoAppliesToFirstAttempts() {
-        assertThat(BrokerSettings.read(brokerConf, true).leaseFirstAttempts()).isFalse();
+    void aLimitOfTheClusterAppliesToFirstAttemptsOnlyOnRequest() {
         brokerConf.setProperty("ackRecoveryClusterMaxAttempts", "100");
-        assertThat(BrokerSettings.read(brokerConf, true).leaseFirstAttempts()).isTrue();
-        brokerConf.setProperty("ackRecoveryBrokerLeaseFirstAttempts", "false");
         assertThat(BrokerSettings.read(brokerConf, true).leaseFirstAttempts()).isFalse();
+        brokerConf.setProperty("ackRecoveryBrokerLeaseFirstAttempts", "true");
+        assertThat(BrokerSettings.read(brokerConf, true).leaseFirstAttempts()).isTrue();
     }
 
     @Test
-    void aThrottledClientReadsNothingInAdvance() {
+    void followsTheSettingsOfTheBookKeeperClient() {
         ServiceConfiguration conf = new ServiceConfiguration();
-        assertThat(BrokerSupervisions.settings(conf).recovery().log().pipelineBytes())
-                .isPositive();
         conf.setBookkeeperClientThrottleValue(50);
-        assertThat(BrokerSupervisions.settings(conf).recovery().log().pipelineBytes())
-                .isZero();
+        assertThat(BrokerSupervisions.settings(conf).recovery().log())
+                .matches(reads -> reads.batches() && reads.pipelineBytes() > 0);
+
+        conf.getProperties().setProperty("bookkeeper_batchReadEnabled", "false");
+        conf.setBookkeeperClientSpeculativeReadTimeoutInMillis(100);
+        assertThat(BrokerSupervisions.settings(conf).recovery().log().batches()).isFalse();
+        assertThat(BrokerSupervisions.settings(conf).failover().slowAfter()).isEqualTo(Duration.ofMillis(100));
     }
 
     @Test

@@ -18,7 +18,11 @@ import org.junit.jupiter.api.Test;
 class InvariantsTest {
 
     private static final Pattern TAG = Pattern.compile("@Tag\\(\"(I\\d+)\"\\)");
-    private static final Set<String> ALL = IntStream.rangeClosed(1, 11)
+    /** A design rule, which the differential test samples. */
+    private static final int NEVER_WORSE_THAN_STOCK = 12;
+
+    private static final Set<String> ALL = IntStream.rangeClosed(1, 13)
+            .filter(number -> number != NEVER_WORSE_THAN_STOCK)
             .mapToObj(number -> "I" + number)
             .collect(Collectors.toCollection(TreeSet::new));
 

@@ -13,6 +13,7 @@ import io.ackrecovery.admin.RecoveryMetrics;
 import io.ackrecovery.admin.diagnose.HeldBackMetric;
 import io.ackrecovery.admin.hanging.HangingMetrics;
 import io.ackrecovery.admin.hanging.HangingReport;
+import io.ackrecovery.admin.internal.ReadMetrics;
 import io.ackrecovery.supervisor.policy.Verdict;
 import io.ackrecovery.supervisor.status.Gap;
 import io.ackrecovery.supervisor.status.Outcome;
@@ -105,7 +106,7 @@ class MonitoringTest {
                 .map(found -> found.group(1).replaceFirst("_(bucket|sum|count)$", ""))
                 .collect(Collectors.toCollection(TreeSet::new));
         assertThat(families)
-                .hasSize(17)
+                .hasSize(19)
                 .allSatisfy(family -> assertThat(dashboard).contains(family));
     }
 
@@ -113,7 +114,7 @@ class MonitoringTest {
         Set<String> metrics = METRIC.matcher(query)
                 .results()
                 .map(found -> found.group())
-                .filter(name -> !name.matches("ack_recovery_(kind|phase|verdict|outcome|version|commit)"))
+                .filter(name -> !name.matches("ack_recovery_(kind|phase|verdict|outcome|version|commit|bookie)"))
                 .collect(Collectors.toSet());
         assertThat(metrics).isNotEmpty();
         assertThat(names(SAMPLE)).containsAll(metrics);
@@ -145,6 +146,7 @@ class MonitoringTest {
             BuildInfo.CURRENT.register(text.meter());
             HangingMetrics.register(text.meter(), () -> HangingReport.EMPTY);
             HeldBackMetric.register(text.meter(), () -> 0);
+            ReadMetrics.register(text.meter(), () -> List.of(new ReadMetrics.Reads("bookie-1:3181", 100, 0)));
             metrics.phaseChanged("a", null, RecoveryPhase.OPENING);
             metrics.attemptBegan("a", 1);
             metrics.attemptFailed(

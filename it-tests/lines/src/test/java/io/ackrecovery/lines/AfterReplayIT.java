@@ -9,6 +9,7 @@ import io.ackrecovery.it.support.CursorLedgers;
 import io.ackrecovery.it.support.DirectSubscription;
 import io.ackrecovery.it.support.LogLines;
 import io.ackrecovery.it.support.Pause;
+import io.ackrecovery.it.support.RecoveryResource;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.SharedCluster;
 import io.ackrecovery.it.support.SnapshotReaders;
@@ -20,6 +21,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.apache.bookkeeper.mledger.ManagedLedger;
 import org.apache.bookkeeper.mledger.impl.ManagedLedgerImpl;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
@@ -47,6 +49,7 @@ class AfterReplayIT {
         broker = cluster.run(BrokerCluster.OURS, conf -> {
             BrokerCluster.useDefaults(conf);
             BrokerCluster.keepMessages(conf);
+            BrokerCluster.serveApi(conf);
         });
         snapshots = new SnapshotReaders(broker.broker());
     }
@@ -156,6 +159,40 @@ class AfterReplayIT {
 
             assertThat(lines.at(Level.WARN)).noneMatch(line -> line.contains("waits-for-snapshot"));
             assertReceived(topics.get(4), 0);
+        } finally {
+            snapshots.gate(namespace -> CompletableFuture.completedFuture(null));
+        }
+    }
+
+    @Test
+    void topicsThatWaitBehindAFailedSnapshotReadHaveNotFailed() throws Exception {
+        List<String> topics = new ArrayList<>();
+        for (int i = 0; i < 8; i++) {
+            topics.add(committed("behind-a-failure-" + i, 1));
+            broker.unload(topics.get(i));
+        }
+        try (LogLines lines = new LogLines()) {
+            CompletableFuture<Void> first = new CompletableFuture<>();
+            CompletableFuture<Void> others = new CompletableFuture<>();
+            snapshots.gate(namespace -> first);
+            for (String topic : topics) {
+                broker.client().subscribe(topic).close();
+            }
+            Pause.until(() -> first.getNumberOfDependents() > 0);
+            snapshots.gate(namespace -> others);
+
+            first.completeExceptionally(new TimeoutException("no answer"));
+            for (String topic : topics.subList(2, topics.size())) {
+                String log = TopicName.get(topic).getPersistenceNamingEncoding() + "__transaction_buffer";
+                new RecoveryResource(broker, log).await("backing_off");
+            }
+            others.complete(null);
+
+            for (String topic : topics) {
+                assertReceived(topic, 0);
+            }
+            assertThat(lines.at(Level.WARN))
+                    .noneMatch(line -> line.contains("Outage detected") || line.contains("before those of other"));
         } finally {
             snapshots.gate(namespace -> CompletableFuture.completedFuture(null));
         }

@@ -236,7 +236,7 @@ class TopicRecoveryIT {
             Pause.until(buffer(name)::checkIfInitializing);
         }
         snapshots.failHeld();
-        Pause.until(() -> linesWith(topic + " before those of other topics") > 0);
+        assertThat(recovery().await("backing_off").get("lastCause").asText()).contains("before those of other topics");
 
         recovery().skip();
 

@@ -18,6 +18,8 @@ sealed interface Message {
     enum Awaited {
         OPEN,
         READ,
+        /** No deadline: time to tell the supervisor what the read waits for. */
+        WAIT_REPORT,
         APPLY,
         OWNERSHIP,
         EVIDENCE,

@@ -19,6 +19,9 @@ import org.apache.pekko.actor.typed.Behavior;
  */
 final class Recovering<R> extends ReplayPhase {
 
+    /** Well below the time after which an attempt counts as stalled. */
+    private static final Duration WAIT_REPORT_INTERVAL = Duration.ofMillis(200);
+
     private final PendingAckLog log;
     private final RecordHandler<R> records;
     private final ReadAhead<R> reads;
@@ -69,6 +72,7 @@ final class Recovering<R> extends ReplayPhase {
         int entries = reads.beginRead();
         readTimeout = setup.settings().readTimeout();
         setup.startDeadline(Message.Awaited.READ, readTimeout);
+        setup.startDeadline(Message.Awaited.WAIT_REPORT, WAIT_REPORT_INTERVAL);
         Calls.pipeTo(
                 Calls.guarded(
                         () -> log.read(reads.from(), entries, setup.settings().maxBatchBytes())),
@@ -120,7 +124,10 @@ final class Recovering<R> extends ReplayPhase {
 
     @Override
     Behavior<Message> onOverdue(Message.Awaited what) {
-        if (what == Message.Awaited.READ && reads.isReading() && extendForFailover()) {
+        if (what == Message.Awaited.WAIT_REPORT && reads.isReading()) {
+            reportWait();
+        }
+        if (what == Message.Awaited.READ && reads.isReading() && (extendWhileQueued() || extendForFailover())) {
             return this;
         }
         if (what == Message.Awaited.READ && endRead()) {
@@ -135,6 +142,23 @@ final class Recovering<R> extends ReplayPhase {
                     : onTargetFailed(new ReplayTargetFailed(late, null));
         }
         return this;
+    }
+
+    private void reportWait() {
+        boolean queued = extendWhileQueued();
+        log.awaitedStorage()
+                .ifPresent(storage -> setup.report(new RecoveryReport.Waiting(setup.id(), attempt, storage, queued)));
+        setup.startDeadline(Message.Awaited.WAIT_REPORT, WAIT_REPORT_INTERVAL);
+    }
+
+    /** A read that waits for its turn at a busy server has not failed, so its timeout starts over. */
+    private boolean extendWhileQueued() {
+        if (!log.isQueued()) {
+            return false;
+        }
+        readTimeout = setup.settings().readTimeout();
+        setup.startDeadline(Message.Awaited.READ, readTimeout);
+        return true;
     }
 
     /** Otherwise each attempt could end just before the client asks the copy that answers. */
@@ -190,6 +214,7 @@ final class Recovering<R> extends ReplayPhase {
         boolean awaited = reads.isReading();
         reads.endRead();
         setup.cancelDeadline(Message.Awaited.READ);
+        setup.cancelDeadline(Message.Awaited.WAIT_REPORT);
         return awaited;
     }
 

@@ -1,28 +1,50 @@
 package io.ackrecovery.supervisor.permit;
 
 /**
- * Decides when an attempt that is opening its log counts as stalled: after a multiple of the time that other logs recently took to open.
- * An attempt whose log hangs therefore loses its permit soon. If all logs are slow to open, the limit rises up to {@code stalled-after},
- * since revoking permits would only open even more logs.
+ * Decides when an attempt that is opening its log counts as stalled: after a multiple of the time that an open is
+ * expected to take while all permits are in use. Opens share the metadata store and the processors, so that time grows
+ * with their number, and revoking permits would only open even more logs. An attempt whose log hangs while others open
+ * quickly loses its permit soon.
  */
 final class OpenTimes {
     private static final int FACTOR = 4;
     private static final int MIN_FRACTION = 10;
 
-    private final long max;
-    private long slowest;
+    /** So many opens at once get {@code stalled-after}, and more get longer in proportion. */
+    private static final int OPENS_PER_STALLED_AFTER = 32;
 
-    /** @param stalledAfter upper limit in nanoseconds; the lower limit is a tenth of it */
-    OpenTimes(long stalledAfter) {
-        this.max = stalledAfter;
+    private final int permits;
+    private final long min;
+    private final long max;
+
+    /** The slowest of the recent opens, times the factor. */
+    private long expected;
+
+    /** @param stalledAfter in nanoseconds; the lower limit is a tenth of it */
+    OpenTimes(long stalledAfter, int permits) {
+        this.permits = permits;
+        expected = stalledAfter / OPENS_PER_STALLED_AFTER * permits;
+        min = stalledAfter / MIN_FRACTION;
+        max = Math.max(stalledAfter, expected);
     }
 
-    /** Records how long a log took to open. The influence of a slow log decays with each further one. */
-    void add(long nanos) {
-        slowest = Math.max(nanos, slowest - slowest / 8);
+    /** Records how long a log took to open while so many attempts ran. The influence of a slow log decays. */
+    void add(long nanos, int attempts) {
+        double crowding = Math.max(1, (double) permits / Math.max(1, attempts));
+        decay();
+        expected = Math.max(expected, (long) Math.min(max, FACTOR * crowding * nanos));
+    }
+
+    /** Logs that hang give no times, and the next ones should not hold their permits as long. */
+    void onRevoked() {
+        decay();
+    }
+
+    private void decay() {
+        expected -= expected / OPENS_PER_STALLED_AFTER;
     }
 
     long stalledAfter() {
-        return Math.max(max / MIN_FRACTION, Math.min(max, FACTOR * slowest));
+        return Math.max(min, expected);
     }
 }

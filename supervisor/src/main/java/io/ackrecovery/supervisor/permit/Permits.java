@@ -55,7 +55,7 @@ public final class Permits {
         this.firstLease = new LeaseLimit(share, ticker);
         boolean leasesOnlyRetries = share.equals(PermitShare.UNLIMITED) && !retryShare.equals(PermitShare.UNLIMITED);
         this.maxEnding = settings.maxPermits();
-        this.openTimes = new OpenTimes(stalledAfter);
+        this.openTimes = new OpenTimes(stalledAfter, settings.maxPermits());
         this.first = new PermitQueue(
                 settings.maxPermits(),
                 leasesOnlyRetries ? new LeaseLimit(share, ticker) : firstLease,
@@ -90,7 +90,7 @@ public final class Permits {
 
     /** A log was opened, possibly by an attempt that has lost its permit. */
     public void opened(long nanos) {
-        openTimes.add(nanos);
+        openTimes.add(nanos, first.held() + retries.held());
     }
 
     /** The log of this recovery has responded, so its attempt has not stalled. */
@@ -128,6 +128,7 @@ public final class Permits {
     public List<String> revokeStalled() {
         List<String> taken = first.revokeStalled(maxEnding - ending.size());
         ending.addAll(taken);
+        taken.forEach(id -> openTimes.onRevoked());
         return taken;
     }
 

@@ -49,7 +49,7 @@ public final class Causes {
         return type.getSimpleName().isEmpty() ? type.getName() : type.getSimpleName();
     }
 
-    private static Throwable causeOf(Throwable failure) {
+    static Throwable causeOf(Throwable failure) {
         try {
             return failure.getCause();
         } catch (RuntimeException | Error overridden) {

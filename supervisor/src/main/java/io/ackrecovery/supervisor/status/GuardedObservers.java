@@ -32,6 +32,11 @@ record GuardedObservers(List<RecoveryObserver> observers) implements RecoveryObs
     }
 
     @Override
+    public void waiting(String id, String storage, boolean queued) {
+        forEach(observer -> observer.waiting(id, storage, queued));
+    }
+
+    @Override
     public void woken(String id) {
         forEach(observer -> observer.woken(id));
     }

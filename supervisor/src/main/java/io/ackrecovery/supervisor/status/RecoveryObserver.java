@@ -26,6 +26,13 @@ public interface RecoveryObserver {
     /** The log of a stalled attempt has responded. The recovery no longer uses the retry permits. */
     default void revived(String id, int attempt) {}
 
+    /**
+     * The read of an attempt has waited noticeably for this server, such as a bookie. Repeated while it waits.
+     *
+     * @param queued whether it only waits for its turn there
+     */
+    default void waiting(String id, String storage, boolean queued) {}
+
     /** There is evidence that the storage of a failed recovery is back, so its next two attempts begin early. */
     default void woken(String id) {}
 

@@ -13,6 +13,7 @@ import java.util.List;
  * @param timeLeft how long the replay will take, estimated from its recent progress; null if unknown or if no replay is running
  * @param skippable whether the last failure can be skipped
  * @param skipAllowed whether lost data is skipped without asking
+ * @param waitingFor the server, such as a bookie, for which the current read has waited noticeably; otherwise null
  */
 public record RecoveryStatus(
         String id,
@@ -24,4 +25,21 @@ public record RecoveryStatus(
         Duration nextRetryIn,
         Duration timeLeft,
         boolean skippable,
-        boolean skipAllowed) {}
+        boolean skipAllowed,
+        String waitingFor) {
+
+    /** Without {@code waitingFor}. */
+    public RecoveryStatus(
+            String id,
+            RecoveryPhase phase,
+            int attempts,
+            Progress progress,
+            List<Gap> gaps,
+            String lastCause,
+            Duration nextRetryIn,
+            Duration timeLeft,
+            boolean skippable,
+            boolean skipAllowed) {
+        this(id, phase, attempts, progress, gaps, lastCause, nextRetryIn, timeLeft, skippable, skipAllowed, null);
+    }
+}

@@ -33,6 +33,7 @@ class GuardedObserversTest {
         all.attemptFailed("a", 1, RecoveryPhase.OPENING, new Unavailable(), new Verdict.Stop());
         all.stalled("a", 1);
         all.revived("a", 1);
+        all.waiting("a", "bookie", true);
         all.woken("a");
         all.storageReturned();
         all.skipped("a", new Gap("g", 1));

@@ -72,6 +72,11 @@ public final class RecoveryFeed implements RecoveryObserver {
     }
 
     @Override
+    public void waiting(String id, String storage, boolean queued) {
+        changed(id);
+    }
+
+    @Override
     public void skipped(String id, Gap gap) {
         changed(id);
     }

@@ -112,6 +112,9 @@ public final class Chaos {
         for (int log = 0; log < logs; log++) {
             ofLog(log, disasters);
         }
+        if (random.nextInt(5) == 0) {
+            disasters.add(new Disaster.BusyBookies(moment(), lasting(), oneOf(10, 100, 1000)));
+        }
         return disasters;
     }
 

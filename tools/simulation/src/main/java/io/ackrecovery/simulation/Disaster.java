@@ -44,6 +44,20 @@ public sealed interface Disaster {
         }
     }
 
+    /** Each bookie reads only so many entries per second, instead of 50,000. Its queue has room for 20,000. */
+    record BusyBookies(Duration at, Duration lasts, int readsPerSecond) implements Disaster {
+        public BusyBookies {
+            if (readsPerSecond < 1) {
+                throw new IllegalArgumentException("readsPerSecond must be at least 1: " + readsPerSecond);
+            }
+        }
+
+        @Override
+        public Duration until() {
+            return at.plus(lasts);
+        }
+    }
+
     /** The session with the metadata store is lost: logs cannot be opened or trimmed, and their owner cannot be checked. */
     record MetadataLost(Duration at, Duration lasts) implements Disaster {
         @Override

@@ -66,7 +66,7 @@ class PoliciesSimulationTest {
         SimulationResult result = outage.under(Policy.REWIND_ON_FAILURE).measure();
 
         assertThat(result.figures().reappliedEntries()).isPositive();
-        assertThat(result.broken()).as("it never gives up an open either").containsExactlyInAnyOrder("I2", "I11");
+        assertThat(result.broken()).containsExactly("I2");
     }
 
     /** Runs with the heap of 1 GiB that all tests have. Measures CPU time, because the machine may be busy. */

@@ -21,6 +21,7 @@ import java.util.Optional;
  * @param closable whether its node accepts the command to close it; omitted like {@code gaps}
  * @param history omitted like {@code gaps}
  * @param node the address of the node; omitted for the node that answers the request
+ * @param waitingFor see {@link RecoveryStatus}; omitted if null
  */
 public record RecoveryView(
         String id,
@@ -40,7 +41,50 @@ public record RecoveryView(
         boolean skipAllowed,
         @JsonInclude(JsonInclude.Include.NON_NULL) Boolean closable,
         @JsonInclude(JsonInclude.Include.NON_NULL) List<HistoryView.EventView> history,
-        @JsonInclude(JsonInclude.Include.NON_NULL) String node) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) String node,
+        @JsonInclude(JsonInclude.Include.NON_NULL) String waitingFor) {
+
+    /** Without {@code waitingFor}. */
+    public RecoveryView(
+            String id,
+            String kind,
+            String topic,
+            String subscription,
+            String phase,
+            int attempts,
+            ProgressView progress,
+            int gapCount,
+            List<GapView> gaps,
+            List<String> inDoubt,
+            String lastCause,
+            Long nextRetryInMillis,
+            Long timeLeftInMillis,
+            boolean skippable,
+            boolean skipAllowed,
+            Boolean closable,
+            List<HistoryView.EventView> history,
+            String node) {
+        this(
+                id,
+                kind,
+                topic,
+                subscription,
+                phase,
+                attempts,
+                progress,
+                gapCount,
+                gaps,
+                inDoubt,
+                lastCause,
+                nextRetryInMillis,
+                timeLeftInMillis,
+                skippable,
+                skipAllowed,
+                closable,
+                history,
+                node,
+                null);
+    }
 
     /** Without {@code closable}. */
     public RecoveryView(
@@ -133,7 +177,8 @@ public record RecoveryView(
                 skipAllowed,
                 closable,
                 history,
-                address);
+                address,
+                waitingFor);
     }
 
     private static RecoveryView of(
@@ -162,7 +207,8 @@ public record RecoveryView(
                 status.skipAllowed(),
                 closable,
                 history,
-                null);
+                null,
+                status.waitingFor());
     }
 
     private static Long millis(Duration duration) {

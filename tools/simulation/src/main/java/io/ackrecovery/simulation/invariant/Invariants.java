@@ -26,7 +26,8 @@ public final class Invariants {
                 new NothingBlocks(world),
                 new Total(world),
                 new Quiet(world),
-                new Bounded(world));
+                new Bounded(world),
+                new Considerate(world));
     }
 
     /** The state of a check for each log on each node. */

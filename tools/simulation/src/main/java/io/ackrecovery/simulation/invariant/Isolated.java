@@ -36,6 +36,7 @@ final class Isolated implements Trace.Watcher {
     private final World world;
     private final int maxPermits;
     private final long stalledAfter;
+    private final long openStalledAfter;
     private final Map<Integer, State> states = new HashMap<>();
     private long now;
 
@@ -44,6 +45,7 @@ final class Isolated implements Trace.Watcher {
         this.world = world;
         this.maxPermits = settings.maxPermits();
         this.stalledAfter = settings.stalledAfter().toNanos();
+        this.openStalledAfter = Math.max(stalledAfter, stalledAfter * maxPermits / 32);
     }
 
     @Override
@@ -80,6 +82,7 @@ final class Isolated implements Trace.Watcher {
             }
         } else if (event instanceof Event.Applying
                 || event instanceof Event.Applied applied && applied.failure() == null
+                || event instanceof Event.Queued
                 || event instanceof Event.GapSkipped) {
             state.attempting.computeIfPresent(log, (same, before) -> event.at());
         }
@@ -113,7 +116,8 @@ final class Isolated implements Trace.Watcher {
             broken(state, (maxPermits - state.attempting.size()) + " permits are free");
         }
         state.attempting.forEach((log, lastReport) -> {
-            if (now - lastReport > stalledAfter && state.ending.size() < maxPermits) {
+            boolean opening = world.phases().phaseOf(world.log(log)) == RecoveryPhase.OPENING;
+            if (now - lastReport > (opening ? openStalledAfter : stalledAfter) && state.ending.size() < maxPermits) {
                 broken(state, "log-" + log + " has stalled and still holds a permit");
             }
         });

@@ -79,6 +79,9 @@ final class DisasterScript {
                     down.hanging() ? SimulatedBookies.State.HANGING : SimulatedBookies.State.REFUSING;
             world.bookies().set(down.first(), down.count(), state);
             world.at(down.until(), () -> end(down));
+        } else if (disaster instanceof Disaster.BusyBookies busy) {
+            world.bookies().setRate(busy.readsPerSecond());
+            world.at(busy.until(), () -> world.bookies().setRate(SimulatedBookies.FULL_RATE));
         } else if (disaster instanceof Disaster.MetadataLost lost) {
             world.network().metadataLost(true);
             world.at(lost.until(), () -> {

@@ -75,6 +75,21 @@ public sealed interface Event {
         }
     }
 
+    /** A node has reported that the read of an attempt only waits for its turn at this bookie. */
+    record Queued(long at, int node, int log, String bookie) implements Event {
+        @Override
+        public String text() {
+            return "waits for " + bookie;
+        }
+    }
+
+    record ReadRefused(long at, int node, int log, String bookie) implements Event {
+        @Override
+        public String text() {
+            return bookie + " refused a read, its queue is full";
+        }
+    }
+
     record Revived(long at, int node, int log, int attempt) implements Event {
         @Override
         public String text() {

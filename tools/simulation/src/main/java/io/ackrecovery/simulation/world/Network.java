@@ -1,6 +1,7 @@
 package io.ackrecovery.simulation.world;
 
 import io.ackrecovery.log.LogUnavailable;
+import io.ackrecovery.log.internal.Read.Result;
 import io.ackrecovery.log.memory.Call;
 import io.ackrecovery.log.memory.Fault;
 import io.ackrecovery.log.memory.FaultPlan;
@@ -10,10 +11,12 @@ import io.ackrecovery.store.replay.StoreSettings;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** The connection between nodes and logs: determines how long each call takes and whether it fails. */
@@ -114,10 +117,37 @@ final class Network implements FaultPlan {
             return failing(site, hanging.get(log).toNanos(), unavailable(site));
         }
         return switch (reached(site)) {
-            case UP -> later(site, latencies.of(call));
+            case UP -> call == Call.READ ? throughWindows(site) : later(site, latencies.of(call));
             case REFUSING -> failing(site, latencies.ofFailure(), unavailable(site));
             case HANGING -> failing(site, CLIENT_TIMEOUT, unavailable(site));
         };
+    }
+
+    private Fault throughWindows(CallSite site) {
+        Fault.Hold hold = Fault.hold();
+        site.node()
+                .reads()
+                .send(site)
+                .thenAccept(served -> site.node().ifAlive(served ? hold::release : () -> hold.fail(unavailable(site))));
+        return hold;
+    }
+
+    /** Sends a read to one bookie. */
+    void request(CallSite site, String bookie, int entries, Consumer<Result> answer) {
+        SimulatedBookies.State state = bookies.stateOf(bookie);
+        if (state != SimulatedBookies.State.UP) {
+            long delay = state == SimulatedBookies.State.HANGING ? CLIENT_TIMEOUT : latencies.ofFailure();
+            loop.after(delay, () -> answer.accept(Result.UNREACHABLE));
+            return;
+        }
+        OptionalLong wait = bookies.accept(bookie, entries, loop.nanos());
+        if (wait.isEmpty()) {
+            trace.add(new Event.ReadRefused(
+                    loop.nanos(), site.node().number(), site.log().number(), bookie));
+        }
+        loop.after(
+                latencies.of(Call.READ) + wait.orElse(0),
+                () -> answer.accept(wait.isEmpty() ? Result.REFUSED : Result.COMPLETE));
     }
 
     private SimulatedBookies.State reached(CallSite site) {

@@ -6,6 +6,7 @@ import io.ackrecovery.log.LogBatch;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.PendingAckLogs;
+import io.ackrecovery.log.internal.Ticket;
 import io.ackrecovery.log.memory.Call;
 import java.util.Optional;
 import java.util.Set;
@@ -56,9 +57,19 @@ final class NodeLogs implements PendingAckLogs {
 
         @Override
         public CompletionStage<LogBatch> read(LogPosition from, int maxEntries, int maxBytes) {
+            int entries = Math.min(maxEntries, node.reads().begin(simulated, from));
             return call(
-                    new CallSite(node, simulated, Call.READ, from, maxEntries),
-                    () -> log.read(from, maxEntries, maxBytes));
+                    new CallSite(node, simulated, Call.READ, from, entries), () -> log.read(from, entries, maxBytes));
+        }
+
+        @Override
+        public boolean isQueued() {
+            return node.reads().latest(simulated).filter(Ticket::isQueued).isPresent();
+        }
+
+        @Override
+        public Optional<String> awaitedStorage() {
+            return node.reads().latest(simulated).flatMap(Ticket::bookie);
         }
 
         @Override

@@ -46,6 +46,13 @@ final class NodeObserver implements RecoveryObserver {
     }
 
     @Override
+    public void waiting(String id, String storage, boolean queued) {
+        if (queued) {
+            add(new Event.Queued(now(), node.number(), SimulatedLog.numberOf(id), storage));
+        }
+    }
+
+    @Override
     public void woken(String id) {
         add(new Event.Woken(now(), node.number(), SimulatedLog.numberOf(id)));
     }

@@ -1,16 +1,26 @@
 package io.ackrecovery.simulation.world;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.stream.Collectors;
+import java.util.concurrent.TimeUnit;
 
 /** The state of the bookies, and the ledgers on each of them. */
 final class SimulatedBookies {
 
     /** Copies of each entry, and size of an ensemble. */
     static final int COPIES = 2;
+
+    /** Entries per second. */
+    static final int FULL_RATE = 50_000;
+
+    /** In entries: eight threads with 2,500 each, as in Pulsar's bookkeeper.conf. */
+    private static final int QUEUE = 20_000;
+
+    private static final String PREFIX = "bookie-";
 
     enum State {
         UP,
@@ -19,11 +29,17 @@ final class SimulatedBookies {
     }
 
     private final State[] bookies;
+    /** When each bookie will have read all that it has accepted. */
+    private final long[] busyUntil;
+
     private final long seed;
+    private long nanosPerEntry;
 
     SimulatedBookies(int count, long seed) {
         this.seed = seed;
         bookies = new State[count];
+        busyUntil = new long[count];
+        setRate(FULL_RATE);
         set(0, count, State.UP);
     }
 
@@ -35,6 +51,31 @@ final class SimulatedBookies {
 
     void allUp() {
         set(0, bookies.length, State.UP);
+        setRate(FULL_RATE);
+    }
+
+    /** Reads that were accepted before keep their times, and no longer count as queued. */
+    void setRate(int entriesPerSecond) {
+        nanosPerEntry = Math.max(1, TimeUnit.SECONDS.toNanos(1) / entriesPerSecond);
+        Arrays.fill(busyUntil, 0);
+    }
+
+    State stateOf(String name) {
+        return bookies[numberOf(name)];
+    }
+
+    /** Returns the nanoseconds until the bookie has read the entries; empty if its queue is full. */
+    OptionalLong accept(String name, int entries, long now) {
+        long wait = Math.max(0, busyUntil[numberOf(name)] - now) + entries * nanosPerEntry;
+        if (wait > QUEUE * nanosPerEntry) {
+            return OptionalLong.empty();
+        }
+        busyUntil[numberOf(name)] = now + wait;
+        return OptionalLong.of(wait);
+    }
+
+    private static int numberOf(String name) {
+        return Integer.parseInt(name.substring(PREFIX.length()));
     }
 
     /** The result of reading this ledger, for which one available bookie is enough. */
@@ -64,11 +105,15 @@ final class SimulatedBookies {
 
     /** Numbers beyond the last bookie continue with the first. */
     String name(int bookie) {
-        return "bookie-" + bookie % bookies.length;
+        return PREFIX + bookie % bookies.length;
     }
 
     Set<String> namesOf(long ledger) {
-        return ensemble(ledger).stream().map(this::name).collect(Collectors.toSet());
+        return Set.copyOf(copiesOf(ledger));
+    }
+
+    List<String> copiesOf(long ledger) {
+        return ensemble(ledger).stream().map(this::name).toList();
     }
 
     private List<Integer> ensemble(long ledger) {

@@ -73,6 +73,12 @@ public final class SimulatedLog {
         return found >= 0 ? found : -found - 1;
     }
 
+    /** How many entries a read from this position returns: at least 1, and none of the next ledger. */
+    int inLedgerFrom(LogPosition from, int most) {
+        int rest = firstAtOrAfter(new LogPosition(from.ledgerId() + 1, 0)) - firstAtOrAfter(from);
+        return Math.max(1, Math.min(most, rest));
+    }
+
     LogPosition at(double where) {
         return written.get((int) Math.min(written.size() - 1L, (long) (where * written.size())));
     }

@@ -16,6 +16,7 @@ public final class SimulatedNode {
     private final int number;
     private final World world;
     private final NodeLogs logs;
+    private final NodeReads reads;
     private final SharedThread thread;
     private final Logger lines;
     private final Deque<RecoverySupervisor.Command> pendingCommands = new ArrayDeque<>();
@@ -26,6 +27,7 @@ public final class SimulatedNode {
         this.number = number;
         this.world = world;
         this.logs = new NodeLogs(this, world);
+        this.reads = new NodeReads(world);
         this.thread = new SharedThread(
                 world.loop(),
                 held -> ifAlive(() ->
@@ -78,6 +80,10 @@ public final class SimulatedNode {
 
     public NodeLogs logs() {
         return logs;
+    }
+
+    NodeReads reads() {
+        return reads;
     }
 
     public SharedThread thread() {

@@ -1,6 +1,6 @@
 // The dialog with the details of a recovery and its commands.
 
-import {fullName, item, number, phase, plural, progressText, shortCause, timeLeft} from "./format.js";
+import {fullName, item, number, phase, plural, progressText, shortCause, timeLeft, waiting} from "./format.js";
 import {historyItem} from "./history.js";
 import {command, request} from "./requests.js";
 import {recoveryUrl} from "./scope.js";
@@ -72,7 +72,7 @@ export class Details {
     badge.dataset.phase = recovery.phase;
     badge.dataset.mark = mark;
     byId("details-progress").textContent =
-      [progressText(recovery.progress) && `${progressText(recovery.progress)} entries`, timeLeft(recovery), plural(recovery.attempts, "attempt", "attempts")]
+      [progressText(recovery.progress) && `${progressText(recovery.progress)} entries`, timeLeft(recovery), waiting(recovery), plural(recovery.attempts, "attempt", "attempts")]
         .filter(Boolean).join(" · ");
     byId("details-cause").textContent = shortCause(recovery) || "none";
     byId("details-gaps-section").hidden = recovery.gapCount === 0;

@@ -81,6 +81,11 @@ export function timeLeft({timeLeftInMillis}) {
   return timeLeftInMillis === null ? "" : `${span(timeLeftInMillis)} left`;
 }
 
+/** The bookie that a slow read waits for; empty if there is none. */
+export function waiting({waitingFor}) {
+  return waitingFor ? `waits for ${waitingFor}` : "";
+}
+
 export function progressText({applied, expected}) {
   return expected > 0 ? `${number(applied)} of ${number(expected)}` : "";
 }

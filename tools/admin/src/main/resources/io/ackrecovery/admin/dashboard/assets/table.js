@@ -1,6 +1,6 @@
 // The table of recoveries. It only creates the rows that are visible.
 
-import {number, phase, progressText, share, shortCause, shortSubscriptionName, span, subscriptionName, timeLeft, topicName} from "./format.js";
+import {number, phase, progressText, share, shortCause, shortSubscriptionName, span, subscriptionName, timeLeft, topicName, waiting} from "./format.js";
 
 const OVERSCAN = 6;
 
@@ -184,7 +184,7 @@ function fill(row, recovery, index, height, now) {
   set(cells.attempts, number(recovery.attempts));
   set(cells.retry, countdown(recovery, now));
   set(cells.gaps, recovery.gapCount === 0 ? "" : number(recovery.gapCount));
-  set(cells.cause, shortCause(recovery));
+  set(cells.cause, waiting(recovery) || shortCause(recovery));
   cells.cause.title = recovery.lastCause ?? "";
 }
 

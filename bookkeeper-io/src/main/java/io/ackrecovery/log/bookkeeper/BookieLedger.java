@@ -1,0 +1,36 @@
+package io.ackrecovery.log.bookkeeper;
+
+import io.netty.buffer.ByteBuf;
+import java.util.List;
+import org.apache.bookkeeper.client.BKException;
+import org.apache.bookkeeper.net.BookieId;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The requests that a {@link BookieRange} sends to single bookies about one ledger. No method blocks. Each request gets
+ * one response, on any thread, with a code of {@link BKException.Code}. The buffers are valid only during that call.
+ */
+interface BookieLedger {
+    /** The entry is null unless the code is OK. */
+    interface EntryCallback {
+        void onResponse(int code, long entryId, @Nullable ByteBuf entry);
+    }
+
+    /** There can be fewer entries than requested, and there are none unless the code is OK. */
+    interface BatchCallback {
+        void onResponse(int code, List<ByteBuf> entries);
+    }
+
+    long id();
+
+    /** Sends one request for each entry. */
+    void read(BookieId bookie, long[] entryIds, EntryCallback callback);
+
+    /** Has no effect, and takes no lock. */
+    boolean supportsBatches(BookieId bookie);
+
+    void readBatch(BookieId bookie, long first, int count, int maxBytes, BatchCallback callback);
+
+    /** Returns the payload of a stored entry, in the same buffer. */
+    ByteBuf verify(long entryId, ByteBuf entry) throws BKException.BKDigestMatchException;
+}

@@ -1,0 +1,277 @@
+package io.ackrecovery.log.bookkeeper;
+
+import static io.ackrecovery.log.bookkeeper.EntrySource.MAX_SINGLE_READS;
+
+import io.ackrecovery.log.LogEntry;
+import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.internal.Read;
+import io.netty.buffer.ByteBuf;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.apache.bookkeeper.client.BKException;
+import org.apache.bookkeeper.client.BKException.Code;
+import org.apache.bookkeeper.net.BookieId;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects consecutive entries of one ensemble from its bookies. Each copy is asked only for what the others have not
+ * delivered, since with an ack quorum below the write quorum no bookie needs to have every entry. An entry fails only
+ * when all its copies have, and then with the code that BookKeeper's own client would report.
+ *
+ * <p>Thread-safe. Its monitor may be taken with that of the windows held, so it takes no lock while it holds its own.
+ */
+final class BookieRange implements EntrySource.Range {
+    private final BookieLedger ledger;
+    private final Function<ByteBuf, byte[]> copy;
+    private final long first;
+    private final int maxBatchBytes;
+    private final long expectedBytes;
+    private final List<Part> parts = new ArrayList<>();
+
+    /** By offset from {@link #first}, like the following two. */
+    private final @Nullable LogEntry[] received;
+
+    private final int[] failedCopies;
+    private final int[] codes;
+    private int receivedCount;
+    private long receivedBytes;
+
+    /** What has prevented copying an entry, such as a lack of memory. */
+    private volatile @Nullable Throwable broken;
+
+    /**
+     * @param copy returns the needed bytes of a payload
+     * @param maxBatchBytes 0 if the range must be read entry by entry
+     * @param expectedBytes of each entry
+     */
+    BookieRange(
+            BookieLedger ledger,
+            Function<ByteBuf, byte[]> copy,
+            long first,
+            int count,
+            int maxBatchBytes,
+            long expectedBytes) {
+        this.ledger = ledger;
+        this.copy = copy;
+        this.first = first;
+        this.maxBatchBytes = maxBatchBytes;
+        this.expectedBytes = expectedBytes;
+        received = new LogEntry[count];
+        failedCopies = new int[Math.min(count, MAX_SINGLE_READS)];
+        codes = new int[failedCopies.length];
+    }
+
+    static List<String> names(List<BookieId> bookies) {
+        return bookies.stream().map(BookieId::toString).toList();
+    }
+
+    /**
+     * Adds the entries at {@code offset}, {@code offset + step} and so on. Only before the range is read.
+     *
+     * @param onServed receives the bookie that has completed the part
+     * @param hasMoved whether the metadata name other bookies by now, so that the answers of these prove no loss
+     */
+    void addPart(int offset, int step, List<BookieId> bookies, Consumer<BookieId> onServed, BooleanSupplier hasMoved) {
+        parts.add(new Part(offset, step, bookies, onServed, hasMoved));
+    }
+
+    @Override
+    public List<? extends Read> parts() {
+        return parts;
+    }
+
+    @Override
+    public synchronized List<LogEntry> entries() {
+        List<LogEntry> entries = new ArrayList<>(received.length);
+        for (LogEntry entry : received) {
+            if (entry == null) {
+                break;
+            }
+            entries.add(entry);
+        }
+        return entries;
+    }
+
+    @Override
+    public synchronized List<LogEntry> entriesWithout(Read failed) throws Throwable {
+        Throwable thrown = broken;
+        if (thrown != null) {
+            throw thrown;
+        }
+        Part part = (Part) failed;
+        for (int offset : part.missing()) {
+            if (failedCopies[offset] == part.bookies.size()) {
+                throw part.hasMoved.getAsBoolean() ? EntrySource.abandoned() : BKException.create(codes[offset]);
+            }
+        }
+        // A bookie that lacks the first entry of a batch has not been asked for the others.
+        if (received[0] == null) {
+            throw EntrySource.abandoned();
+        }
+        return entries();
+    }
+
+    @Override
+    public synchronized long averageBytes() {
+        return receivedBytes / Math.max(1, receivedCount);
+    }
+
+    /** Returns the code of the response, unless the entry does not match its digest. */
+    private int receive(int offset, int code, @Nullable ByteBuf stored) {
+        if (stored == null) {
+            return code == Code.OK ? Code.ReadException : code;
+        }
+        try {
+            ByteBuf payload = ledger.verify(first + offset, stored);
+            int bytes = payload.readableBytes();
+            add(offset, new LogEntry(new LogPosition(ledger.id(), first + offset), copy.apply(payload)), bytes);
+            return Code.OK;
+        } catch (BKException.BKDigestMatchException damaged) {
+            return Code.DigestMatchException;
+        } catch (RuntimeException | Error thrown) {
+            broken = thrown;
+            return Code.UnexpectedConditionException;
+        }
+    }
+
+    private synchronized void add(int offset, LogEntry entry, int bytes) {
+        received[offset] = entry;
+        receivedCount++;
+        receivedBytes += bytes;
+    }
+
+    /** "Missing" is reported only if every copy says so, and a lost connection only if no bookie has said more. */
+    private synchronized void addFailure(int offset, int code) {
+        int before = codes[offset];
+        if (before == Code.OK
+                || isMissing(before)
+                || (before == Code.BookieHandleNotAvailableException && !isMissing(code))) {
+            codes[offset] = code;
+        }
+        failedCopies[offset]++;
+    }
+
+    private static boolean isMissing(int code) {
+        return code == Code.NoSuchEntryException || code == Code.NoSuchLedgerExistsException;
+    }
+
+    private static Read.Result resultOf(int code) {
+        if (code == Code.TooManyRequestsException) {
+            return Read.Result.REFUSED;
+        }
+        return Bookies.isNoResponse(code) ? Read.Result.UNREACHABLE : Read.Result.INCOMPLETE;
+    }
+
+    private final class Part implements Read {
+        private final int start;
+        private final int step;
+        private final List<BookieId> bookies;
+        private final List<String> names;
+        private final Consumer<BookieId> onServed;
+        private final BooleanSupplier hasMoved;
+
+        Part(int start, int step, List<BookieId> bookies, Consumer<BookieId> onServed, BooleanSupplier hasMoved) {
+            this.hasMoved = hasMoved;
+            this.start = start;
+            this.step = step;
+            this.bookies = bookies;
+            this.onServed = onServed;
+            names = names(bookies);
+        }
+
+        @Override
+        public List<String> copies() {
+            return names;
+        }
+
+        /** The offsets that single reads have to fetch. They end a range early that was meant as a batch. */
+        int[] missing() {
+            synchronized (BookieRange.this) {
+                return IntStream.iterate(start, offset -> offset < codes.length, offset -> offset + step)
+                        .filter(offset -> received[offset] == null)
+                        .toArray();
+            }
+        }
+
+        @Override
+        public Request requestTo(String name) {
+            BookieId bookie = bookies.get(names.indexOf(name));
+            int missing = missing().length;
+            if (maxBatchBytes > 0 && missing == codes.length && missing > 1 && ledger.supportsBatches(bookie)) {
+                int count = received.length;
+                return new Request(
+                        count, count * expectedBytes, 1, onResponse -> served(bookie, batch(bookie, onResponse)));
+            }
+            return new Request(
+                    missing,
+                    missing * expectedBytes,
+                    missing,
+                    onResponse -> served(bookie, singles(bookie, onResponse)));
+        }
+
+        private CompletionStage<Result> served(BookieId bookie, CompletionStage<Result> answer) {
+            return answer.thenApply(result -> {
+                if (result == Result.COMPLETE) {
+                    onServed.accept(bookie);
+                }
+                return result;
+            });
+        }
+
+        private CompletionStage<Result> batch(BookieId bookie, Runnable onResponse) {
+            CompletableFuture<Integer> answer = new CompletableFuture<>();
+            ledger.readBatch(bookie, first, received.length, maxBatchBytes, (code, entries) -> {
+                int ofFirst = receive(0, code, entries.isEmpty() ? null : entries.get(0));
+                int latest = ofFirst;
+                for (int i = 1; latest == Code.OK && i < Math.min(entries.size(), received.length); i++) {
+                    latest = receive(i, code, entries.get(i));
+                }
+                answer.complete(ofFirst);
+            });
+            return answer.thenCompose(code -> {
+                if (code == Code.BookieHandleNotAvailableException) {
+                    // That is also how a bookie older than 4.17 reacts to a batch read.
+                    return singles(bookie, onResponse);
+                }
+                if (code != Code.OK) {
+                    addFailure(0, code);
+                }
+                return CompletableFuture.completedFuture(code == Code.OK ? Result.COMPLETE : resultOf(code));
+            });
+        }
+
+        private CompletionStage<Result> singles(BookieId bookie, Runnable onResponse) {
+            long[] entryIds =
+                    IntStream.of(missing()).mapToLong(offset -> first + offset).toArray();
+            if (entryIds.length == 0) {
+                return CompletableFuture.completedFuture(Result.COMPLETE);
+            }
+            CompletableFuture<Result> answer = new CompletableFuture<>();
+            AtomicInteger outstanding = new AtomicInteger(entryIds.length);
+            AtomicReference<Result> failure = new AtomicReference<>(Result.INCOMPLETE);
+            ledger.read(bookie, entryIds, (response, entryId, entry) -> {
+                int offset = (int) (entryId - first);
+                int code = receive(offset, response, entry);
+                if (!Bookies.isNoResponse(code)) {
+                    onResponse.run();
+                }
+                if (code != Code.OK) {
+                    addFailure(offset, code);
+                    failure.compareAndSet(Result.INCOMPLETE, resultOf(code));
+                }
+                if (outstanding.decrementAndGet() == 0) {
+                    answer.complete(missing().length == 0 ? Result.COMPLETE : failure.get());
+                }
+            });
+            return answer;
+        }
+    }
+}

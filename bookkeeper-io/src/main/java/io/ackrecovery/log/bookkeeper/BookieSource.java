@@ -1,0 +1,133 @@
+package io.ackrecovery.log.bookkeeper;
+
+import io.ackrecovery.log.internal.ReadWindows;
+import io.netty.buffer.ByteBuf;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.apache.bookkeeper.client.BookiesHealthInfo;
+import org.apache.bookkeeper.client.DistributionSchedule.WriteSet;
+import org.apache.bookkeeper.client.RoundRobinDistributionSchedule;
+import org.apache.bookkeeper.client.api.LedgerMetadata;
+import org.apache.bookkeeper.client.api.ReadHandle;
+import org.apache.bookkeeper.net.BookieId;
+
+/**
+ * Reads a ledger from single bookies, so that the windows know which one has each request, and can choose the copy. The
+ * handle provides only the current metadata.
+ */
+final class BookieSource implements EntrySource {
+    /** The windows know the health of the bookies. The placement policy adds their regions and registrations. */
+    private static final BookiesHealthInfo NO_HISTORY = new BookiesHealthInfo() {
+        @Override
+        public long getBookieFailureHistory(BookieId bookie) {
+            return -1;
+        }
+
+        @Override
+        public long getBookiePendingRequests(BookieId bookie) {
+            return 0;
+        }
+    };
+
+    /** The entries whose ids leave this remainder in this ensemble. A ledger that is not striped has one stripe. */
+    private record Stripe(List<BookieId> ensemble, int index) {}
+
+    private final ReadHandle handle;
+    private final ClientLedger ledger;
+    private final Function<ByteBuf, byte[]> copy;
+
+    /** The bookie that has answered last comes first: it has read ahead, and it has the entries. */
+    private final Map<Stripe, List<BookieId>> copies = new ConcurrentHashMap<>();
+
+    /** @param copy returns the needed bytes of a payload */
+    BookieSource(ReadHandle handle, ClientLedger ledger, Function<ByteBuf, byte[]> copy) {
+        this.handle = handle;
+        this.ledger = ledger;
+        this.copy = copy;
+    }
+
+    /** No bookie of a striped ledger has consecutive entries, so it has no batches. */
+    static boolean isStriped(LedgerMetadata metadata) {
+        return metadata.getEnsembleSize() != metadata.getWriteQuorumSize();
+    }
+
+    private static int stripes(LedgerMetadata metadata) {
+        return isStriped(metadata) ? metadata.getEnsembleSize() : 1;
+    }
+
+    @Override
+    public int entriesPerRead(long first, ReadWindows windows) {
+        LedgerMetadata metadata = handle.getLedgerMetadata();
+        List<BookieId> bookies = copies(metadata, stripe(metadata, first));
+        bookies.forEach(ledger::probe);
+        int fitting = windows.entriesPerRead(BookieRange.names(bookies)) * stripes(metadata);
+        return inEnsemble(metadata, first, readsBatch(first) ? fitting : Math.min(fitting, MAX_SINGLE_READS));
+    }
+
+    @Override
+    public boolean readsBatch(long first) {
+        LedgerMetadata metadata = handle.getLedgerMetadata();
+        return first <= handle.getLastAddConfirmed()
+                && ledger.supportsBatches(
+                        copies(metadata, stripe(metadata, first)).get(0));
+    }
+
+    private static int inEnsemble(LedgerMetadata metadata, long first, int count) {
+        Long next = metadata.getAllEnsembles().higherKey(first);
+        return next == null ? count : (int) Math.min(count, next - first);
+    }
+
+    @Override
+    public Range range(long first, int wanted, int maxBatchBytes, long averageBytes) {
+        LedgerMetadata metadata = handle.getLedgerMetadata();
+        boolean mayBatch =
+                maxBatchBytes > 0 && !isStriped(metadata) && first + wanted - 1 <= handle.getLastAddConfirmed();
+        int count = inEnsemble(metadata, first, mayBatch ? wanted : Math.min(wanted, MAX_SINGLE_READS));
+        BookieRange range = new BookieRange(ledger, copy, first, count, mayBatch ? maxBatchBytes : 0, averageBytes);
+        for (int offset = 0; offset < Math.min(count, stripes(metadata)); offset++) {
+            Stripe stripe = stripe(metadata, first + offset);
+            range.addPart(
+                    offset,
+                    stripes(metadata),
+                    copies(metadata, stripe),
+                    bookie -> prefer(stripe, bookie),
+                    () -> !handle.getLedgerMetadata().getAllEnsembles().equals(metadata.getAllEnsembles()));
+        }
+        return range;
+    }
+
+    private static Stripe stripe(LedgerMetadata metadata, long entry) {
+        return new Stripe(metadata.getEnsembleAt(entry), (int) (entry % stripes(metadata)));
+    }
+
+    private List<BookieId> copies(LedgerMetadata metadata, Stripe stripe) {
+        return copies.computeIfAbsent(stripe, unknown -> inOrderOfPolicy(metadata, stripe));
+    }
+
+    private List<BookieId> inOrderOfPolicy(LedgerMetadata metadata, Stripe stripe) {
+        WriteSet written = new RoundRobinDistributionSchedule(
+                        metadata.getWriteQuorumSize(), metadata.getAckQuorumSize(), metadata.getEnsembleSize())
+                .getWriteSet(stripe.index());
+        WriteSet ordered = ledger.client()
+                .getClientCtx()
+                .getPlacementPolicy()
+                .reorderReadSequence(stripe.ensemble(), NO_HISTORY, written);
+        return IntStream.range(0, ordered.size())
+                .mapToObj(position -> stripe.ensemble().get(ordered.get(position)))
+                .distinct()
+                .toList();
+    }
+
+    private void prefer(Stripe stripe, BookieId bookie) {
+        copies.computeIfPresent(stripe, (same, before) -> {
+            List<BookieId> after = new ArrayList<>(before);
+            after.remove(bookie);
+            after.add(0, bookie);
+            return after;
+        });
+    }
+}

@@ -1,0 +1,45 @@
+package io.ackrecovery.log.bookkeeper;
+
+import io.ackrecovery.log.LogEntry;
+import io.ackrecovery.log.internal.Read;
+import io.ackrecovery.log.internal.ReadWindows;
+import java.util.List;
+import java.util.concurrent.RejectedExecutionException;
+
+/** Turns ranges of one ledger into reads for the {@link ReadWindows}. Thread-safe. */
+sealed interface EntrySource permits BookieSource, HandleSource {
+    /** Only a batch read has a limit in bytes. Others request no more entries than Pulsar's own replays do. */
+    int MAX_SINGLE_READS = ReadWindows.STOCK_ENTRIES_PER_THREAD;
+
+    /** A range of entries, and what has arrived of it. */
+    interface Range {
+        /** One for each set of bookies that stores a part of the range. */
+        List<? extends Read> parts();
+
+        /** The entries from the first one on, at least one, once all parts are complete. */
+        List<LogEntry> entries();
+
+        /** The same for a part that no copy has completed. Throws why, unless the entries before it can be used. */
+        List<LogEntry> entriesWithout(Read part) throws Throwable;
+
+        /** The mean size of the stored entries that have arrived. */
+        long averageBytes();
+    }
+
+    /** The failure of a range that was given up before all copies were asked. A retry can succeed. */
+    static RuntimeException abandoned() {
+        return new RejectedExecutionException("the read was abandoned");
+    }
+
+    /** How many entries a range from this one on should have at most; at least 1. */
+    int entriesPerRead(long first, ReadWindows windows);
+
+    /** Whether a range from this entry on would be read as a batch, whose size the bookie limits. */
+    boolean readsBatch(long first);
+
+    /**
+     * @param maxBatchBytes 0 to read entry by entry
+     * @param averageBytes the expected size of an entry
+     */
+    Range range(long first, int count, int maxBatchBytes, long averageBytes);
+}

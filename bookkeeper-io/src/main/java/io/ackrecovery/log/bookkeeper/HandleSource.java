@@ -1,0 +1,132 @@
+package io.ackrecovery.log.bookkeeper;
+
+import io.ackrecovery.log.LogEntry;
+import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.internal.Read;
+import io.ackrecovery.log.internal.ReadWindows;
+import io.netty.buffer.ByteBuf;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.bookkeeper.client.api.LedgerEntries;
+import org.apache.bookkeeper.client.api.LedgerEntry;
+import org.apache.bookkeeper.client.api.ReadHandle;
+
+/**
+ * Reads through a handle whose servers are unknown, such as one of tiered storage. All its reads count against one
+ * destination. Copies the payloads and releases the buffers in the callback of the read, on every path.
+ *
+ * @param copy returns the needed bytes of an entry
+ */
+record HandleSource(ReadHandle handle, String destination, Function<ByteBuf, byte[]> copy) implements EntrySource {
+    static final String UNKNOWN_BOOKIES = "bookies";
+
+    /** Each bucket is a destination, so that one that hangs does not hold up the others. */
+    static String tieredStorage(Map<String, String> driverMetadata) {
+        return driverMetadata.containsKey("bucket")
+                ? "tiered-storage/" + driverMetadata.get("bucket")
+                : "tiered-storage";
+    }
+
+    @Override
+    public int entriesPerRead(long first, ReadWindows windows) {
+        return Math.min(MAX_SINGLE_READS, windows.entriesPerRead(List.of(destination)));
+    }
+
+    @Override
+    public boolean readsBatch(long first) {
+        return false;
+    }
+
+    @Override
+    public Range range(long first, int count, int maxBatchBytes, long averageBytes) {
+        return new HandleRange(first, Math.min(count, MAX_SINGLE_READS), averageBytes);
+    }
+
+    private final class HandleRange implements Range, Read {
+        private final long first;
+        private final int count;
+        private volatile long averageBytes;
+        private volatile List<LogEntry> entries = List.of();
+        private volatile Throwable failure = EntrySource.abandoned();
+
+        HandleRange(long first, int count, long averageBytes) {
+            this.first = first;
+            this.count = count;
+            this.averageBytes = averageBytes;
+        }
+
+        @Override
+        public List<Read> parts() {
+            return List.of(this);
+        }
+
+        @Override
+        public List<String> copies() {
+            return List.of(destination);
+        }
+
+        @Override
+        public boolean timesOut() {
+            return false;
+        }
+
+        @Override
+        public Request requestTo(String only) {
+            return new Request(count, count * averageBytes, count, onResponse -> send());
+        }
+
+        private CompletionStage<Result> send() {
+            long last = first + count - 1;
+            return Stages.call(() -> last > handle.getLastAddConfirmed()
+                            ? handle.readUnconfirmedAsync(first, last)
+                            : handle.readAsync(first, last))
+                    .thenApply(this::onRead)
+                    .exceptionally(failed -> {
+                        failure = failed;
+                        // One ledger's failure says nothing about the others of this destination.
+                        return Result.INCOMPLETE;
+                    });
+        }
+
+        private Result onRead(LedgerEntries read) {
+            List<LogEntry> copies = new ArrayList<>(count);
+            long bytes = 0;
+            try (read) {
+                for (LedgerEntry entry : read) {
+                    long expected = first + copies.size();
+                    if (entry.getEntryId() != expected) {
+                        throw new IllegalStateException(
+                                "expected entry " + expected + ", received " + entry.getEntryId());
+                    }
+                    bytes += entry.getEntryBuffer().readableBytes();
+                    copies.add(new LogEntry(
+                            new LogPosition(handle.getId(), expected), copy.apply(entry.getEntryBuffer())));
+                }
+            }
+            if (copies.isEmpty()) {
+                throw new IllegalStateException("expected entry " + first + ", received none");
+            }
+            averageBytes = bytes / copies.size();
+            entries = copies;
+            return Result.COMPLETE;
+        }
+
+        @Override
+        public List<LogEntry> entries() {
+            return entries;
+        }
+
+        @Override
+        public List<LogEntry> entriesWithout(Read part) throws Throwable {
+            throw failure;
+        }
+
+        @Override
+        public long averageBytes() {
+            return averageBytes;
+        }
+    }
+}

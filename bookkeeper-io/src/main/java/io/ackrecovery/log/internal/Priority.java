@@ -1,0 +1,10 @@
+package io.ackrecovery.log.internal;
+
+/**
+ * Which log's reads get room in a window first: urgent ones, then the shortest, then the one that was opened first.
+ * Finishing one log after the other lets most of them serve early.
+ *
+ * @param entries the size of the log
+ * @param number rises with each log
+ */
+public record Priority(boolean urgent, long entries, long number) {}

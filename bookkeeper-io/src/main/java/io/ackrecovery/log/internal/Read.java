@@ -1,0 +1,40 @@
+package io.ackrecovery.log.internal;
+
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/** Entries that any of several bookies can serve. Keeps what it has received; {@link ReadWindows} only routes it. */
+public interface Read {
+    /** How a bookie has answered a {@link Request}. */
+    enum Result {
+        /** The read needs no other copy. */
+        COMPLETE,
+        /** The bookie has responded, but entries are missing or damaged. */
+        INCOMPLETE,
+        /** The queue of the bookie is full. */
+        REFUSED,
+        /** The connection has failed, or the client has timed out. */
+        UNREACHABLE
+    }
+
+    /**
+     * What the read asks of one bookie.
+     *
+     * @param bytes an estimate
+     * @param messages places that it takes in the bookie's queue: one for a batch, otherwise one for each entry
+     * @param send must not block. Runs its argument at each response, and completes when none is outstanding
+     */
+    record Request(int entries, long bytes, int messages, Function<Runnable, CompletionStage<Result>> send) {}
+
+    /** The bookies that have the entries, the preferred one first. Not empty, and always the same. */
+    List<String> copies();
+
+    /** Whether a request fails in the end if it is not answered. */
+    default boolean timesOut() {
+        return true;
+    }
+
+    /** Called with the monitor of the windows held, so it must have no effect. The request may never be sent. */
+    Request requestTo(String copy);
+}

@@ -1,0 +1,354 @@
+package io.ackrecovery.log.internal;
+
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.MapMaker;
+import com.google.common.collect.Multiset;
+import io.ackrecovery.log.internal.Read.Result;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One {@link Window} for each bookie, which all reads of a node pass. A read waits in the window of one of its copies,
+ * and counts there from its sending until its answer, even if it is no longer needed. It moves to another copy if that
+ * is much faster, or after a failure. A slow read is hedged: repeated on a copy that answers promptly.
+ *
+ * <p>The queues are bounded by the callers, each of which has one read and what it reads in advance.
+ *
+ * <p>Thread-safe. Sends requests and completes tickets without its monitor, one after the other.
+ */
+public final class ReadWindows {
+    /** The entries that a stock broker has in flight for each of its replay threads. */
+    public static final int STOCK_ENTRIES_PER_THREAD = 100;
+
+    private static final int DEFAULT_STOCK_THREADS = 8;
+    private static final long TICK = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /** A read leaves its copy only to save this much, because each bookie reads ahead in the ledgers it is asked for. */
+    private static final long WORTH_MOVING = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /** A read that is never answered must not take room for good. One without a timeout gives it up sooner. */
+    private static final long PRESUMED_LOST = TimeUnit.MINUTES.toNanos(1);
+
+    /** A hedge that wins gets its tokens back. Others are paid for by this many completed reads. */
+    private static final int TOKENS_PER_HEDGE = 20;
+
+    private static final int MAX_TOKENS = 10 * TOKENS_PER_HEDGE;
+
+    private static final Map<Object, ReadWindows> OF_CLIENT =
+            new MapMaker().weakKeys().makeMap();
+
+    /** The entries that a node has requested from a bookie, and those that wait for room in its window. */
+    public record Use(String bookie, long inFlight, long waiting) {}
+
+    private final Timing timing;
+    private final Map<String, Window> windows = new LinkedHashMap<>();
+    private final Set<Window> busy = new LinkedHashSet<>();
+    private final Queue<Runnable> effects = new ArrayDeque<>();
+
+    /** Has the log of each read that is not done. */
+    private final Multiset<Priority> reading = HashMultiset.create();
+
+    private int stockThreads = DEFAULT_STOCK_THREADS;
+    private int tokens = MAX_TOKENS;
+    private long lastNumber;
+    private boolean ticking;
+    private boolean runningEffects;
+
+    public ReadWindows(Timing timing) {
+        this.timing = timing;
+    }
+
+    /** The windows of all reads that use this BookKeeper client, whichever recovery or tool makes them. */
+    public static ReadWindows of(Object client) {
+        return OF_CLIENT.computeIfAbsent(client, first -> new ReadWindows(Timing.SYSTEM));
+    }
+
+    /** Lets the windows together begin with the load of a stock broker that has so many replay threads. */
+    public synchronized void matchStockThreads(int threads) {
+        stockThreads = threads;
+    }
+
+    /** For a log that is being opened. */
+    public synchronized Priority priority(boolean urgent, long entries) {
+        return new Priority(urgent, entries, ++lastNumber);
+    }
+
+    /** How many entries a read of these copies should have at most. A larger one would hold up other readers. */
+    public synchronized int entriesPerRead(List<String> copies) {
+        long now = timing.nanos();
+        Window window = choose(copies, now);
+        return window.entriesPerRead(share(busy.size() + (busy.contains(window) ? 0 : 1)));
+    }
+
+    /**
+     * @param awaited false for a read in advance
+     * @param hedgeAfter how long a copy may take at least before a second one is asked
+     */
+    public Ticket submit(Read read, Priority priority, boolean awaited, Duration hedgeAfter) {
+        Ticket ticket;
+        synchronized (this) {
+            long now = timing.nanos();
+            ticket = new Ticket(this, read, priority, awaited, hedgeAfter.toNanos(), ++lastNumber);
+            reading.add(priority);
+            enqueue(ticket, choose(ticket.notAsked, now), false, now);
+        }
+        runEffects();
+        return ticket;
+    }
+
+    /** Of the bookies that were read in the last minute. */
+    public synchronized List<Use> use() {
+        forgetIdle(timing.nanos());
+        return windows.values().stream().map(Window::use).toList();
+    }
+
+    synchronized void promote(Ticket ticket) {
+        Optional<Turn> waiting = Optional.ofNullable(ticket.waiting);
+        waiting.ifPresent(turn -> turn.window.remove(turn));
+        ticket.awaited = true;
+        waiting.ifPresent(turn -> turn.window.add(turn));
+    }
+
+    void abandon(Ticket ticket) {
+        synchronized (this) {
+            ticket.needed = false;
+            withdraw(ticket);
+            if (ticket.inFlight.isEmpty()) {
+                finish(ticket, false);
+            }
+        }
+        runEffects();
+    }
+
+    synchronized boolean isQueued(Ticket ticket) {
+        long now = timing.nanos();
+        return (ticket.waiting != null && ticket.waiting.window.isAnswering(now))
+                || (ticket.needed
+                        && ticket.inFlight.stream()
+                                .anyMatch(turn ->
+                                        turn.window.isAnswering(now) && now - turn.sentAt < Window.MAX_PATIENCE));
+    }
+
+    private int share() {
+        return share(busy.size());
+    }
+
+    /** How many logs a stock broker would be reading: one on each thread. */
+    private int stockLogs() {
+        return Math.max(1, Math.min(stockThreads, reading.elementSet().size()));
+    }
+
+    private int share(int windowsInUse) {
+        int stockLoad = STOCK_ENTRIES_PER_THREAD * stockLogs();
+        return Math.max(Limit.MIN, Math.min(Window.MAX_MESSAGES, stockLoad / Math.max(1, windowsInUse)));
+    }
+
+    private Window window(String bookie, long now) {
+        Window window = windows.get(bookie);
+        if (window == null || !window.age(now)) {
+            forgetIdle(now);
+            window = new Window(bookie, now);
+            windows.put(bookie, window);
+        }
+        return window;
+    }
+
+    private void forgetIdle(long now) {
+        windows.values().removeIf(window -> !window.age(now));
+    }
+
+    private Window choose(List<String> copies, long now) {
+        return choose(window(copies.get(0), now), copies, now);
+    }
+
+    private Window choose(Window preferred, List<String> copies, long now) {
+        Window best = preferred;
+        for (String copy : copies) {
+            Window other = window(copy, now);
+            if (2 * other.cost(share(), now) + WORTH_MOVING < best.cost(share(), now)) {
+                best = other;
+            }
+        }
+        return best;
+    }
+
+    private void enqueue(Ticket ticket, Window window, boolean isHedge, long now) {
+        Turn turn = new Turn(ticket, window, isHedge, stockLogs());
+        ticket.waiting = turn;
+        window.add(turn);
+        busy.add(window);
+        admit(window, now);
+        keepTicking();
+    }
+
+    private void withdraw(Ticket ticket) {
+        Turn turn = ticket.waiting;
+        if (turn != null) {
+            ticket.waiting = null;
+            turn.window.remove(turn);
+        }
+    }
+
+    private void admit(Window window, long now) {
+        for (Optional<Turn> next = window.admit(share(), now); next.isPresent(); next = window.admit(share(), now)) {
+            Turn turn = next.get();
+            turn.ticket.waiting = null;
+            turn.ticket.notAsked.remove(window.bookie);
+            turn.ticket.inFlight.add(turn);
+            effects.add(() -> send(turn));
+        }
+        if (window.isIdle()) {
+            busy.remove(window);
+        }
+    }
+
+    private void send(Turn turn) {
+        try {
+            turn.request
+                    .send()
+                    .apply(() -> turn.onResponse(timing.nanos()))
+                    .whenComplete((result, failure) -> onEnded(turn, failure == null ? result : Result.INCOMPLETE));
+        } catch (RuntimeException | Error thrown) {
+            turn.ticket.done.completeExceptionally(thrown);
+            onEnded(turn, Result.INCOMPLETE);
+        }
+    }
+
+    private void onEnded(Turn turn, Result result) {
+        synchronized (this) {
+            long now = timing.nanos();
+            Ticket ticket = turn.ticket;
+            turn.window.onEnded(turn, result, share(), now);
+            ticket.inFlight.remove(turn);
+            admit(turn.window, now);
+            if (result == Result.COMPLETE) {
+                onCompleted(turn);
+            } else if (ticket.inFlight.isEmpty() && ticket.waiting == null) {
+                askNextCopy(ticket, now);
+            }
+        }
+        runEffects();
+    }
+
+    private void onCompleted(Turn turn) {
+        Ticket ticket = turn.ticket;
+        if (ticket.needed) {
+            tokens = Math.min(MAX_TOKENS, tokens + (turn.isHedge ? TOKENS_PER_HEDGE : 1));
+        }
+        ticket.needed = false;
+        withdraw(ticket);
+        finish(ticket, true);
+    }
+
+    private void askNextCopy(Ticket ticket, long now) {
+        if (ticket.needed && !ticket.notAsked.isEmpty()) {
+            enqueue(ticket, choose(ticket.notAsked, now), false, now);
+        } else {
+            finish(ticket, false);
+        }
+    }
+
+    private void finish(Ticket ticket, boolean complete) {
+        if (!ticket.finished) {
+            ticket.finished = true;
+            reading.remove(ticket.priority);
+            effects.add(() -> ticket.done.complete(complete));
+        }
+    }
+
+    private void keepTicking() {
+        if (!ticking && !busy.isEmpty()) {
+            ticking = true;
+            timing.after(TICK, this::tick);
+        }
+    }
+
+    private void tick() {
+        synchronized (this) {
+            // First, so that a failure below does not end the ticks.
+            ticking = false;
+            keepTicking();
+            long now = timing.nanos();
+            for (Window window : List.copyOf(busy)) {
+                window.inFlight().forEach(turn -> checkInFlight(turn, now));
+                window.waiting().forEach(turn -> moveIfFaster(turn, now));
+                admit(window, now);
+            }
+        }
+        runEffects();
+    }
+
+    private void checkInFlight(Turn turn, long now) {
+        Ticket ticket = turn.ticket;
+        if (now - turn.sentAt > (ticket.read.timesOut() ? PRESUMED_LOST : Window.MAX_PATIENCE)) {
+            turn.window.release(turn, now);
+        }
+        if (ticket.needed
+                && ticket.waiting == null
+                && tokens >= TOKENS_PER_HEDGE
+                && ticket.inFlight.stream().allMatch(asked -> isSlow(asked, now))) {
+            hedge(ticket, now);
+        }
+    }
+
+    private static boolean isSlow(Turn turn, long now) {
+        long waited = now - turn.sentAt;
+        return waited > turn.ticket.hedgeAfterNanos
+                && (waited > turn.window.usualWait() || !turn.window.isAnswering(now));
+    }
+
+    /** If every copy is slow, the cause is load, and a second request would add to it. Any answer beats none. */
+    private void hedge(Ticket ticket, long now) {
+        boolean hangs = ticket.inFlight.stream().noneMatch(asked -> asked.window.isAnswering(now));
+        for (String copy : ticket.notAsked) {
+            Window other = window(copy, now);
+            if (other.answersWithin(hangs ? Long.MAX_VALUE : ticket.hedgeAfterNanos, now)) {
+                tokens -= TOKENS_PER_HEDGE;
+                enqueue(ticket, other, true, now);
+                return;
+            }
+        }
+    }
+
+    private void moveIfFaster(Turn turn, long now) {
+        Window best = choose(turn.window, turn.ticket.notAsked, now);
+        if (best != turn.window && turn.ticket.waiting == turn) {
+            withdraw(turn.ticket);
+            enqueue(turn.ticket, best, turn.isHedge, now);
+        }
+    }
+
+    /** A loop on one thread at a time: requests that end at once would otherwise recurse through the whole queue. */
+    private void runEffects() {
+        synchronized (this) {
+            if (runningEffects) {
+                return;
+            }
+            runningEffects = true;
+        }
+        try {
+            for (Runnable effect = nextEffect(); effect != null; effect = nextEffect()) {
+                effect.run();
+            }
+        } catch (RuntimeException | Error thrown) {
+            synchronized (this) {
+                runningEffects = false;
+            }
+            throw thrown;
+        }
+    }
+
+    private synchronized @Nullable Runnable nextEffect() {
+        runningEffects = !effects.isEmpty();
+        return effects.poll();
+    }
+}

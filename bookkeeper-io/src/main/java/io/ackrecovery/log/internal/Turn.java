@@ -1,0 +1,45 @@
+package io.ackrecovery.log.internal;
+
+import java.util.Comparator;
+
+/** The request of one {@link Ticket} to one bookie, waiting or in flight. Guarded by {@link ReadWindows}. */
+final class Turn {
+    /**
+     * Reads in advance get only the room that awaited ones leave. A bookie serves each ledger on one thread, so a window
+     * of several ledgers is also answered sooner.
+     */
+    static final Comparator<Turn> ORDER = Comparator.<Turn, Boolean>comparing(turn -> !turn.ticket.awaited)
+            .thenComparing(turn -> !turn.ticket.priority.urgent())
+            .thenComparingLong(turn -> turn.ticket.priority.entries())
+            .thenComparingLong(turn -> turn.ticket.priority.number())
+            .thenComparingLong(turn -> turn.ticket.number);
+
+    final Ticket ticket;
+    final Window window;
+    final Read.Request request;
+    final long weight;
+    final boolean isHedge;
+    long sentAt;
+
+    /** Whether the window was full enough for a prompt answer to be a reason to grow. */
+    boolean testsLimit;
+
+    /** From {@link #sentAt}. Written without the monitor. */
+    volatile long firstResponseNanos = Long.MAX_VALUE;
+
+    Turn(Ticket ticket, Window window, boolean isHedge, int logs) {
+        this.ticket = ticket;
+        this.window = window;
+        this.isHedge = isHedge;
+        request = ticket.read.requestTo(window.bookie);
+        weight = Limit.weight(request, logs);
+    }
+
+    /** Called for each entry, so it takes no lock. */
+    void onResponse(long now) {
+        if (firstResponseNanos == Long.MAX_VALUE) {
+            firstResponseNanos = now - sentAt;
+        }
+        window.onResponse(now);
+    }
+}

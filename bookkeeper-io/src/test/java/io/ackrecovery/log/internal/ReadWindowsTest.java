@@ -1,0 +1,347 @@
+package io.ackrecovery.log.internal;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ackrecovery.log.internal.Read.Result;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class ReadWindowsTest {
+    private static final Duration HEDGE_AFTER = ofMillis(500);
+    private static final int STOCK_LOAD = 800;
+
+    private final VirtualTiming time = new VirtualTiming();
+    private final ReadWindows windows = new ReadWindows(time);
+    private final List<Sent> sent = new ArrayList<>();
+
+    private record Sent(Read read, String bookie, CompletableFuture<Result> answer) {}
+
+    private final class TestRead implements Read {
+        private final int entries;
+        private final long bytes;
+        private final int messages;
+        private final List<String> copies;
+
+        TestRead(int entries, long bytes, int messages, String... copies) {
+            this.entries = entries;
+            this.bytes = bytes;
+            this.messages = messages;
+            this.copies = List.of(copies);
+        }
+
+        @Override
+        public List<String> copies() {
+            return copies;
+        }
+
+        @Override
+        public Request requestTo(String copy) {
+            return new Request(entries, bytes, messages, onResponse -> {
+                Sent request = new Sent(this, copy, new CompletableFuture<>());
+                sent.add(request);
+                return request.answer();
+            });
+        }
+    }
+
+    private Ticket submit(Read read) {
+        return windows.submit(read, windows.priority(false, 400), true, HEDGE_AFTER);
+    }
+
+    /** Each is a batch of 100 entries. */
+    private List<Ticket> submit(int reads, String... copies) {
+        return Stream.generate(() -> submit(new TestRead(100, 0, 1, copies)))
+                .limit(reads)
+                .toList();
+    }
+
+    private List<Sent> unanswered(String bookie) {
+        return sent.stream()
+                .filter(request ->
+                        request.bookie().equals(bookie) && !request.answer().isDone())
+                .toList();
+    }
+
+    /** Answers what the bookie has now, after this time. */
+    private void answer(String bookie, Duration after, Result result) {
+        List<Sent> requests = unanswered(bookie);
+        time.advance(after);
+        requests.forEach(request -> request.answer().complete(result));
+    }
+
+    private void answerRounds(int rounds, String bookie, Duration after) {
+        for (int round = 0; round < rounds; round++) {
+            answer(bookie, after, Result.COMPLETE);
+        }
+    }
+
+    @Test
+    void beginsWithTheLoadOfAStockBroker() {
+        submit(30, "a");
+
+        assertThat(windows.use()).containsExactly(new ReadWindows.Use("a", STOCK_LOAD, 3_000 - STOCK_LOAD));
+    }
+
+    @Test
+    void oneLogBeginsWithTheLoadOfOneReplayThread() {
+        Priority log = windows.priority(false, 10_000);
+        for (int i = 0; i < 30; i++) {
+            windows.submit(new TestRead(25, 0, 25, "a"), log, i == 0, HEDGE_AFTER);
+        }
+
+        assertThat(unanswered("a")).hasSize(4);
+    }
+
+    @Test
+    void aTimeoutHalvesTheWindow() {
+        submit(100, "a");
+
+        answer("a", ofSeconds(5), Result.UNREACHABLE);
+
+        assertThat(unanswered("a")).hasSize(STOCK_LOAD / 200);
+    }
+
+    @Test
+    void hedgesFromAHangingBookieToABusyOne() {
+        Ticket hanging = submit(1, "a", "b").get(0);
+        submit(100, "b");
+
+        answerRounds(4, "b", ofMillis(450));
+
+        assertThat(hanging.done()).isCompletedWithValue(true);
+    }
+
+    @Test
+    void busyBookiesShareThatLoad() {
+        windows.matchStockThreads(4);
+        for (int i = 0; i < 30; i++) {
+            submit(1, "a");
+            submit(1, "b");
+        }
+
+        assertThat(windows.use()).extracting(ReadWindows.Use::inFlight).containsExactly(200L, 200L);
+    }
+
+    @Test
+    void largeEntriesTakeMoreRoom() {
+        for (int i = 0; i < 500; i++) {
+            submit(new TestRead(2, 640 << 10, 2, "a"));
+        }
+
+        assertThat(unanswered("a").size() * (640 << 10)).isBetween(6 << 20, 9 << 20);
+    }
+
+    @Test
+    void anEmptyWindowTakesAReadOfAnySize() {
+        submit(new TestRead(1, 1L << 30, 1, "a"));
+
+        assertThat(unanswered("a")).hasSize(1);
+    }
+
+    @Test
+    void growsWhileAnswersArePromptAndFallsBackWhenTheyQueue() {
+        submit(2_000, "a");
+
+        answerRounds(20, "a", ofMillis(5));
+        assertThat(unanswered("a")).hasSize(Limit.MAX / 100);
+
+        answerRounds(10, "a", ofMillis(300));
+        assertThat(unanswered("a")).hasSize(STOCK_LOAD / 100);
+    }
+
+    @Test
+    void aDistantBookieIsPromptToo() {
+        submit(2_000, "a");
+
+        answerRounds(20, "a", ofMillis(200));
+
+        assertThat(unanswered("a")).hasSize(Limit.MAX / 100);
+    }
+
+    @Test
+    void singleReadsNeverComeNearTheQueueLimitOfABookie() {
+        for (int i = 0; i < 2_000; i++) {
+            submit(new TestRead(100, 0, 100, "a"));
+        }
+
+        answerRounds(30, "a", ofMillis(5));
+
+        assertThat(unanswered("a")).hasSize(Window.MAX_MESSAGES / 100);
+    }
+
+    @Test
+    void forgetsItsGrowthAfterAPause() {
+        submit(500, "a");
+        answerRounds(50, "a", ofMillis(5));
+        time.advance(ofSeconds(2));
+
+        submit(100, "a");
+
+        assertThat(unanswered("a")).hasSize(STOCK_LOAD / 100);
+    }
+
+    @Test
+    void aRefusalHalvesTheWindowOncePerRoundTrip() {
+        submit(100, "a");
+
+        answer("a", ofMillis(5), Result.REFUSED);
+
+        assertThat(unanswered("a")).hasSize(STOCK_LOAD / 200);
+    }
+
+    @Test
+    void anAbandonedReadCountsUntilItIsAnswered() {
+        List<Ticket> tickets = submit(10, "a", "b");
+
+        tickets.subList(0, 9).forEach(Ticket::abandon);
+        assertThat(windows.use().get(0)).isEqualTo(new ReadWindows.Use("a", STOCK_LOAD, 100));
+        assertThat(tickets.get(8).done()).isCompletedWithValue(false);
+
+        answer("a", ofMillis(5), Result.INCOMPLETE);
+        assertThat(sent).hasSize(9).allMatch(request -> request.bookie().equals("a"));
+    }
+
+    @Test
+    void servesAwaitedReadsFirstThenCoordinatorsThenShortLogs() {
+        submit(new TestRead(STOCK_LOAD, 0, 1, "a"));
+        List<Read> expected =
+                Stream.<Read>generate(() -> new TestRead(1, 0, 1, "a")).limit(5).toList();
+        windows.submit(expected.get(4), windows.priority(true, 1), false, HEDGE_AFTER);
+        windows.submit(expected.get(3), windows.priority(false, 1_000), true, HEDGE_AFTER);
+        windows.submit(expected.get(1), windows.priority(false, 10), false, HEDGE_AFTER)
+                .promote();
+        windows.submit(expected.get(2), windows.priority(false, 10), true, HEDGE_AFTER);
+        windows.submit(expected.get(0), windows.priority(true, 1_000_000), true, HEDGE_AFTER);
+
+        answer("a", ofMillis(5), Result.COMPLETE);
+
+        assertThat(unanswered("a")).extracting(Sent::read).isEqualTo(expected);
+    }
+
+    @Test
+    void asksEachCopyOnceBeforeItFails() {
+        Ticket ticket = submit(1, "a", "b", "c").get(0);
+
+        answer("a", ofMillis(1), Result.UNREACHABLE);
+        answer("b", ofMillis(1), Result.REFUSED);
+        assertThat(ticket.done()).isNotDone();
+        answer("c", ofMillis(1), Result.INCOMPLETE);
+
+        assertThat(ticket.done()).isCompletedWithValue(false);
+        assertThat(sent).extracting(Sent::bookie).containsExactly("a", "b", "c");
+    }
+
+    @Test
+    void avoidsABookieThatHasFailedOnlyForAWhile() {
+        submit(1, "a");
+        answer("a", ofMillis(1), Result.UNREACHABLE);
+
+        assertThat(submit(1, "a", "b").get(0).bookie()).contains("b");
+        answer("b", ofMillis(1), Result.COMPLETE);
+        time.advance(ofSeconds(6));
+        assertThat(submit(1, "a", "b").get(0).bookie()).contains("a");
+    }
+
+    @Test
+    void aHangingBookieFillsOnlyItsOwnWindow() {
+        List<Ticket> tickets = submit(100, "a", "b");
+
+        answerRounds(100, "b", ofMillis(20));
+
+        assertThat(tickets).allMatch(ticket -> ticket.done().getNow(false));
+        assertThat(windows.use())
+                .containsExactly(new ReadWindows.Use("a", STOCK_LOAD, 0), new ReadWindows.Use("b", 0, 0));
+    }
+
+    @Test
+    void aReadIsQueuedOnlyWhileItsBookieAnswers() {
+        Ticket last = submit(100, "a").get(99);
+
+        answerRounds(5, "a", ofMillis(400));
+        assertThat(last.isQueued()).isTrue();
+
+        time.advance(ofSeconds(2));
+        assertThat(last.isQueued()).isFalse();
+        assertThat(last.bookie()).contains("a");
+
+        answer("a", ofSeconds(30), Result.UNREACHABLE);
+        assertThat(last.isQueued()).as("after the client's timeout").isFalse();
+    }
+
+    @Test
+    void doesNotHedgeAgainstLoad() {
+        for (int i = 0; i < 20; i++) {
+            submit(1, "a", "b");
+            submit(1, "b", "a");
+        }
+
+        for (int round = 0; round < 10; round++) {
+            answer("a", ofSeconds(2), Result.COMPLETE);
+            answer("b", Duration.ZERO, Result.COMPLETE);
+        }
+
+        assertThat(sent).hasSize(40).allMatch(request -> request.answer().isDone());
+    }
+
+    @Test
+    void hedgesThatDoNotWinUseUpTheAllowance() {
+        for (int i = 0; i < 100; i++) {
+            submit(new TestRead(1, 0, 1, "a", "b"));
+        }
+
+        time.advance(ofSeconds(5));
+
+        assertThat(unanswered("b")).hasSize(10);
+    }
+
+    @Test
+    void aReadThatIsNeverAnsweredGivesUpItsRoomInTheEnd() {
+        submit(9, "a");
+
+        time.advance(ofSeconds(59));
+        assertThat(sent).hasSize(8);
+        time.advance(ofSeconds(2));
+        assertThat(sent).hasSize(9);
+    }
+
+    @Test
+    void keepsNothingOnceItIsIdle() {
+        submit(1, "a");
+        answer("a", ofMillis(1), Result.COMPLETE);
+
+        time.advance(ofSeconds(1));
+        assertThat(time.hasTimers()).isFalse();
+        time.advance(ofSeconds(60));
+        assertThat(windows.use()).isEmpty();
+    }
+
+    @Test
+    void anyNumberOfRequestsMayThrow() {
+        submit(new TestRead(STOCK_LOAD, 0, 1, "a"));
+        Read throwing = new Read() {
+            @Override
+            public List<String> copies() {
+                return List.of("a");
+            }
+
+            @Override
+            public Request requestTo(String copy) {
+                return new Request(STOCK_LOAD, 0, 1, onResponse -> {
+                    throw new IllegalStateException("on purpose");
+                });
+            }
+        };
+        List<Ticket> tickets =
+                Stream.generate(() -> submit(throwing)).limit(20_000).toList();
+
+        answer("a", ofMillis(1), Result.COMPLETE);
+
+        assertThat(tickets).allMatch(ticket -> ticket.done().isCompletedExceptionally());
+    }
+}

@@ -1,0 +1,40 @@
+package io.ackrecovery.pulsar.runtime;
+
+import io.ackrecovery.admin.internal.ReadMetrics;
+import io.ackrecovery.admin.internal.ReadMetrics.Reads;
+import io.ackrecovery.log.internal.ReadWindows;
+import io.opentelemetry.api.metrics.Meter;
+import io.opentelemetry.api.metrics.ObservableDoubleGauge;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.apache.pulsar.broker.PulsarService;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Sizes the read windows of a broker's BookKeeper client, and reports their use until it is closed. */
+final class BrokerReads implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(BrokerReads.class);
+
+    private final List<ObservableDoubleGauge> gauges = new ArrayList<>();
+
+    BrokerReads(PulsarService broker, List<Meter> meters) {
+        ReadWindows windows;
+        try {
+            windows = ReadWindows.of(broker.getBookKeeperClient());
+        } catch (RuntimeException otherStorage) {
+            LOG.debug("The broker has no BookKeeper client", otherStorage);
+            return;
+        }
+        windows.matchStockThreads(broker.getConfiguration().getNumTransactionReplayThreadPoolSize());
+        Supplier<List<Reads>> reads = () -> windows.use().stream()
+                .map(use -> new Reads(use.bookie(), use.inFlight(), use.waiting()))
+                .toList();
+        meters.forEach(meter -> gauges.addAll(ReadMetrics.register(meter, reads)));
+    }
+
+    @Override
+    public void close() {
+        gauges.forEach(ObservableDoubleGauge::close);
+    }
+}
