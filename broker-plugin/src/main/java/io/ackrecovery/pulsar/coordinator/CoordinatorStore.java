@@ -75,6 +75,7 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
     private volatile TransactionLogReplayCallback replay;
     private volatile boolean released;
     private volatile Set<TxnId> inDoubt;
+    private long highestAppended = -1;
 
     /** @param config the configuration with which the log must be opened */
     CoordinatorStore(
@@ -133,15 +134,24 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
     @Override
     public CompletableFuture<Position> append(TransactionMetadataEntry record) {
         if (topics.isEmpty() || record.getMetadataOp() != TransactionMetadataOp.UPDATE) {
-            return super.append(record);
+            return appendInOrder(record);
         }
         TxnID transaction = new TxnID(record.getTxnidMostBits(), record.getTxnidLeastBits());
         boolean commit = record.getNewStatus() == TxnStatus.COMMITTED;
         if (commit || record.getNewStatus() == TxnStatus.ABORTED) {
-            return topics.get().confirm(transaction, commit).thenCompose(confirmed -> super.append(record));
+            return topics.get().confirm(transaction, commit).thenCompose(confirmed -> appendInOrder(record));
         }
         topics.get().begin(transaction);
-        return super.append(record);
+        return appendInOrder(record);
+    }
+
+    /**
+     * The next load takes the counter from the last record. One that has waited for its topics has an older counter, with
+     * which the coordinator would assign numbers again, or undo a jump.
+     */
+    private synchronized CompletableFuture<Position> appendInOrder(TransactionMetadataEntry record) {
+        highestAppended = Math.max(highestAppended, record.getMaxLocalTxnId());
+        return super.append(record.setMaxLocalTxnId(highestAppended));
     }
 
     @Override

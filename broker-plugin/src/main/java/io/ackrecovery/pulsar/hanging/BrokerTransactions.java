@@ -282,7 +282,7 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
     private CompletableFuture<EndPreview> end(Examination found, TransactionRequest request, Decision decision) {
         EndPreview before = describe(found);
         return new Ending(found, request, decision, coordinators, search.participants(), search.decisions())
-                .run()
+                .run(clock.millis())
                 .whenCompleteAsync((ended, failure) -> check.onEnded(found.transaction()), thread)
                 .thenApply(ended -> before);
     }

@@ -2,7 +2,7 @@ package io.ackrecovery.pulsar.hanging;
 
 import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.pulsar.guard.CoordinatorQueries;
-import io.ackrecovery.store.hanging.Fact;
+import io.ackrecovery.store.internal.TransactionCounter;
 import io.ackrecovery.store.record.CoordinatorRecord.Status;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.util.HashMap;
@@ -22,9 +22,6 @@ import org.apache.pulsar.transaction.coordinator.impl.MLTransactionMetadataStore
 record Coordinators(PulsarService broker, Calls calls, CoordinatorLoader loader) {
 
     private static final String READY = "Ready";
-
-    /** A coordinator that skips records leaves out twice as many numbers. */
-    private static final long NUMBERS_OF_A_SKIP = 1L << 31;
 
     /** The transactions of a coordinator in this broker at one moment. */
     record Local(Map<TxnID, TxnMeta> unfinished, TransactionCoordinatorStats stats) {
@@ -60,10 +57,8 @@ record Coordinators(PulsarService broker, Calls calls, CoordinatorLoader loader)
         if (!READY.equals(stats.state)) {
             return new Presence.NotKnown("the coordinator is not ready");
         }
-        long assignedSince = stats.leastSigBits - transaction.getLeastSigBits();
-        return assignedSince < 0
-                ? Presence.Forgotten.NEVER_ASSIGNED
-                : new Presence.Forgotten(assignedSince < NUMBERS_OF_A_SKIP ? Fact.FORGOTTEN : Fact.ERASED);
+        return new Presence.Forgotten(
+                new TransactionCounter(stats.leastSigBits).whyAbsent(transaction.getLeastSigBits()));
     }
 
     /** Clients can send any id, and a broker would create a log for a coordinator that does not exist. */

@@ -31,7 +31,7 @@ record Ending(
         StoredDecisions decisions) {
 
     /** Throws or fails with a {@link Refusal}. */
-    CompletableFuture<?> run() {
+    CompletableFuture<?> run(long now) {
         refuseIfUnsafe();
         if (found.presence() instanceof Presence.Forgotten
                 && !ruling().isOpen()
@@ -42,8 +42,11 @@ record Ending(
                     ? refuseUnassigned()
                     : CompletableFuture.completedFuture(null);
         }
-        return retireId()
-                .thenCompose(isRetired -> isRetired ? store() : CompletableFuture.completedFuture(null))
+        // Before the decision is stored, which would otherwise bind a future transaction with this id.
+        CompletableFuture<Void> retired = found.presence().equals(Presence.Forgotten.NEVER_ASSIGNED)
+                ? new UnassignedId(coordinators, id()).retire(now)
+                : CompletableFuture.completedFuture(null);
+        return retired.thenCompose(none -> store())
                 .thenCompose(stored -> found.presence() instanceof Presence.Here here
                         ? endInCoordinator(here)
                         : CompletableFuture.completedFuture(null))
@@ -61,20 +64,6 @@ record Ending(
                             : "there is no transaction coordinator " + coordinator)
                     + ", and no examined topic has it open");
         });
-    }
-
-    /** Returns whether no future transaction can get this id. */
-    private CompletableFuture<Boolean> retireId() {
-        if (!found.presence().equals(Presence.Forgotten.NEVER_ASSIGNED)) {
-            return CompletableFuture.completedFuture(true);
-        }
-        return coordinators
-                .exists(id().getMostSigBits())
-                .thenCompose(exists -> exists
-                        ? new UnassignedId(participants.broker(), calls(), id())
-                                .retire()
-                                .thenApply(retired -> true)
-                        : CompletableFuture.completedFuture(false));
     }
 
     /** Another command may have stored its decision since the examination. */

@@ -90,7 +90,7 @@ record RuledDoubts(
                                     .thenCompose(searched -> examine(parsed, searched)
                                             .thenCompose(found -> LogKind.of(id) == LogKind.COORDINATOR
                                                     ? ending(found, searched.found(), decision)
-                                                            .run()
+                                                            .run(clock.millis())
                                                             .<Void>thenApply(ended -> null)
                                                     : endInTopic(id, found, decision)))
                                     .exceptionally(Requests::refuse);

@@ -1,11 +1,10 @@
 package io.ackrecovery.pulsar.hanging;
 
 import io.ackrecovery.admin.recoveries.Refusal;
-import io.ackrecovery.log.bookkeeper.Stages;
-import java.util.Collections;
+import io.ackrecovery.store.hanging.Fact;
+import io.ackrecovery.store.internal.TransactionCounter;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.TransactionMetadataStoreService;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.api.proto.TxnAction;
@@ -14,48 +13,99 @@ import org.apache.pulsar.transaction.coordinator.impl.MLTransactionMetadataStore
 import org.apache.pulsar.transaction.coordinator.impl.MLTransactionSequenceIdGenerator;
 
 /**
- * An id that a client has brought from another Pulsar cluster. After its abort, a topic would hide the messages of the
- * transaction that gets the same id here. So the coordinator must pass the number first.
+ * An id that a client has brought from another Pulsar cluster. A transaction that gets the same id here would commit
+ * what is open under it, and a topic that has aborted the id would hide the new messages. Topics and subscriptions may
+ * know any id near this one, so the coordinator's counter jumps far beyond it.
+ *
+ * <p>Pulsar's low-water mark then aborts the other ids that the jump has passed. That loses nothing, because no client
+ * can commit them: the coordinator does not have them.
  */
-record UnassignedId(PulsarService broker, Calls calls, TxnID id) {
+record UnassignedId(Coordinators coordinators, TxnID id) {
 
-    /** Setting the counter is not atomic, so it is safe only while clients cannot reach the number meanwhile. */
-    private static final int MIN_DISTANCE = 10_000;
-
-    private static final int AT_ONCE = 100;
-
-    /** Durable on success. Fails if another broker has taken over the coordinator, and may have assigned the id. */
-    CompletableFuture<?> retire() {
-        TransactionCoordinatorID coordinator = TransactionCoordinatorID.get(id.getMostSigBits());
-        if (!(broker.getTransactionMetadataStoreService().getStores().get(coordinator)
-                instanceof MLTransactionMetadataStore store)) {
-            throw new Refusal(
-                    409, "the coordinator has not assigned this number, and is on another broker; end it there first");
-        }
-        long distance = id.getLeastSigBits() - store.getCoordinatorStats().leastSigBits;
-        if (distance > MIN_DISTANCE) {
-            store.getManagedLedger()
-                    .getManagedLedgerInterceptor()
-                    .onManagedLedgerPropertiesInitialize(Map.of(
-                            MLTransactionSequenceIdGenerator.MAX_LOCAL_TXN_ID, String.valueOf(id.getLeastSigBits())));
-        }
-        // One more than needed: its record stores the counter, and follows that of a client that has got the id.
-        int count = distance > MIN_DISTANCE ? 1 : (int) Math.max(0, distance) + 1;
-        return Stages.forEach(Collections.nCopies(count, coordinator), AT_ONCE, this::useNextNumber)
-                .thenRun(() -> {
-                    if (store.getSlowTransactions(Long.MIN_VALUE).stream()
-                            .anyMatch(each -> each.id().equals(id))) {
-                        throw new Refusal(
-                                409,
-                                "the coordinator has just assigned " + id + " to a client; look again after its end");
-                    }
-                });
+    /**
+     * Makes sure that no future transaction gets this id, unless its coordinator does not exist. Durable on success.
+     * Call it on the thread of {@link Calls}, which keeps two jumps apart.
+     *
+     * @param now chooses the length of a jump
+     */
+    CompletableFuture<Void> retire(long now) {
+        return coordinators.exists(id.getMostSigBits()).thenCompose(exists -> {
+            if (!exists) {
+                return CompletableFuture.completedFuture(null);
+            }
+            return service().getStores().get(coordinator()) instanceof MLTransactionMetadataStore store
+                    ? jump(store, now)
+                    : requireJumpElsewhere();
+        });
     }
 
-    private CompletableFuture<Void> useNextNumber(TransactionCoordinatorID coordinator) {
-        TransactionMetadataStoreService service = broker.getTransactionMetadataStoreService();
-        return calls.make(
-                () -> service.newTransaction(coordinator, calls.timeout().toMillis(), null)
-                        .thenCompose(empty -> service.endTransaction(empty, TxnAction.ABORT_VALUE, false)));
+    private CompletableFuture<Void> requireJumpElsewhere() {
+        return coordinators.stats(id.getMostSigBits()).thenAccept(stats -> {
+            if (stats.isEmpty() || !new TransactionCounter(stats.get().leastSigBits).hasPassed(number())) {
+                throw new Refusal(
+                        409,
+                        "the coordinator has not assigned this number, and is on another broker; end it there first");
+            }
+        });
+    }
+
+    private CompletableFuture<Void> jump(MLTransactionMetadataStore store, long now) {
+        TransactionCounter counter = new TransactionCounter(store.getCoordinatorStats().leastSigBits);
+        if (counter.whyAbsent(number()) != Fact.NEVER_ASSIGNED) {
+            throw assignedMeanwhile();
+        }
+        if (!counter.hasPassed(number())) {
+            TransactionCounter after = counter.beyond(number(), now)
+                    .orElseThrow(() -> new Refusal(
+                            409,
+                            "cannot end transaction " + id + ": the coordinator would run out of numbers if its counter"
+                                    + " passed this one; move the applications to a new topic or subscription"));
+            // Not atomic, but a client that begins meanwhile gets a number below the new counter.
+            store.getManagedLedger()
+                    .getManagedLedgerInterceptor()
+                    .onManagedLedgerPropertiesInitialize(
+                            Map.of(MLTransactionSequenceIdGenerator.MAX_LOCAL_TXN_ID, String.valueOf(after.last())));
+        }
+        return storeCounter(store);
+    }
+
+    /**
+     * Pulsar reads the counter from the last record of the log, so an empty transaction stores it, also after an earlier
+     * command has failed to. The write fails if another broker has taken over the coordinator.
+     */
+    private CompletableFuture<Void> storeCounter(MLTransactionMetadataStore store) {
+        Calls calls = coordinators.calls();
+        return calls.make(() -> service()
+                .newTransaction(coordinator(), calls.timeout().toMillis(), null)
+                .thenCompose(empty -> {
+                    // The record of a client that got the id just before the jump precedes that of the empty
+                    // transaction.
+                    boolean isAssigned = store.getSlowTransactions(Long.MIN_VALUE).stream()
+                            .anyMatch(each -> each.id().equals(id));
+                    return service()
+                            .endTransaction(empty, TxnAction.ABORT_VALUE, false)
+                            .thenRun(() -> {
+                                if (isAssigned) {
+                                    throw assignedMeanwhile();
+                                }
+                            });
+                }));
+    }
+
+    private Refusal assignedMeanwhile() {
+        return new Refusal(
+                409, "the coordinator may just have assigned " + id + " to a client; run find-hanging again");
+    }
+
+    private TransactionMetadataStoreService service() {
+        return coordinators.broker().getTransactionMetadataStoreService();
+    }
+
+    private TransactionCoordinatorID coordinator() {
+        return TransactionCoordinatorID.get(id.getMostSigBits());
+    }
+
+    private long number() {
+        return id.getLeastSigBits();
     }
 }

@@ -84,6 +84,11 @@ public final class Ruling {
             "; add --search to read all logs first, or --accept-loss to go on without that";
     private static final String LOST = " Messages that wait in a terminated topic are LOST, and Pulsar may already have"
             + " acknowledged their inputs: send them again.";
+    private static final String UNASSIGNED =
+            "No coordinator of this Pulsar cluster has assigned its id, so no client can have"
+                    + " committed it here. Once one such id has ended, Pulsar may abort the others. Add --search only if the"
+                    + " coordinator's log was ever deleted. If the coordinator does not exist, do not add it while a topic retains"
+                    + " these messages.";
     private static final Basis ABORT_MARKER = Basis.of(ABORT, "a topic or subscription has recorded its abort");
     private static final String HIDDEN = "a topic has recorded its abort";
 
@@ -141,6 +146,9 @@ public final class Ruling {
         if (has(MESSAGES_ABORTED, ACKS_ABORTED)) {
             return ABORT_MARKER;
         }
+        if (is(NEVER_ASSIGNED) && !has(SEARCHED_ALL)) {
+            return Basis.undecided("no coordinator has assigned its id, and no operator has ended it");
+        }
         return Basis.undecided(
                 has(SEARCHED_ALL) ? "no remaining log records a decision" : "the search for a decision is incomplete");
     }
@@ -161,14 +169,15 @@ public final class Ruling {
 
     /** Why the transaction may have participants and markers that were not examined, as a sentence. */
     public Optional<String> unexamined() {
+        if (is(NEVER_ASSIGNED) && !has(SEARCHED_ALL)) {
+            return Optional.of(UNASSIGNED);
+        }
         if (!isIncomplete()) {
             return Optional.empty();
         }
         String cause = is(IN_DOUBT)
                 ? "Skipped records may have named more participants"
-                : is(NEVER_ASSIGNED)
-                        ? "No coordinator of this Pulsar cluster has assigned its id or knows its participants"
-                        : "Its coordinator has forgotten its participants";
+                : "Its coordinator has forgotten its participants";
         return Optional.of(cause + ", and not all logs were searched; end-transaction --search reads them.");
     }
 
@@ -284,8 +293,9 @@ public final class Ruling {
         return has(MESSAGES_OPEN, MESSAGES_LATE, ACKS_OPEN, ACKS_LATE);
     }
 
+    /** Only an operator can have committed an id that was never assigned, and that decision is stored. */
     private boolean isIncomplete() {
-        return (isGone() || is(IN_DOUBT)) && !has(SEARCHED_ALL);
+        return (is(ERASED) || is(FORGOTTEN) || is(IN_DOUBT)) && !has(SEARCHED_ALL);
     }
 
     private boolean isGone() {

@@ -93,9 +93,10 @@ class RulingTest {
     @ParameterizedTest
     @MethodSource("coordinators")
     void noCombinationRisksAMessageWithoutTheFlag(Fact coordinator) {
-        boolean knowsParticipants = Set.of(COMMITTING, ABORTING, TIMED_OUT).contains(coordinator);
+        boolean needsNoSearch =
+                Set.of(COMMITTING, ABORTING, TIMED_OUT, NEVER_ASSIGNED).contains(coordinator);
         assertAlways(Set.of(coordinator), (facts, ruling) -> {
-            boolean isComplete = knowsParticipants || facts.contains(SEARCHED_ALL);
+            boolean isComplete = needsNoSearch || facts.contains(SEARCHED_ALL);
             boolean acknowledges = allows(ruling, COMMIT) && ruling.end(COMMIT).acknowledgements() == COMMIT;
             boolean losesInput =
                     acknowledges && !Collections.disjoint(facts, Set.of(ACKS_LATE, MESSAGES_ABORTED, TERMINATED));
@@ -121,12 +122,12 @@ class RulingTest {
         });
     }
 
-    /** Only a running coordinator shows these differences, so an audit takes each for forgotten. */
+    /** Only a running coordinator shows this difference, so an audit takes both for forgotten. */
     @Test
     void theCommandsDoNotDependOnWhatOnlyABrokerSees() {
         assertAlways(
                 Set.of(),
-                (facts, ruling) -> Stream.of(FORGOTTEN, ERASED, NEVER_ASSIGNED)
+                (facts, ruling) -> Stream.of(FORGOTTEN, ERASED)
                                 .map(each -> commands(Fact.union(facts, Set.of(each))))
                                 .distinct()
                                 .count()
@@ -151,6 +152,18 @@ class RulingTest {
 
         assertThat(commit.refusal()).isEmpty();
         assertThat(commit.acknowledgements()).isEqualTo(acknowledgements);
+    }
+
+    @Test
+    void anIdThatWasNeverAssignedNeedsNoSearch() {
+        Ruling ruling = Ruling.of(parse("never_assigned messages_open acks_open"));
+
+        assertThat(ruling.needsSearch()).isFalse();
+        assertThat(ruling.end(ABORT).refusal()).isEmpty();
+        assertThat(ruling.end(ABORT).isBinding()).isTrue();
+        assertThat(ruling.end(COMMIT).acknowledgements()).isEqualTo(ABORT);
+        assertThat(allows(Ruling.of(parse("never_assigned messages_open operator_commit")), ABORT))
+                .isFalse();
     }
 
     @Test

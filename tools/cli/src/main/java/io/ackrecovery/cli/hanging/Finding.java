@@ -31,7 +31,14 @@ record Finding(
         Optional<CoordinatedTransaction> logged,
         Map<Participant, ParticipantState> participants,
         Optional<Decision> ofOperator,
-        boolean coordinatorExists) {
+        Absence absence) {
+
+    /** Why a coordinator does not have a transaction. */
+    enum Absence {
+        FORGOTTEN,
+        NEVER_ASSIGNED,
+        NO_COORDINATOR
+    }
 
     /** Whether any log still has the transaction, and a command can change that. */
     boolean remains() {
@@ -79,7 +86,7 @@ record Finding(
 
     private Set<Fact> facts() {
         Set<Fact> facts = EnumSet.of(logged.map(late -> Fact.ofCoordinator(late.status(), late.inDoubt(), true))
-                .orElse(coordinatorExists ? Fact.FORGOTTEN : Fact.NEVER_ASSIGNED));
+                .orElse(absence == Absence.FORGOTTEN ? Fact.FORGOTTEN : Fact.NEVER_ASSIGNED));
         ofOperator.map(Fact::ofOperator).ifPresent(facts::add);
         participants.forEach((participant, state) -> {
             if (state instanceof Read read) {
@@ -99,11 +106,12 @@ record Finding(
 
     private String why() {
         String coordinator = "coordinator " + id.mostBits();
-        if (!coordinatorExists) {
+        if (absence == Absence.NO_COORDINATOR) {
             return coordinator + " does not exist";
         }
         if (logged.isEmpty()) {
-            return coordinator + " does not have it, and will never end it";
+            return coordinator + (absence == Absence.NEVER_ASSIGNED ? " has not assigned this id" : " does not have it")
+                    + ", and will never end it";
         }
         if (logged.get().inDoubt()) {
             return "records that " + coordinator + " has skipped may have ended it, so its timeout does not apply";

@@ -3,7 +3,9 @@ package io.ackrecovery.cli.hanging;
 import io.ackrecovery.cli.Await;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.store.hanging.Decision;
+import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.hanging.HangingKind;
+import io.ackrecovery.store.internal.TransactionCounter;
 import io.ackrecovery.store.record.TxnId;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.time.Duration;
@@ -63,13 +65,37 @@ final class Look {
         });
         Map<Participant, ParticipantState> states = participants(candidates);
         Map<TxnId, Decision> decisions = decisions(candidates);
+        Map<Long, TransactionCounter> counters = counters(candidates);
         return candidates.stream()
-                .map(candidate -> candidate.with(
-                        states,
-                        decisions,
-                        !nonexistentCoordinators.contains(candidate.id().mostBits())))
+                .map(candidate -> candidate.with(states, decisions, absence(candidate.id(), counters)))
                 .filter(Finding::remains)
                 .toList();
+    }
+
+    private Finding.Absence absence(TxnId id, Map<Long, TransactionCounter> counters) {
+        if (nonexistentCoordinators.contains(id.mostBits())) {
+            return Finding.Absence.NO_COORDINATOR;
+        }
+        TransactionCounter counter = counters.get(id.mostBits());
+        return counter != null && counter.whyAbsent(id.leastBits()) == Fact.NEVER_ASSIGNED
+                ? Finding.Absence.NEVER_ASSIGNED
+                : Finding.Absence.FORGOTTEN;
+    }
+
+    /** Omits those that cannot be read. Their transactions count as forgotten, for which the rule is stricter. */
+    private Map<Long, TransactionCounter> counters(List<Candidate> candidates) throws InterruptedException {
+        Map<Long, TransactionCounter> counters = new ConcurrentHashMap<>();
+        forEach(
+                candidates.stream()
+                        .filter(each -> each.logged().isEmpty())
+                        .map(each -> each.id().mostBits())
+                        .filter(id -> !nonexistentCoordinators.contains(id))
+                        .distinct()
+                        .toList(),
+                id -> logs.counter(id)
+                        .thenAccept(counter -> counters.put(id, counter))
+                        .exceptionally(unreadable -> null));
+        return counters;
     }
 
     private record Candidate(
@@ -85,10 +111,10 @@ final class Look {
         }
 
         Finding with(
-                Map<Participant, ParticipantState> states, Map<TxnId, Decision> decisions, boolean coordinatorExists) {
+                Map<Participant, ParticipantState> states, Map<TxnId, Decision> decisions, Finding.Absence absence) {
             Map<Participant, ParticipantState> own = new TreeMap<>();
             participants.forEach(participant -> own.put(participant, Objects.requireNonNull(states.get(participant))));
-            return new Finding(id, kind, logged, own, Optional.ofNullable(decisions.get(id)), coordinatorExists);
+            return new Finding(id, kind, logged, own, Optional.ofNullable(decisions.get(id)), absence);
         }
     }
 

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.ackrecovery.cli.PulsarClusterOptions;
 import io.ackrecovery.cli.Replays;
+import io.ackrecovery.log.LogEntry;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.LogRefused;
 import io.ackrecovery.log.LogUnavailable;
@@ -22,6 +23,10 @@ import io.ackrecovery.store.PendingAckFailurePolicy;
 import io.ackrecovery.store.PendingAckRecovery;
 import io.ackrecovery.store.hanging.Decision;
 import io.ackrecovery.store.hanging.Traces;
+import io.ackrecovery.store.internal.TransactionCounter;
+import io.ackrecovery.store.record.CoordinatorRecord;
+import io.ackrecovery.store.record.CoordinatorRecordReader;
+import io.ackrecovery.store.record.MalformedRecord;
 import io.ackrecovery.store.record.TxnId;
 import io.ackrecovery.supervisor.status.Outcome;
 import java.util.List;
@@ -30,6 +35,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +45,8 @@ final class StoredTransactionLogs implements TransactionLogs {
     /** Has the number of coordinators. Absent if the Pulsar cluster has a separate configuration store. */
     private static final String COORDINATORS =
             "/admin/partitioned-topics/pulsar/system/persistent/transaction_coordinator_assign";
+
+    private static final String COUNTER = "max_local_txn_id";
 
     private final LogAccess access;
     private final ReadOnlyCluster cluster;
@@ -75,6 +83,34 @@ final class StoredTransactionLogs implements TransactionLogs {
                             .thenCompose(none -> DroppedLedgers.of(stored.metadata(), log))
                             .thenCompose(dropped -> reading.result(cluster, dropped));
                 }));
+    }
+
+    /** Pulsar writes the counter into each record, and into a property of the log when it begins a ledger. */
+    @Override
+    public CompletionStage<TransactionCounter> counter(long coordinator) {
+        String log = LogKind.logOfCoordinator(coordinator);
+        List<LogEntry> last = new CopyOnWriteArrayList<>();
+        return limited(stored.readLast(log, 1, last::add)
+                .thenCompose(isComplete -> isComplete
+                        ? stored.metadata().properties(log)
+                        : CompletableFuture.failedFuture(new LogRefused("the last entry of " + log + " is lost", null)))
+                .thenApply(properties -> new TransactionCounter(
+                        Math.max(Long.parseLong(properties.getOrDefault(COUNTER, "-1")), highestId(last)))));
+    }
+
+    private static long highestId(List<LogEntry> entries) {
+        long highest = -1;
+        for (LogEntry entry : entries) {
+            try {
+                for (CoordinatorRecord record : new CoordinatorRecordReader().read(entry)) {
+                    highest = Math.max(
+                            highest, Math.max(record.highestId(), record.txnId().leastBits()));
+                }
+            } catch (MalformedRecord malformed) {
+                throw new CompletionException(malformed);
+            }
+        }
+        return highest;
     }
 
     private CompletionStage<Exception> whyNoLog(long id) {

@@ -1,6 +1,7 @@
 package io.ackrecovery.cli.hanging;
 
 import io.ackrecovery.store.hanging.Decision;
+import io.ackrecovery.store.internal.TransactionCounter;
 import io.ackrecovery.store.record.TxnId;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +28,9 @@ interface TransactionLogs extends AutoCloseable {
 
     /** Fails with {@link NoSuchCoordinator} only if that is certain. */
     CompletionStage<List<CoordinatedTransaction>> coordinator(long id, Predicate<CoordinatedTransaction> wanted);
+
+    /** The counter that a broker would load. */
+    CompletionStage<TransactionCounter> counter(long coordinator);
 
     CompletionStage<ParticipantState> participant(Participant participant, Set<TxnId> wanted);
 

@@ -8,6 +8,7 @@ import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.store.hanging.Decision;
 import io.ackrecovery.store.hanging.EndCommand;
 import io.ackrecovery.store.hanging.HangingKind;
+import io.ackrecovery.store.internal.TransactionCounter;
 import io.ackrecovery.store.record.CoordinatorRecord.Status;
 import io.ackrecovery.store.record.TxnId;
 import java.time.Duration;
@@ -205,6 +206,11 @@ class HangingCheckTest {
         public CompletionStage<List<CoordinatedTransaction>> coordinator(
                 long id, Predicate<CoordinatedTransaction> wanted) {
             return read(() -> coordinator.stream().filter(wanted).toList());
+        }
+
+        @Override
+        public CompletionStage<TransactionCounter> counter(long id) {
+            return CompletableFuture.completedFuture(new TransactionCounter(1_000_000));
         }
 
         @Override

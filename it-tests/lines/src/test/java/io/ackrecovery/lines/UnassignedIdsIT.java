@@ -1,0 +1,271 @@
+package io.ackrecovery.lines;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ackrecovery.it.support.BrokerCluster;
+import io.ackrecovery.it.support.HangingCases;
+import io.ackrecovery.it.support.HangingResource;
+import io.ackrecovery.it.support.Interception;
+import io.ackrecovery.it.support.RunningBroker;
+import io.ackrecovery.it.support.TransactionClient;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.pulsar.broker.ServiceConfiguration;
+import org.apache.pulsar.client.api.Consumer;
+import org.apache.pulsar.client.api.Message;
+import org.apache.pulsar.client.api.transaction.Transaction;
+import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.client.impl.transaction.TransactionImpl;
+import org.apache.pulsar.transaction.coordinator.TransactionCoordinatorID;
+import org.apache.pulsar.transaction.coordinator.impl.MLTransactionLogImpl;
+import org.apache.pulsar.transaction.coordinator.impl.MLTransactionMetadataStore;
+import org.apache.pulsar.transaction.coordinator.impl.MLTransactionSequenceIdGenerator;
+import org.apache.pulsar.transaction.coordinator.proto.TransactionMetadataEntry;
+import org.apache.pulsar.transaction.coordinator.proto.TransactionMetadataEntry.TransactionMetadataOp;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Workers fail over to this Pulsar cluster within a run of transactions, and each acknowledges an input and sends a
+ * result. An operator pastes printed commands, and the application goes on through a restart. Takes the seed of {@link
+ * PrintedCommandsIT}.
+ */
+@Tag("long")
+@Timeout(value = 8, unit = TimeUnit.MINUTES)
+class UnassignedIdsIT {
+
+    private static final long SEED = Long.getLong("ackrecovery.it.ending.seed", 1);
+    private static final String IN = "persistent://public/default/in";
+    private static final String OUT = "persistent://public/default/out";
+    private static final int WORKERS = 4;
+    private static final int INPUTS = 4 * WORKERS;
+
+    /** Added to the results of the transactions that no client commits. */
+    private static final int UNCOMMITTED = 1_000;
+
+    @TempDir
+    Path folder;
+
+    private final Random random = new Random(SEED);
+    private BrokerCluster cluster;
+    private RunningBroker broker;
+
+    @BeforeEach
+    void start() throws Exception {
+        cluster = new BrokerCluster();
+        broker = cluster.run(BrokerCluster.OURS, UnassignedIdsIT::configure);
+    }
+
+    private static void configure(ServiceConfiguration conf) {
+        HangingResource.configure(conf);
+        conf.setBrokerDeleteInactiveTopicsEnabled(false);
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        broker.close();
+        cluster.close();
+    }
+
+    /** @param ended "lowest" ends only that id, "any" a seeded choice in a seeded order */
+    @ParameterizedTest
+    @CsvSource({"1000000, lowest, false", "1000000, any, true", "6, any, false"})
+    void everyInputHasOneResult(long numbersAhead, String ended, boolean restartsAsStock) throws Exception {
+        List<TxnID> run = failOver(numbersAhead);
+        if (ended.equals("any")) {
+            Collections.shuffle(run, random);
+        }
+
+        List<String> pasted = printedAborts(run.subList(0, ended.equals("any") ? 1 + random.nextInt(WORKERS) : 1));
+        for (String command : pasted) {
+            shell().paste(command);
+        }
+        // The first restart follows the jump directly, so that no client's record has stored the counter.
+        restart(restartsAsStock);
+        List<Integer> processed = process(WORKERS);
+        restart(false);
+        processed.addAll(process(INPUTS - WORKERS));
+
+        assertOneResultEach(processed);
+        assertThat(pasted).noneMatch(command -> command.contains("--search"));
+    }
+
+    /** Pulsar's low-water mark aborts the other ids while the operator is still pasting their commands. */
+    @Test
+    void theApplicationMayGoOnBetweenTheCommands() throws Exception {
+        List<TxnID> run = failOver(6);
+        Collections.shuffle(run, random);
+        List<Integer> processed = new ArrayList<>();
+
+        for (String command : printedAborts(run)) {
+            shell().paste(command);
+            processed.addAll(process(2));
+        }
+        restart(false);
+        processed.addAll(process(INPUTS - processed.size()));
+
+        assertOneResultEach(processed);
+    }
+
+    @Test
+    void aCounterThatRelease100HasMovedJumpsOn() throws Exception {
+        List<TxnID> run = failOver(1_000_000);
+        TxnID lowest = run.get(0);
+        store().getManagedLedger()
+                .getManagedLedgerInterceptor()
+                .onManagedLedgerPropertiesInitialize(Map.of(
+                        MLTransactionSequenceIdGenerator.MAX_LOCAL_TXN_ID, String.valueOf(lowest.getLeastSigBits())));
+        TransactionClient.abort(broker.client().begin());
+        broker.broker()
+                .getLocalMetadataStore()
+                .put(
+                        "/ack-recovery/decisions/0-" + lowest.getLeastSigBits(),
+                        "ABORT".getBytes(StandardCharsets.UTF_8),
+                        Optional.empty())
+                .get();
+        restart(false);
+        HangingResource api = new HangingResource(broker);
+
+        assertThat(api.send(run.get(WORKERS - 1), "abort", IN, OUT)).startsWith("200");
+        assertThat(api.send(lowest, "commit", IN, OUT))
+                .startsWith("409")
+                .contains("an operator has decided to abort it");
+        assertOneResultEach(process(INPUTS));
+    }
+
+    private void assertOneResultEach(List<Integer> processed) throws Exception {
+        assertThat(delivered(OUT)).as("results with seed %d", SEED).isEqualTo(processed);
+        assertThat(Stream.concat(processed.stream(), delivered(IN).stream()))
+                .as("inputs with seed %d", SEED)
+                .containsExactlyInAnyOrderElementsOf(
+                        IntStream.range(0, INPUTS).boxed().toList());
+    }
+
+    private MLTransactionMetadataStore store() {
+        return (MLTransactionMetadataStore)
+                broker.broker().getTransactionMetadataStoreService().getStores().get(TransactionCoordinatorID.get(0));
+    }
+
+    private OperatorShell shell() throws Exception {
+        return new OperatorShell(
+                Files.createTempDirectory(folder, "shell"), broker.broker().getWebServiceAddress());
+    }
+
+    /** The guard for skipped topics lets the last record of a transaction wait for them. */
+    @Test
+    void aRecordThatHasWaitedDoesNotUndoAJump() throws Exception {
+        TxnID last = failOver(1_000_000).get(WORKERS - 1);
+        assertThat(new HangingResource(broker).send(last, "abort")).startsWith("200");
+
+        MLTransactionLogImpl log =
+                (MLTransactionLogImpl) Interception.field(MLTransactionMetadataStore.class, "transactionLog", store());
+
+        log.append(new TransactionMetadataEntry()
+                        .setTxnidMostBits(0)
+                        .setTxnidLeastBits(0)
+                        .setMetadataOp(TransactionMetadataOp.ADD_PARTITION)
+                        .setMaxLocalTxnId(0))
+                .get();
+        restart(true);
+
+        assertThat(broker.client().begin().getTxnID().getLeastSigBits()).isGreaterThan(last.getLeastSigBits());
+    }
+
+    /** Returns the ids of the run, the lowest first. */
+    private List<TxnID> failOver(long numbersAhead) throws Exception {
+        TransactionClient client = broker.client();
+        client.subscribe(OUT).close();
+        List<Transaction> workers = new ArrayList<>();
+        for (int i = 0; i < WORKERS; i++) {
+            workers.add(client.begin());
+        }
+        List<TxnID> run = new ArrayList<>();
+        try (Consumer<Integer> consumer = client.subscribe(IN)) {
+            client.produce(IN, INPUTS);
+            // A worker has registered its topics with the coordinator of the other Pulsar cluster.
+            List<Message<Integer>> inputs = TransactionClient.receive(consumer, WORKERS);
+            for (int i = 0; i < WORKERS; i++) {
+                Transaction worker = workers.get(i);
+                TransactionImpl registered = (TransactionImpl) worker;
+                registered.registerProducedTopic(OUT).get();
+                registered
+                        .registerAckedTopic(IN, TransactionClient.SUBSCRIPTION)
+                        .get();
+                run.add(new HangingCases(broker).failOver(worker, 0, WORKERS + numbersAhead));
+            }
+            for (int i = 0; i < WORKERS; i++) {
+                TransactionClient.ack(consumer, workers.get(i), List.of(inputs.get(i)));
+                client.produce(OUT, workers.get(i), UNCOMMITTED + inputs.get(i).getValue(), 1);
+            }
+        }
+        return run;
+    }
+
+    /** The broker and {@code audit} must agree on them. */
+    private List<String> printedAborts(List<TxnID> ids) throws Exception {
+        List<String> commands = new ArrayList<>();
+        List<String> audited = new ArrayList<>();
+        new AuditedHanging(cluster, folder)
+                .run(Set.of(0), "audit")
+                .findValues("commands")
+                .forEach(each -> each.forEach(command -> audited.add(command.asText())));
+        for (TxnID id : ids) {
+            commands.add(new HangingResource(broker)
+                    .awaitHanging(id)
+                    .at("/commands/1")
+                    .asText());
+        }
+        assertThat(audited).containsAll(commands);
+
+        return commands;
+    }
+
+    private void restart(boolean asStock) throws Exception {
+        broker.close();
+        broker = asStock
+                ? cluster.run(BrokerCluster.STOCK, conf -> conf.setBrokerDeleteInactiveTopicsEnabled(false))
+                : cluster.run(BrokerCluster.OURS, UnassignedIdsIT::configure);
+    }
+
+    /** Copies inputs to results, one in each transaction. Returns the inputs. */
+    private List<Integer> process(int count) throws Exception {
+        TransactionClient client = broker.client();
+        List<Integer> processed = new ArrayList<>();
+        try (Consumer<Integer> consumer = client.subscribe(IN)) {
+            // Stops early if inputs are lost or still held, which the caller's assertions show.
+            for (Message<Integer> input;
+                    processed.size() < count && (input = consumer.receive(15, TimeUnit.SECONDS)) != null; ) {
+                Transaction transaction = client.begin();
+                TransactionClient.ack(consumer, transaction, List.of(input));
+                client.produce(OUT, transaction, input.getValue(), 1);
+                TransactionClient.commit(transaction);
+                processed.add(input.getValue());
+            }
+        }
+        return processed;
+    }
+
+    private List<Integer> delivered(String topic) throws Exception {
+        broker.unload(topic);
+        try (Consumer<Integer> consumer = broker.client().subscribe(topic)) {
+            return broker.client().deliveredBeforeNext(consumer);
+        }
+    }
+}

@@ -1,0 +1,69 @@
+package io.ackrecovery.store.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ackrecovery.store.hanging.Fact;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class TransactionCounterTest {
+
+    private static final long SKIP = 1L << 32;
+    private static final long FAR = 100_000_000_000_000L;
+
+    @ParameterizedTest
+    @CsvSource({"-1, 0", "500, 501", "500, 1000000", "500, 100000000000499", "3700000000000017, 5200000000000003"})
+    void aJumpEndsFarBeyondTheNumber(long last, long number) {
+        for (long arbitrary = -70; arbitrary < 70; arbitrary++) {
+            assertThat(jump(last, number, arbitrary).last() - number).isGreaterThanOrEqualTo(FAR);
+        }
+    }
+
+    @Test
+    void aJumpIsNotTakenForASkip() {
+        TransactionCounter counter = jump(500, 1_000_000, 7);
+
+        assertThat(counter.whyAbsent(0)).isEqualTo(Fact.FORGOTTEN);
+        assertThat(counter.whyAbsent(500)).isEqualTo(Fact.FORGOTTEN);
+        assertThat(counter.whyAbsent(counter.last())).isEqualTo(Fact.FORGOTTEN);
+        assertThat(counter.whyAbsent(501)).isEqualTo(Fact.NEVER_ASSIGNED);
+        assertThat(counter.whyAbsent(1_000_003)).isEqualTo(Fact.NEVER_ASSIGNED);
+        assertThat(counter.whyAbsent(counter.last() + 1)).isEqualTo(Fact.NEVER_ASSIGNED);
+    }
+
+    @Test
+    void aSkipStillShowsBeforeAndAfterAJump() {
+        TransactionCounter skippedFirst = jump(500 + SKIP, 2 * SKIP, 0);
+        TransactionCounter jumpedFirst =
+                new TransactionCounter(jump(500, 900, 0).last() + SKIP);
+
+        assertThat(skippedFirst.whyAbsent(400)).isEqualTo(Fact.ERASED);
+        assertThat(skippedFirst.whyAbsent(400 + SKIP)).isEqualTo(Fact.FORGOTTEN);
+        assertThat(jumpedFirst.whyAbsent(400)).isEqualTo(Fact.ERASED);
+    }
+
+    @Test
+    void anAssignedNumberStaysForgottenWhenTheLowerDigitsOverflow() {
+        assertThat(new TransactionCounter(FAR + 3).whyAbsent(FAR - 3)).isEqualTo(Fact.FORGOTTEN);
+    }
+
+    @Test
+    void twoPulsarClustersRarelyJumpToTheSameNumbers() {
+        assertThat(LongStream.range(0, 64).map(now -> jump(500, 900, now).last()))
+                .doesNotHaveDuplicates()
+                .allMatch(last -> last < 1L << 53);
+    }
+
+    @Test
+    void noJumpLeavesTheNumbersThatCommandsAccept() {
+        assertThat(new TransactionCounter(5).beyond(999_999_999_999_999_999L, 0))
+                .isEmpty();
+        assertThat(new TransactionCounter(-1).beyond(Long.MAX_VALUE, 0)).isEmpty();
+    }
+
+    private static TransactionCounter jump(long last, long number, long arbitrary) {
+        return new TransactionCounter(last).beyond(number, arbitrary).orElseThrow();
+    }
+}
