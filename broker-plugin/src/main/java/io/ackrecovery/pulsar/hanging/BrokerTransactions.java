@@ -17,6 +17,7 @@ import io.ackrecovery.store.hanging.Decision;
 import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.hanging.Ruling;
 import io.ackrecovery.store.preview.LossBook;
+import io.ackrecovery.store.record.TxnId;
 import io.ackrecovery.supervisor.policy.Causes;
 import io.ackrecovery.supervisor.status.LossPreviews;
 import io.opentelemetry.api.metrics.Meter;
@@ -33,6 +34,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.jspecify.annotations.Nullable;
@@ -210,8 +212,14 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
 
     @Override
     public CompletionStage<SearchProgress> search(String transaction) {
-        TxnID id = Requests.transaction(transaction);
-        return command(() -> searches.progress(id, PROGRESS_INTERVAL));
+        return search(transaction, List.of());
+    }
+
+    @Override
+    public CompletionStage<SearchProgress> search(String transaction, List<String> incident) {
+        TxnId id = TransactionLookup.parse(transaction);
+        Set<TxnId> others = incident.stream().map(TransactionLookup::parse).collect(Collectors.toSet());
+        return command(() -> searches.progress(id, others, PROGRESS_INTERVAL));
     }
 
     @Override
@@ -274,7 +282,7 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
         if (allows.test(found.evidence()) || !allows.test(found.evidence().and(Set.of(Fact.SEARCHED_ALL)))) {
             return CompletableFuture.completedFuture(found);
         }
-        return searches.progress(found.transaction(), settings.timeout())
+        return searches.progress(TxnIds.fromPulsar(found.transaction()), Set.of(), settings.timeout())
                 .thenCompose(searched -> examine(found.transaction(), request.topics())
                         .thenApply(again -> again.and(Requests.facts(searched.facts()))));
     }

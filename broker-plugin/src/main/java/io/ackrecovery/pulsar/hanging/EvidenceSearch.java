@@ -8,6 +8,7 @@ import io.ackrecovery.log.survey.StoredLogs;
 import io.ackrecovery.pulsar.logs.TxnIds;
 import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.record.CoordinatorRecord.Status;
+import io.ackrecovery.store.record.TxnId;
 import io.ackrecovery.supervisor.status.LossPreviews;
 import java.util.List;
 import java.util.Map;
@@ -111,16 +112,14 @@ record EvidenceSearch(
 
     private CompletableFuture<Set<Fact>> inListed(
             TxnID transaction, StoredLogs logs, Participant listed, AtomicBoolean answered) {
+        TxnId id = TxnIds.fromPulsar(transaction);
         return logs.participant(listed.topic(), Optional.ofNullable(listed.subscription()))
                 .thenCompose(log -> log instanceof ParticipantLog.Present present
                         ? participants
                                 .unloaded()
-                                .facts(
-                                        logs,
-                                        present.log(),
-                                        TxnIds.fromPulsar(transaction),
-                                        maxEntries,
-                                        () -> !answered.get())
+                                .read(logs, present.log(), Set.of(id), maxEntries, () -> !answered.get())
+                                .thenApply(read -> Fact.union(
+                                        read.facts(id), read.isComplete() ? Set.of() : Set.of(Fact.NOT_RECOVERED)))
                         : CompletableFuture.completedFuture(Set.<Fact>of()))
                 .exceptionally(unreadable -> Set.of());
     }

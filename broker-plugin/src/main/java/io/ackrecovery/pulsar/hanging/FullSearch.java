@@ -12,16 +12,19 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Reads all topics and pending-ack logs of the Pulsar cluster for one transaction, one log at a time. Used once, on the
- * thread of {@link Calls}.
+ * Reads all topics and pending-ack logs of the Pulsar cluster for some transactions, one log at a time. Used once, on
+ * the thread of {@link Calls}.
  */
 final class FullSearch {
 
@@ -30,11 +33,11 @@ final class FullSearch {
     /** How many timeouts the search may last without progress, or without a request for its progress. */
     private static final int PATIENCE = 6;
 
+    private record Found(Set<Fact> facts, List<Participant> logs) {}
+
     private final UnloadedLogs unloaded;
     private final InstantSource clock;
-    private final TxnId transaction;
-    private final Set<Fact> facts = EnumSet.noneOf(Fact.class);
-    private final List<Participant> found = new ArrayList<>();
+    private final Map<TxnId, Found> found = new HashMap<>();
     private final List<String> unreadable = new ArrayList<>();
     private final CompletableFuture<Void> done = new CompletableFuture<>();
     private List<FoundLog> all = List.of();
@@ -43,10 +46,10 @@ final class FullSearch {
     private long progressedAt;
     private long askedAt;
 
-    FullSearch(UnloadedLogs unloaded, InstantSource clock, TxnId transaction) {
+    FullSearch(UnloadedLogs unloaded, InstantSource clock, Set<TxnId> transactions) {
         this.unloaded = unloaded;
         this.clock = clock;
-        this.transaction = transaction;
+        transactions.forEach(each -> found.put(each, new Found(EnumSet.noneOf(Fact.class), new ArrayList<>())));
         progressedAt = clock.millis();
         askedAt = progressedAt;
     }
@@ -75,23 +78,20 @@ final class FullSearch {
             return;
         }
         if (searched == all.size()) {
-            if (unreadable.isEmpty()) {
-                facts.add(Fact.SEARCHED_ALL);
-            }
+
             done.complete(null);
             return;
         }
         FoundLog log = all.get(searched);
         // A topic without a sign of transactions is read too, because its snapshot may be lost.
-        CompletableFuture<Set<Fact>> read =
-                Stages.call(() -> unloaded.facts(logs, log, transaction, Long.MAX_VALUE, this::onEntry));
+        CompletableFuture<Void> read = Stages.call(
+                        () -> unloaded.read(logs, log, found.keySet(), Long.MAX_VALUE, this::onEntry))
+                .thenAcceptAsync(inLog -> onRead(log, inLog), thread());
         read.exceptionallyCompose(failure -> logs.mayHaveTransactions(log)
-                        .thenCompose(mayHave -> mayHave ? read : CompletableFuture.completedFuture(Set.of())))
+                        .thenCompose(mayHave -> mayHave ? read : CompletableFuture.completedFuture(null)))
                 .whenCompleteAsync(
-                        (inLog, failure) -> {
-                            if (failure == null) {
-                                onRead(log, inLog);
-                            } else {
+                        (none, failure) -> {
+                            if (failure != null) {
                                 onUnreadable(log, Causes.text(failure));
                             }
                             searched++;
@@ -111,20 +111,25 @@ final class FullSearch {
         }
     }
 
-    private void onRead(FoundLog log, Set<Fact> read) {
-        Set<Fact> inLog = new HashSet<>(read);
-        if (inLog.remove(Fact.NOT_RECOVERED)) {
+    private void onRead(FoundLog log, UnloadedLogs.Read read) {
+        if (!read.isComplete()) {
             onUnreadable(log, "entries are lost, and were not skipped");
         }
-        if (!inLog.isEmpty() && !done.isDone()) {
-            facts.addAll(inLog);
-            found.add(new Participant(
-                    log.topic().orElseThrow(),
-                    log.subscription().map(FoundLog.Subscription::name).orElse(null),
-                    String.join(", ", Fact.names(inLog)).replace('_', ' '),
-                    false,
-                    inLog.contains(Fact.TERMINATED)));
-        }
+        found.forEach((transaction, soFar) -> {
+            Set<Fact> inLog = read.facts(transaction);
+            if (!inLog.isEmpty() && !done.isDone()) {
+                soFar.facts().addAll(inLog);
+                soFar.logs()
+                        .add(new Participant(
+                                log.topic().orElseThrow(),
+                                log.subscription()
+                                        .map(FoundLog.Subscription::name)
+                                        .orElse(null),
+                                String.join(", ", Fact.names(inLog)).replace('_', ' '),
+                                false,
+                                inLog.contains(Fact.TERMINATED)));
+            }
+        });
     }
 
     private boolean proceed() {
@@ -150,7 +155,7 @@ final class FullSearch {
     }
 
     /** Answers when the search is done, or after this time. */
-    CompletableFuture<SearchProgress> progress(Duration wait) {
+    CompletableFuture<SearchProgress> progress(TxnId transaction, Duration wait) {
         askedAt = clock.millis();
         if (isLongAgo(progressedAt)) {
             giveUp("no answer from "
@@ -158,16 +163,36 @@ final class FullSearch {
         }
         return done.copy()
                 .completeOnTimeout(null, wait.toMillis(), TimeUnit.MILLISECONDS)
-                .thenApplyAsync(
-                        none -> new SearchProgress(
-                                done.isDone(),
-                                all.size(),
-                                searched,
-                                entries,
-                                List.copyOf(found),
-                                List.copyOf(unreadable),
-                                Fact.names(facts)),
-                        thread());
+                .thenApplyAsync(none -> report(transaction, Set.of()), thread());
+    }
+
+    /**
+     * The result for a later command. A low-water mark may have aborted open messages since, and its marker may be
+     * trimmed. So they count only if the command, which loads their topics, still finds them.
+     */
+    SearchProgress earlierResult(TxnId transaction) {
+        return report(transaction, Set.of(Fact.MESSAGES_OPEN));
+    }
+
+    private SearchProgress report(TxnId transaction, Set<Fact> outdated) {
+        Found own = Objects.requireNonNull(found.get(transaction));
+        Set<Fact> facts = new HashSet<>(own.facts());
+        facts.removeAll(outdated);
+        if (isComplete()) {
+            facts.add(Fact.SEARCHED_ALL);
+        }
+        return new SearchProgress(
+                done.isDone(),
+                all.size(),
+                searched,
+                entries,
+                List.copyOf(own.logs()),
+                List.copyOf(unreadable),
+                Fact.names(facts));
+    }
+
+    boolean isComplete() {
+        return done.isDone() && unreadable.isEmpty();
     }
 
     private Executor thread() {

@@ -7,6 +7,7 @@ import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.pulsar.logs.TransactionDoubts;
+import io.ackrecovery.pulsar.logs.TxnIds;
 import io.ackrecovery.store.hanging.Decision;
 import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.hanging.Ruling;
@@ -86,7 +87,7 @@ record RuledDoubts(
                             Duration wait = commit && LogKind.of(id) != LogKind.COORDINATOR
                                     ? previewTimeout
                                     : search.calls().timeout();
-                            return searches.progress(parsed, wait)
+                            return searches.progress(TxnIds.fromPulsar(parsed), Set.of(), wait)
                                     .thenCompose(searched -> examine(parsed, searched)
                                             .thenCompose(found -> LogKind.of(id) == LogKind.COORDINATOR
                                                     ? ending(found, searched.found(), decision)

@@ -76,28 +76,33 @@ record UnloadedLogs(PulsarService broker, Calls calls) {
     }
 
     /**
-     * What the last entries of a log say about a transaction.
+     * What the last entries of a log say about some transactions.
      *
      * @param onEntry returns whether to continue; the facts of a read that it ends are not valid
      */
-    CompletableFuture<Set<Fact>> facts(
-            StoredLogs logs, FoundLog log, TxnId transaction, long entries, BooleanSupplier onEntry) {
-        Traces traces = new Traces(log.kind(), Set.of(transaction));
+    CompletableFuture<Read> read(
+            StoredLogs logs, FoundLog log, Set<TxnId> transactions, long entries, BooleanSupplier onEntry) {
+        Traces traces = new Traces(log.kind(), transactions);
         return logs.readLast(log.name(), entries, entry -> {
                     traces.add(entry);
                     return onEntry.getAsBoolean();
                 })
-                .thenCompose(isComplete -> facts(log, traces.of(transaction))
-                        .thenApply(facts -> isComplete ? facts : Fact.union(facts, Set.of(Fact.NOT_RECOVERED))));
+                .thenCompose(isComplete -> {
+                    boolean isOpenInTopic = log.kind() != LogKind.PENDING_ACKS
+                            && transactions.stream()
+                                    .anyMatch(each -> traces.of(each).isOpen());
+                    return (isOpenInTopic ? isTerminated(log.asTopic()) : CompletableFuture.completedFuture(false))
+                            .thenApply(isTerminated -> new Read(log.kind(), traces, isTerminated, isComplete));
+                });
     }
 
-    private CompletableFuture<Set<Fact>> facts(FoundLog log, Trace trace) {
-        if (log.kind() == LogKind.PENDING_ACKS) {
-            return CompletableFuture.completedFuture(trace.inSubscription());
+    /** @param isComplete false if entries are lost that no operator has skipped */
+    record Read(LogKind kind, Traces traces, boolean isTerminated, boolean isComplete) {
+
+        Set<Fact> facts(TxnId transaction) {
+            Trace trace = traces.of(transaction);
+            return kind == LogKind.PENDING_ACKS ? trace.inSubscription() : trace.inTopic(isTerminated);
         }
-        return trace.isOpen()
-                ? isTerminated(log.asTopic()).thenApply(trace::inTopic)
-                : CompletableFuture.completedFuture(trace.inTopic(false));
     }
 
     /** Whether its coordinator's log has the transaction open and not in doubt. False if that cannot be read. */

@@ -100,6 +100,35 @@ class EndingIT {
     }
 
     @Test
+    void oneSearchServesTheTransactionsOfAnIncident() throws Exception {
+        brokers.endLedgerOfCoordinator();
+        List<TxnID> incident = new ArrayList<>();
+        for (String name : List.of("first", "second", "third")) {
+            Transaction transaction = cases.send(FAR + name, HOUR);
+            cases.acknowledge(NEAR + name, transaction);
+            incident.add(transaction.getTxnID());
+        }
+        brokers.loseAndSkip(brokers.endLedgerOfCoordinator());
+        List<String> commits =
+                incident.stream().map(each -> command(nearApi, each, 0)).toList();
+
+        String first = shell.paste(commits.get(0));
+        client.produce(NEAR + "not-searched", 1);
+        brokers.endIn(FAR + "third", incident.get(2), TxnAction.ABORT);
+        near.unload(FAR + "second");
+        String second = shell.paste(commits.get(1));
+
+        assertThat(first.lines())
+                .containsAll(second.lines()
+                        .filter(line -> line.startsWith("Searched"))
+                        .toList());
+        assertThat(brokers.delivered(FAR + "second")).containsExactly(0, 1);
+        assertThat(brokers.delivered(NEAR + "second")).containsExactly(1);
+        assertThat(shell.pasteRefused(commits.get(2))).contains("recorded its abort");
+        assertThat(nearApi.send(incident.get(2), "abort")).startsWith("200");
+    }
+
+    @Test
     void aCommitIsRefusedIfATopicHasAbortedTheResult() throws Exception {
         TxnID transaction = erased("aborted");
         brokers.endIn(FAR + "aborted", transaction, TxnAction.ABORT);

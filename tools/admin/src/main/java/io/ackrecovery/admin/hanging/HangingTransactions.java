@@ -60,6 +60,15 @@ public interface HangingTransactions {
     }
 
     /**
+     * Like the other {@code search}, but one search serves all transactions of an incident for a while.
+     *
+     * @param incident transactions that their coordinators no longer have
+     */
+    default CompletionStage<SearchProgress> search(String transaction, List<String> incident) {
+        return search(transaction);
+    }
+
+    /**
      * Pulsar then aborts all transactions of that coordinator that have timed out.
      *
      * @param forCommit whether to refuse if the load could abort this transaction

@@ -1,6 +1,7 @@
 package io.ackrecovery.admin.recoveries;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.ackrecovery.admin.hanging.EndPreview;
 import io.ackrecovery.admin.hanging.HangingReport;
 import io.ackrecovery.admin.hanging.HangingTransactions;
@@ -54,7 +55,14 @@ public record HangingRequests(Optional<HangingTransactions> transactions) {
     }
 
     public CompletionStage<Answer> search(Request request, String transaction) {
-        return onBroker(request, here -> here.search(transaction).thenApply(Answer::ok));
+        JsonNode incident = request.body().length == 0
+                ? MissingNode.getInstance()
+                : Json.object(request.body()).path("incident");
+        if (!incident.isMissingNode() && !isTexts(incident)) {
+            throw new Refusal(400, "incident must be a list of transaction ids");
+        }
+        return onBroker(
+                request, here -> here.search(transaction, texts(incident)).thenApply(Answer::ok));
     }
 
     public CompletionStage<Answer> loadCoordinator(Request request, String transaction) {
