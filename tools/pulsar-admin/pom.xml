@@ -38,6 +38,32 @@
       </exclusions>
     </dependency>
     <dependency>
+      <!-- Has the table of advice, whose commands must parse. -->
+      <groupId>io.ackrecovery</groupId>
+      <artifactId>ack-recovery-store-actors</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <!-- Has the kinds of logs in that table. -->
+      <groupId>io.ackrecovery</groupId>
+      <artifactId>ack-recovery-bookkeeper-io</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>

@@ -7,7 +7,24 @@ package io.ackrecovery.log;
 public final class LogRefused extends LogException {
     private static final long serialVersionUID = 1L;
 
+    private final boolean isUnexpected;
+
     public LogRefused(String message, Throwable cause) {
+        this(message, cause, false);
+    }
+
+    private LogRefused(String message, Throwable cause, boolean isUnexpected) {
         super(message, cause);
+        this.isUnexpected = isUnexpected;
+    }
+
+    /** For an exception whose meaning is unknown. */
+    public static LogRefused unexpected(String message, Throwable cause) {
+        return new LogRefused(message, cause, true);
+    }
+
+    /** Whether the meaning of the cause is unknown, so that no setting is known to be wrong. */
+    public boolean isUnexpected() {
+        return isUnexpected;
     }
 }

@@ -1,6 +1,7 @@
 package io.ackrecovery.log.bookkeeper;
 
 import io.ackrecovery.log.LogException;
+import io.ackrecovery.log.LogRefused;
 import io.netty.util.internal.OutOfDirectMemoryError;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -68,7 +69,7 @@ public final class FailureClassifier {
         }
         FailureKind kind = context.offloaded() ? kindOfOffloaded(cause) : kindOf(cause);
         if (kind == null) {
-            return FailureKind.REFUSED.exception(context, context.what() + ": unexpected " + describe(cause), cause);
+            return LogRefused.unexpected(context.what() + ": unexpected " + describe(cause), cause);
         }
         return kind.exception(context, context.what() + ": " + describe(cause), cause);
     }

@@ -2,11 +2,13 @@ package io.ackrecovery.pulsar.diagnose;
 
 import io.ackrecovery.admin.TermNames;
 import io.ackrecovery.admin.diagnose.Diagnosis;
+import io.ackrecovery.store.internal.Advice;
 import io.ackrecovery.store.record.TxnId;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -24,6 +26,7 @@ final class Draft {
     private final Set<String> topics = new LinkedHashSet<>();
     private final List<String> details = new ArrayList<>();
     private final Set<Diagnosis.Step> steps = new LinkedHashSet<>();
+    private final Set<Diagnosis.Step> inherited = new HashSet<>();
     private @Nullable String subscription;
     private @Nullable String transaction;
     private @Nullable Long since;
@@ -90,11 +93,22 @@ final class Draft {
         return this;
     }
 
+    Draft step(Advice.Step step) {
+        steps.add(new Diagnosis.Step(step.text(), step.command()));
+        return this;
+    }
+
+    Draft steps(Advice advice) {
+        advice.steps().forEach(this::step);
+        return this;
+    }
+
     /** Continues the chain with a finding that must end first. */
     Draft because(Draft deeper) {
         details.add(deeper.summary);
         details.addAll(deeper.details);
         steps.addAll(deeper.steps);
+        inherited.addAll(deeper.steps);
         if (!Boolean.FALSE.equals(endsByItself)) {
             endsByItself = deeper.endsByItself;
             end = deeper.end;
@@ -115,7 +129,8 @@ final class Draft {
         return in(topics.iterator().next(), same.entries);
     }
 
-    Diagnosis.Finding finish(String asked, long now) {
+    /** @param printed the steps of earlier findings; receives those of this one */
+    Diagnosis.Finding finish(String asked, long now, Set<Diagnosis.Step> printed) {
         List<String> lines = new ArrayList<>();
         String prefix = asked + "-partition-";
         List<String> partitions = topics.stream()
@@ -145,7 +160,17 @@ final class Draft {
                 entries,
                 endsByItself,
                 endsAt == null ? null : time(endsAt),
-                List.copyOf(steps));
+                newSteps(printed));
+    }
+
+    /** A command that is pasted a second time fails, or does harm. */
+    private List<Diagnosis.Step> newSteps(Set<Diagnosis.Step> printed) {
+        List<Diagnosis.Step> own = new ArrayList<>(steps);
+        if (own.removeIf(step -> printed.contains(step) && (step.command() != null || inherited.contains(step)))) {
+            own.add(new Diagnosis.Step("The steps above for the same cause also apply here.", null));
+        }
+        printed.addAll(steps);
+        return List.copyOf(own);
     }
 
     static String list(List<String> names) {

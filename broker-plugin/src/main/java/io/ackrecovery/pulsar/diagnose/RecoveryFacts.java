@@ -1,5 +1,6 @@
 package io.ackrecovery.pulsar.diagnose;
 
+import io.ackrecovery.store.internal.Problem;
 import io.ackrecovery.supervisor.status.RecoveryPhase;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -22,17 +23,6 @@ record RecoveryFacts(
         long expected,
         @Nullable Long timeLeftInMillis,
         @Nullable Failure failure) {
-
-    /** The failures that need different remedies. */
-    enum Problem {
-        LOST,
-        DAMAGED,
-        MALFORMED,
-        REFUSED,
-        UNAVAILABLE,
-        SNAPSHOT_UNAVAILABLE,
-        OTHER
-    }
 
     /**
      * The last failure.

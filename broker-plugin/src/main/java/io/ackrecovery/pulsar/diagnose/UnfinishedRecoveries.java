@@ -1,16 +1,11 @@
 package io.ackrecovery.pulsar.diagnose;
 
 import io.ackrecovery.admin.SubscriptionNames;
-import io.ackrecovery.log.LogCorrupted;
 import io.ackrecovery.log.LogException;
 import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogKind;
-import io.ackrecovery.log.LogLoss;
-import io.ackrecovery.log.LogRefused;
 import io.ackrecovery.log.LogUnavailable;
-import io.ackrecovery.log.MalformedEntry;
-import io.ackrecovery.pulsar.diagnose.RecoveryFacts.Problem;
-import io.ackrecovery.supervisor.policy.AttemptGivenUp;
+import io.ackrecovery.store.internal.Problem;
 import io.ackrecovery.supervisor.policy.Causes;
 import io.ackrecovery.supervisor.policy.Verdict;
 import io.ackrecovery.supervisor.status.Outcome;
@@ -109,16 +104,9 @@ public final class UnfinishedRecoveries implements RecoveryObserver {
                 status.skippable());
     }
 
+    /** A broker reloads a log that has moved, and one of release 1.0.0 could not read that name. */
     private static Problem problem(Throwable cause) {
-        if (cause instanceof MalformedEntry) {
-            return Problem.MALFORMED;
-        }
-        if (cause instanceof LogLoss) {
-            return cause instanceof LogCorrupted ? Problem.DAMAGED : Problem.LOST;
-        }
-        if (cause instanceof LogRefused) {
-            return Problem.REFUSED;
-        }
-        return cause instanceof LogUnavailable || cause instanceof AttemptGivenUp ? Problem.UNAVAILABLE : Problem.OTHER;
+        Problem problem = Problem.of(cause);
+        return problem == Problem.MOVED ? Problem.OTHER : problem;
     }
 }

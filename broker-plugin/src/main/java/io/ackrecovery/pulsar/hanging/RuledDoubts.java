@@ -69,8 +69,10 @@ record RuledDoubts(
         return search.participants()
                 .unloaded()
                 .openAt(id, gap, previewTimeout)
-                .thenApply(open -> TransactionDoubts.preview(LogKind.COORDINATOR, empty.gap(), open))
-                .exceptionally(failure -> TransactionDoubts.uncounted(LogKind.COORDINATOR, empty.gap()));
+                .thenApply(
+                        open -> TransactionDoubts.preview(LogKind.COORDINATOR, losses.mayHeal(id), empty.gap(), open))
+                .exceptionally(
+                        failure -> TransactionDoubts.uncounted(LogKind.COORDINATOR, losses.mayHeal(id), empty.gap()));
     }
 
     @Override

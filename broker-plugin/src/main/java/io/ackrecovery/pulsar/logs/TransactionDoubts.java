@@ -2,6 +2,7 @@ package io.ackrecovery.pulsar.logs;
 
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.store.internal.Advice;
 import io.ackrecovery.store.record.TxnId;
 import io.ackrecovery.supervisor.status.Gap;
 import io.ackrecovery.supervisor.status.LossPreview;
@@ -15,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -23,17 +25,18 @@ import org.apache.pekko.actor.typed.ActorRef;
  * transaction that was open before it. None of them is ended automatically.
  *
  * @param pendingAcks previews for pending-ack logs
+ * @param mayHeal whether the gap of a log is unavailable rather than lost
  */
-public record TransactionDoubts(LossPreviews pendingAcks, ActorRef<BrokerLogs.Command> logs, Duration answerTimeout)
+public record TransactionDoubts(
+        LossPreviews pendingAcks, Predicate<String> mayHeal, ActorRef<BrokerLogs.Command> logs, Duration answerTimeout)
         implements LossPreviews {
 
     private static final String UNCOUNTED =
             "The open transactions are not known: they could not be counted. After the skip, status lists those in doubt.";
 
-    private static final String KEPT =
-            "Nothing is committed or aborted by a skip. The transactions listed here were open before the gap."
-                    + " Those that do not end after it stay open, and hold back consumers of what they have written, until you commit or abort"
-                    + " them.";
+    private static final String KEPT = "The transactions listed here were open before the gap."
+            + " Those that do not end after it stay open, and hold back consumers of what they have written, until you commit or abort"
+            + " them.";
 
     private static final String COORDINATOR =
             "New transactions get numbers above all that the lost records can have used."
@@ -46,9 +49,10 @@ public record TransactionDoubts(LossPreviews pendingAcks, ActorRef<BrokerLogs.Co
             new Gap("snapshot", Gap.UNKNOWN),
             List.of(),
             0,
-            List.of(
-                    "The snapshot is unavailable. A skip reads the whole topic instead, and loses nothing.",
-                    "Consumers wait until the topic is read, even if the snapshot returns. A lost ledger in the topic stops the recovery."));
+            Stream.concat(
+                            Stream.of("The snapshot is unavailable. A skip reads the whole topic instead."),
+                            Advice.beforeSkipOfSnapshot().stream())
+                    .toList());
 
     @Override
     public Optional<Gap> gap(String id) {
@@ -67,28 +71,35 @@ public record TransactionDoubts(LossPreviews pendingAcks, ActorRef<BrokerLogs.Co
             return pendingAcks.of(id);
         }
         return ask(id, BrokerLog.TellOpenAtGap::new)
-                .thenApply(open -> Optional.of(open.map(known -> preview(kind, gap.get(), known))
-                        .orElseGet(() -> uncounted(kind, gap.get()))));
+                .thenApply(open -> Optional.of(open.map(known -> preview(kind, mayHeal.test(id), gap.get(), known))
+                        .orElseGet(() -> uncounted(kind, mayHeal.test(id), gap.get()))));
     }
 
-    public static LossPreview uncounted(LogKind kind, Gap gap) {
+    public static LossPreview uncounted(LogKind kind, boolean mayHeal, Gap gap) {
         return new LossPreview(
                 gap,
                 List.of(),
                 0,
-                Stream.concat(Stream.of(UNCOUNTED), notes(kind).stream()).toList());
+                Stream.concat(Stream.of(UNCOUNTED), notes(kind, mayHeal).stream())
+                        .toList());
     }
 
-    private static List<String> notes(LogKind kind) {
-        return List.of(KEPT, LossPreview.UNKNOWN_TRANSACTIONS, kind == LogKind.COORDINATOR ? COORDINATOR : BUFFER);
+    private static List<String> notes(LogKind kind, boolean mayHeal) {
+        return Stream.concat(
+                        Advice.beforeSkip(kind, mayHeal).stream(),
+                        Stream.of(
+                                KEPT,
+                                LossPreview.UNKNOWN_TRANSACTIONS,
+                                kind == LogKind.COORDINATOR ? COORDINATOR : BUFFER))
+                .toList();
     }
 
-    public static LossPreview preview(LogKind kind, Gap gap, List<TxnId> inDoubt) {
+    public static LossPreview preview(LogKind kind, boolean mayHeal, Gap gap, List<TxnId> inDoubt) {
         List<Affected> affected = inDoubt.stream()
                 .limit(LossPreview.MOST_TRANSACTIONS)
                 .map(transaction -> new Affected(transaction.toString(), Effect.IN_DOUBT, List.of(), 0))
                 .toList();
-        return new LossPreview(gap, affected, inDoubt.size(), notes(kind));
+        return new LossPreview(gap, affected, inDoubt.size(), notes(kind, mayHeal));
     }
 
     @Override

@@ -10,7 +10,6 @@ import io.ackrecovery.admin.hanging.Participant;
 import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.pulsar.diagnose.RecoveryFacts.Failure;
-import io.ackrecovery.pulsar.diagnose.RecoveryFacts.Problem;
 import io.ackrecovery.pulsar.diagnose.TopicFacts.Consumers;
 import io.ackrecovery.pulsar.diagnose.TopicFacts.Hold;
 import io.ackrecovery.pulsar.diagnose.TopicFacts.State;
@@ -20,6 +19,8 @@ import io.ackrecovery.store.hanging.AdminCommands;
 import io.ackrecovery.store.hanging.Decision;
 import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.hanging.Ruling;
+import io.ackrecovery.store.internal.Advice;
+import io.ackrecovery.store.internal.Problem;
 import io.ackrecovery.store.record.TxnId;
 import io.ackrecovery.supervisor.status.RecoveryPhase;
 import java.util.EnumSet;
@@ -32,6 +33,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What an investigation of scripted facts explains. */
@@ -147,6 +149,37 @@ class ExplainerTest {
         assertThat(commands(found)).singleElement().asString().endsWith("--bookie 'bk2:3181'");
         assertThat(found.steps().toString()).contains("Adapt the path");
         assertThat(found.endsByItself()).isTrue();
+    }
+
+    @Test
+    void theSkipOfACoordinatorIsPrintedOnceForAllItsTransactions() {
+        loaded(TOPIC, IDLE, hold(ID, TOPIC), hold(new TxnId(0, 18), TOPIC));
+        cluster.coordinators.add(recovery(
+                LogKind.logOfCoordinator(0), FakeSources.COORDINATOR, null, RecoveryPhase.STOPPED, Problem.LOST));
+
+        List<Finding> findings = cluster.diagnose().findings();
+
+        assertThat(findings).hasSize(2);
+        assertThat(commands(findings.get(0))).endsWith(AdminCommands.skipInCoordinator(LogKind.logOfCoordinator(0)));
+        assertThat(findings.get(1).steps()).singleElement().asString().contains("steps above");
+    }
+
+    @ParameterizedTest
+    @EnumSource(Problem.class)
+    void everyStepForARecoveryComesFromTheTable(Problem problem) {
+        for (String log : List.of("log", BUFFER, LogKind.logOfCoordinator(0))) {
+            String subscription = log.equals("log") ? "s" : null;
+            recovering(recovery(log, TOPIC, subscription, RecoveryPhase.STOPPED, problem));
+            Advice advice = Advice.of(
+                    problem,
+                    Advice.Log.of(log, TOPIC, subscription),
+                    new Advice.Known(false, problem == Problem.LOST, 44L));
+
+            assertThat(only("recovery_stopped").steps())
+                    .isEqualTo(advice.steps().stream()
+                            .map(step -> new Diagnosis.Step(step.text(), step.command()))
+                            .toList());
+        }
     }
 
     @Test

@@ -9,6 +9,7 @@ import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
 import io.ackrecovery.log.LogKind;
+import io.ackrecovery.store.internal.Advice;
 import io.ackrecovery.store.record.TxnId;
 import io.ackrecovery.supervisor.status.Gap;
 import io.ackrecovery.supervisor.status.LossPreview;
@@ -49,7 +50,9 @@ class TransactionDoubtsTest {
         assertThat(preview.transactions())
                 .extracting(LossPreview.Affected::transaction)
                 .containsExactly("(0,7)");
-        assertThat(preview.notes()).noneMatch(note -> note.contains("could not be counted"));
+        assertThat(preview.notes())
+                .noneMatch(note -> note.contains("could not be counted"))
+                .startsWith(Advice.beforeSkip(LogKind.of(log), true).toArray(String[]::new));
     }
 
     private static LossPreview preview(String log, Behavior<BrokerLog.Command> phase) {
@@ -60,7 +63,7 @@ class TransactionDoubtsTest {
                         .onMessage(call.<BrokerLogs.ToLog>getArgument(0).message()))
                 .when(logs)
                 .tell(any());
-        return new TransactionDoubts(gaps, logs, Duration.ofMinutes(1))
+        return new TransactionDoubts(gaps, any -> true, logs, Duration.ofMinutes(1))
                 .of(log)
                 .toCompletableFuture()
                 .join()

@@ -1,7 +1,9 @@
 package io.ackrecovery.store.preview;
 
 import io.ackrecovery.log.LogGap;
+import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.PendingAckLogs;
+import io.ackrecovery.store.internal.Advice;
 import io.ackrecovery.store.record.OpenTransaction;
 import io.ackrecovery.store.replay.LogReplay;
 import io.ackrecovery.supervisor.policy.Causes;
@@ -31,10 +33,6 @@ public final class GapPreviews implements LossPreviews {
     private static final String EFFECT_ON_OPEN_TRANSACTIONS =
             "If a transaction is still open, the messages that it acknowledged in the gap are delivered again."
                     + " The transaction can still commit, and these messages are then processed twice.";
-
-    private static final String MAY_HEAL =
-            "The ledger is unavailable, not known to be lost: if its bookies come back, the recovery continues."
-                    + " Skip it only if they are gone for good.";
 
     private final LossBook losses;
     private final PendingAckLogs logs;
@@ -116,11 +114,8 @@ public final class GapPreviews implements LossPreviews {
     }
 
     private List<String> notes(LogGap gap, boolean mayHeal) {
-        List<String> notes = new ArrayList<>(
-                List.of(LossPreview.UNKNOWN_TRANSACTIONS, EFFECT_ON_MESSAGES, EFFECT_ON_OPEN_TRANSACTIONS));
-        if (mayHeal) {
-            notes.add(0, MAY_HEAL);
-        }
+        List<String> notes = new ArrayList<>(Advice.beforeSkip(LogKind.PENDING_ACKS, mayHeal));
+        notes.addAll(List.of(LossPreview.UNKNOWN_TRANSACTIONS, EFFECT_ON_MESSAGES, EFFECT_ON_OPEN_TRANSACTIONS));
         if (gap.entries() == LogGap.UNKNOWN) {
             notes.add("The number of lost entries is unknown: the ledger was never closed.");
         }

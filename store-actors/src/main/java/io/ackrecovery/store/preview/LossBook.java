@@ -26,7 +26,7 @@ public final class LossBook implements RecoveryObserver {
     }
 
     /** Whether that gap is unavailable rather than lost. */
-    boolean mayHeal(String id) {
+    public boolean mayHeal(String id) {
         Loss loss = lost.get(id);
         return loss != null && loss.mayHeal();
     }

@@ -3,6 +3,7 @@ package io.ackrecovery.cli;
 import io.ackrecovery.log.TopicNames;
 import io.ackrecovery.log.bookkeeper.BufferSnapshots;
 import io.ackrecovery.store.hanging.AdminCommands;
+import io.ackrecovery.store.internal.Advice;
 import io.ackrecovery.store.record.TxnId;
 import java.util.Optional;
 
@@ -10,14 +11,17 @@ import java.util.Optional;
 public final class PulsarAdminCommand {
 
     /** What to check first. */
-    public static final String BEFORE_ABORT =
-            "Before you abort a transaction, check that its client is gone: everything it has produced and acknowledged is discarded.";
+    public static final String BEFORE_ABORT = Advice.BEFORE_ABORT;
 
     /** What to check first. */
-    public static final String BEFORE_DELETE = "Before you delete a log, check that nothing uses it:"
-            + " 'pulsar-admin topics subscriptions TOPIC' must not list its subscription.";
+    public static final String BEFORE_DELETE = Advice.BEFORE_DELETE;
 
-    /** What to check first. */
+    /**
+     * What to check first.
+     *
+     * @deprecated the warning depends on the kind of log; {@link Remedy} includes it
+     */
+    @Deprecated
     public static final String BEFORE_SKIP =
             "Before you skip lost data, check that it cannot be restored. Without --yes, the command only shows what is lost.";
 

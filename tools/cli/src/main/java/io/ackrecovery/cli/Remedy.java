@@ -1,42 +1,30 @@
 package io.ackrecovery.cli;
 
-import io.ackrecovery.log.DigestMismatch;
-import io.ackrecovery.log.EntryLost;
-import io.ackrecovery.log.LedgerLost;
-import io.ackrecovery.log.LogClosed;
-import io.ackrecovery.log.LogFenced;
-import io.ackrecovery.log.LogRefused;
-import io.ackrecovery.log.LogUnavailable;
-import io.ackrecovery.log.MalformedEntry;
+import io.ackrecovery.log.LogException;
+import io.ackrecovery.log.LogKind;
+import io.ackrecovery.log.LogLoss;
+import io.ackrecovery.store.internal.Advice;
+import io.ackrecovery.store.internal.Problem;
 
-/** Suggests what an operator can do about a failure. */
+/** The advice for a failure as one text, without commands. */
 public final class Remedy {
 
     /** For a gap that was skipped. */
-    public static final String OF_A_GAP = "expect redelivery of the messages that the gap acknowledged";
+    public static final String OF_A_GAP = Advice.AFTER_A_GAP;
 
     private Remedy() {}
 
-    /** Returns null for unknown failures. */
+    /** For the log of a subscription. Returns null unless the failure is one of a log. */
     public static String of(Throwable cause) {
-        if (cause instanceof LedgerLost || cause instanceof EntryLost) {
-            return "restore the ledger and retry, or skip the lost data on the dashboard or with pulsar-admin ack-recovery skip";
-        }
-        if (cause instanceof MalformedEntry) {
-            return "inspect the bytes; upgrade if a newer broker wrote them, otherwise skip this entry";
-        }
-        if (cause instanceof DigestMismatch) {
-            return "repair the bookies that store the entry, then retry";
-        }
-        if (cause instanceof LogFenced || cause instanceof LogClosed) {
-            return "check that the new owner of the log serves the topic";
-        }
-        if (cause instanceof LogUnavailable) {
-            return "restore access to the bookies and the metadata store, then retry";
-        }
-        if (cause instanceof LogRefused) {
-            return "correct the password (managedLedgerPassword), digest type or path in the configuration";
-        }
-        return null;
+        return cause instanceof LogException ? of(cause, LogKind.PENDING_ACKS) : null;
+    }
+
+    public static String of(Throwable cause, LogKind kind) {
+        Problem problem = Problem.of(cause);
+        Long ledger = cause instanceof LogLoss loss && loss.gap() != null
+                ? (Long) loss.gap().first().ledgerId()
+                : null;
+        return Advice.of(problem, Advice.Log.unnamed(kind), Advice.Known.offline(problem, ledger))
+                .text();
     }
 }

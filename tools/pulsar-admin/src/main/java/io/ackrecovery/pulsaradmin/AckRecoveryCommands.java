@@ -27,6 +27,7 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
     private static final String ALL_STOPPED = "--all-stopped";
     private static final String YES = "--yes";
     private static final String SNAPSHOT = "--snapshot";
+    private static final String UNAVAILABLE = "--unavailable";
     private static final String JSON = "--json";
     private static final String TRANSACTION = "--transaction";
     private static final String COMMIT = "--commit";
@@ -120,6 +121,9 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
                         parameters(
                                 flag("Skip the lost data permanently", YES),
                                 flag("Skip only unavailable snapshots: read their whole topics instead", SNAPSHOT),
+                                flag(
+                                        "Skip a ledger that stays unavailable, because its bookies are gone for good",
+                                        UNAVAILABLE),
                                 option("Only this kind: " + String.join(", ", KINDS), KIND)),
                         out,
                         AckRecoveryCommands::skip),
@@ -357,6 +361,9 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
     }
 
     private static void skip(Map<String, Object> options, Recoveries recoveries, Output out) throws Exception {
+        if (isSet(options, SNAPSHOT) && isSet(options, UNAVAILABLE)) {
+            throw refusal("Specify either --snapshot or --unavailable");
+        }
         if (isSet(options, SNAPSHOT)) {
             skipSnapshots(options, recoveries, out);
             return;
@@ -364,6 +371,10 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
         Optional<String> kind = Optional.ofNullable((String) options.get(KIND));
         if (kind.isPresent() && !KINDS.contains(kind.get())) {
             throw refusal("--kind must be one of " + String.join(", ", KINDS));
+        }
+        if (isSet(options, UNAVAILABLE)) {
+            new SkipUnavailable(recoveries, out, RecoveryFilter.of(options), kind).run(isSet(options, YES));
+            return;
         }
         List<JsonNode> stopped = recoveries.findStopped(RecoveryFilter.of(options), kind);
         if (stopped.size() > 1) {

@@ -2,6 +2,7 @@ package io.ackrecovery.pulsaradmin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -33,18 +34,22 @@ record FindHanging(BrokerApi api, Output out) {
                 missing.add("Broker " + broker + " did not answer: " + failed.getMessage());
             }
         }
+        Map<String, JsonNode> rulings = new HashMap<>();
         try {
-            combine(reports.values());
+            combine(reports.values(), rulings);
         } catch (PulsarAdminException failed) {
             missing.add("The findings of the brokers were not combined: " + failed.getMessage());
         }
         out.document(reports);
-        reports.forEach(this::print);
-        if (reports.values().stream().anyMatch(report -> report.path("count").asInt() > 0)) {
-            out.note("Without --yes, these commands only show what they would do.");
-        } else if (reports.values().stream().anyMatch(FindHanging::isInconclusive)) {
+        boolean hangs = reports.values().stream()
+                .anyMatch(report -> report.path("count").asInt() > 0);
+        if (hangs) {
+            out.note("The commands below cannot be undone. Without --yes, they only show what they would do.");
+        }
+        reports.forEach((broker, report) -> print(broker, report, rulings));
+        if (!hangs && reports.values().stream().anyMatch(FindHanging::isInconclusive)) {
             missing.add("For some transactions, it is not known whether they hang");
-        } else if (missing.isEmpty()) {
+        } else if (!hangs && missing.isEmpty()) {
             out.note("No hanging transaction was found in the loaded topics and coordinators.");
         }
         out.note("Topics and coordinators that are not loaded were not examined; bin/ack-recovery audit reads them.");
@@ -68,8 +73,12 @@ record FindHanging(BrokerApi api, Output out) {
         }
     }
 
-    /** One broker may have the marker of a transaction that another holds. */
-    private void combine(Collection<JsonNode> reports) throws Exception {
+    /**
+     * One broker may have the marker of a transaction that another holds.
+     *
+     * @param combined receives the ruling of each transaction
+     */
+    private void combine(Collection<JsonNode> reports, Map<String, JsonNode> combined) throws Exception {
         Map<String, List<ObjectNode>> byTransaction = new HashMap<>();
         for (JsonNode report : reports) {
             for (JsonNode hanging : report.path("transactions")) {
@@ -93,6 +102,7 @@ record FindHanging(BrokerApi api, Output out) {
                     .anyMatch(finding -> finding.at("/commands/0").asText().contains(" --give-up "));
             for (ObjectNode finding : findings) {
                 apply(ruling, giveUp, finding);
+                combined.put(finding.path("transaction").asText(), ruling);
             }
         }
     }
@@ -118,7 +128,7 @@ record FindHanging(BrokerApi api, Output out) {
                 || report.path("incomplete").asBoolean();
     }
 
-    private void print(String broker, JsonNode report) {
+    private void print(String broker, JsonNode report, Map<String, JsonNode> rulings) {
         for (JsonNode hanging : report.path("transactions")) {
             out.note("Transaction %s on broker %s: %s, open for at least %s s"
                     .formatted(
@@ -134,7 +144,15 @@ record FindHanging(BrokerApi api, Output out) {
                     hanging.hasNonNull("decision")
                             ? "  To end it:"
                             : "  No decision was found. Check in the application whether it was committed, then run one of:");
-            hanging.path("commands").forEach(command -> out.note("    " + command.asText()));
+            JsonNode ruling = rulings.getOrDefault(hanging.path("transaction").asText(), MissingNode.getInstance());
+            for (JsonNode command : hanging.path("commands")) {
+                JsonNode effect =
+                        ruling.at(command.asText().contains(" --commit ") ? "/commit/effect" : "/abort/effect");
+                if (effect.isTextual()) {
+                    out.note("  - " + effect.asText());
+                }
+                out.note("    " + command.asText());
+            }
         }
         int omitted = report.path("count").asInt() - report.path("transactions").size();
         if (omitted > 0) {

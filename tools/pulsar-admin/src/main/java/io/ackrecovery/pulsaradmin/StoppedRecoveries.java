@@ -71,8 +71,8 @@ record StoppedRecoveries(PulsarAdmin admin, Recoveries recoveries, RecoveryFilte
         }
         recoveries.requireComplete();
         throw AckRecoveryCommands.refusal("Topic " + filter.topic()
-                + " is still being recovered; see 'ack-recovery status'. A ledger that stays unavailable"
-                + " can be skipped on the dashboard or over HTTP");
+                + " is still being recovered; see 'ack-recovery status'. For a ledger that stays unavailable,"
+                + " add --unavailable");
     }
 
     private void requireSubscription(CompletableFuture<List<String>> loaded) throws Exception {

@@ -139,6 +139,29 @@ class AckRecoveryCommandsTest {
     }
 
     @Test
+    void skipsAnUnavailableLedgerBetweenTwoAttempts() throws Exception {
+        String list = "GET recoveries?scope=node&topic=persistent%3A%2F%2Ft%2Fn%2Forders";
+        String retrying = recovery("orders", "billing", "backing_off");
+        Map<String, Object> options = Map.of("--topic", TOPIC, "--unavailable", true, "--yes", true);
+        broker.on(list, 200, page("null", retrying));
+        assertFails("does not say that a ledger stays unavailable", "skip", options);
+
+        broker.on(list, 200, page("null", retrying.replace("\"attempts\"", "\"skippable\": true, \"attempts\"")))
+                .on(
+                        "GET " + LOG + "/preview",
+                        200,
+                        "{\"preview\": \"p\", \"gap\": {\"where\": \"ledger 5\"}, \"notes\": [\"a warning\"]}")
+                .once("POST " + LOG + "/skip", 409, "{\"error\": \"an attempt is running\"}")
+                .on("POST " + LOG + "/skip", 202, "{}");
+
+        assertThat(run("skip", Map.of("--topic", TOPIC, "--unavailable", true)))
+                .contains("a warning", "Nothing was skipped");
+        assertThat(broker.commands()).isEmpty();
+        assertThat(run("skip", options)).containsOnlyOnce("a warning").contains("continues without this data");
+        assertThat(broker.commands()).hasSize(2);
+    }
+
+    @Test
     void namesStayText() throws Exception {
         broker.on("GET recoveries?scope=node", 200, page("null", recovery("日本", "a\\nb\\u001b[31m", "stopped")));
 

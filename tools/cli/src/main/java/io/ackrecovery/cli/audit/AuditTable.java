@@ -1,14 +1,14 @@
 package io.ackrecovery.cli.audit;
 
 import io.ackrecovery.cli.Colors;
-import io.ackrecovery.cli.PulsarAdminCommand;
 import io.ackrecovery.cli.TerminalText;
 import io.ackrecovery.cli.audit.LogReport.Kind;
 import io.ackrecovery.cli.hanging.HangingTable;
-import io.ackrecovery.log.LogRefused;
 import io.ackrecovery.log.LogUnavailable;
+import io.ackrecovery.store.internal.Advice;
 import io.ackrecovery.supervisor.status.Gap;
 import java.io.PrintWriter;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -25,6 +25,7 @@ final class AuditTable {
     private final PrintWriter out;
     private final Colors paint;
     private final boolean all;
+    private final Set<String> printed = new HashSet<>();
 
     /** @param all whether to list every log */
     AuditTable(PrintWriter out, Colors paint, boolean all) {
@@ -49,16 +50,7 @@ final class AuditTable {
         report.damagedSnapshots().forEach(this::print);
         HangingTable hanging = new HangingTable(out, paint, all);
         hanging.print(report.hanging());
-        if (report.logs().stream().anyMatch(log -> log.deleteCommand() != null)) {
-            out.println(PulsarAdminCommand.BEFORE_DELETE);
-        }
-        if (report.logs().stream()
-                .anyMatch(log -> log.shrinking() != null && log.shrinking().abortCommand() != null)) {
-            out.println(PulsarAdminCommand.BEFORE_ABORT);
-        }
-        if (report.logs().stream().anyMatch(log -> log.skipCommand() != null)) {
-            out.println(PulsarAdminCommand.BEFORE_SKIP);
-        }
+
         summary(report);
         hanging.printConclusion(report.hanging());
     }
@@ -97,8 +89,13 @@ final class AuditTable {
         if (log.cause() != null) {
             String message = TerminalText.of(log.cause().message());
             out.printf(DETAIL, "cause:", log.verdict().needsAction() ? paint.bad(message) : message);
-            detail("remedy:", log.cause().remedy());
-            detail("skip:", log.skipCommand());
+            log.advice()
+                    .ifPresentOrElse(
+                            advice -> advice.steps().forEach(step -> {
+                                detail("remedy:", step.text());
+                                detail(step.command().equals(log.skipCommand()) ? "skip:" : "retry:", step.command());
+                            }),
+                            () -> detail("remedy:", log.cause().remedy()));
         }
         log.gaps().forEach(gap -> detail("gap:", describe(gap)));
         if (log.kind() == Kind.foreign) {
@@ -118,7 +115,7 @@ final class AuditTable {
         if (isAtRisk(log)) {
             detail("at risk:", "ledgers " + list(log.dependentLedgers()) + " would lose entries without these bookies");
         }
-        detail("delete:", log.deleteCommand());
+        command(Advice.BEFORE_DELETE, "delete:", log.deleteCommand());
         if (log.oldestTransaction() != null) {
             detail("oldest:", age(log.oldestTransaction()));
         }
@@ -134,8 +131,16 @@ final class AuditTable {
                                             log.shrinking().entriesAfterCheckpoint(),
                                             log.entries()));
             if (!hangingIds.contains(log.shrinking().heldBy())) {
-                detail("abort:", log.shrinking().abortCommand());
+                command(Advice.BEFORE_ABORT, "abort:", log.shrinking().abortCommand());
             }
+        }
+    }
+
+    /** Prints a command once, and its warning before the first command that needs it. */
+    private void command(String warning, String what, String command) {
+        if (command != null && printed.add(command)) {
+            detail("warning:", printed.add(warning) ? warning : null);
+            detail(what, command);
         }
     }
 
@@ -228,7 +233,7 @@ final class AuditTable {
     }
 
     private static String whyUnknown(LogReport log) {
-        if (log.cause() != null && log.cause().is(LogRefused.class)) {
+        if (log.cause() != null && log.cause().isRefusal()) {
             return "access was refused, as with a wrong managedLedgerPassword or a ledger in tiered storage";
         }
         return log.cause() != null && log.cause().is(LogUnavailable.class)

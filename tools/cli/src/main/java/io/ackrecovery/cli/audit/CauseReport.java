@@ -1,12 +1,17 @@
 package io.ackrecovery.cli.audit;
 
 import io.ackrecovery.cli.Remedy;
+import io.ackrecovery.log.DigestMismatch;
 import io.ackrecovery.log.EntryLost;
 import io.ackrecovery.log.LedgerLost;
+import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.LogLoss;
 import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.LogRefused;
 import io.ackrecovery.log.MalformedEntry;
+import io.ackrecovery.store.internal.Problem;
 import io.ackrecovery.supervisor.policy.Causes;
+import java.util.Optional;
 
 /**
  * Why a log would not load.
@@ -14,12 +19,12 @@ import io.ackrecovery.supervisor.policy.Causes;
  * @param kind failure class, see {@code docs/failure-policy.md}
  * @param ledger null if the failure does not concern a specific ledger
  * @param entry entry in that ledger; null if the failure does not concern a specific entry
- * @param remedy null for unknown failures
+ * @param remedy null if no exception is known
  */
 record CauseReport(String kind, String message, Long ledger, Long entry, String remedy) {
 
     /** @param failure null for none */
-    static CauseReport of(Throwable failure) {
+    static CauseReport of(Throwable failure, LogKind log) {
         if (failure == null) {
             return null;
         }
@@ -29,15 +34,28 @@ record CauseReport(String kind, String message, Long ledger, Long entry, String 
                 Causes.text(failure),
                 where == null ? null : (Long) where.ledgerId(),
                 where == null || failure instanceof LedgerLost ? null : (Long) where.entryId(),
-                Remedy.of(failure));
+                Remedy.of(failure, log));
     }
 
     static CauseReport withoutKind(String message) {
         return new CauseReport("Unknown", message, null, null, null);
     }
 
-    boolean suggestsSkip() {
-        return is(LedgerLost.class) || is(EntryLost.class) || is(MalformedEntry.class);
+    /** Empty unless data is lost or damaged. Does not depend on the remedy, which an earlier version may have written. */
+    Optional<Problem> loss() {
+        if (is(LedgerLost.class) || is(EntryLost.class)) {
+            return Optional.of(Problem.LOST);
+        }
+        if (is(MalformedEntry.class)) {
+            return Optional.of(Problem.MALFORMED);
+        }
+        return is(DigestMismatch.class) ? Optional.of(Problem.DAMAGED) : Optional.empty();
+    }
+
+    /** Whether access was refused. The class of that failure also stands for unknown exceptions. */
+    boolean isRefusal() {
+        return is(LogRefused.class)
+                && !Remedy.of(LogRefused.unexpected(message, null)).equals(remedy);
     }
 
     boolean is(Class<? extends Throwable> type) {

@@ -122,12 +122,12 @@ final class LogExamination {
                     || outcome instanceof Outcome.Partial partial && partial.cause() == null;
         }
 
-        CauseReport cause() {
+        CauseReport cause(LogKind kind) {
             if (outcome instanceof Outcome.Partial partial) {
-                return CauseReport.of(partial.cause());
+                return CauseReport.of(partial.cause(), kind);
             }
             if (outcome instanceof Outcome.Stopped stopped) {
-                return CauseReport.of(stopped.cause());
+                return CauseReport.of(stopped.cause(), kind);
             }
             if (outcome instanceof Outcome.Refused refused) {
                 return CauseReport.withoutKind(refused.reason());
@@ -159,7 +159,7 @@ final class LogExamination {
                 log.topic().orElse(null),
                 log.subscription().map(Subscription::name).orElse(null),
                 LogVerdict.of(replayed.outcome()),
-                replayed.cause(),
+                replayed.cause(log.kind()),
                 replayed.gaps(),
                 meter.size() < 0 ? null : (Long) meter.size(),
                 meter.bytes(),
@@ -182,7 +182,7 @@ final class LogExamination {
     LogReport unreadable(FoundLog log, Throwable failure) {
         suspects.addUnread(log);
         LogSurvey nothing = new LogSurvey(List.of(), StoredCursor.NONE, LogPosition.EARLIEST);
-        return notReplayed(log, LogVerdict.UNKNOWN, CauseReport.of(failure), nothing, null);
+        return notReplayed(log, LogVerdict.UNKNOWN, CauseReport.of(failure, log.kind()), nothing, null);
     }
 
     /** Report of a log that was not replayed. */

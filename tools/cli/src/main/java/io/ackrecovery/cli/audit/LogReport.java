@@ -2,7 +2,10 @@ package io.ackrecovery.cli.audit;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.ackrecovery.cli.PulsarAdminCommand;
+import io.ackrecovery.log.LogKind;
+import io.ackrecovery.log.LogNaming;
 import io.ackrecovery.log.survey.FoundLog;
+import io.ackrecovery.store.internal.Advice;
 import io.ackrecovery.supervisor.status.Gap;
 import java.util.List;
 import java.util.Optional;
@@ -101,15 +104,21 @@ record LogReport(
     }
 
     private Optional<String> skip() {
-        if (verdict != LogVerdict.STOPS || cause == null || !cause.suggestsSkip()) {
+        return advice().flatMap(advice -> advice.steps().stream().skip(1).findFirst())
+                .map(Advice.Step::command);
+    }
+
+    /** Empty unless the log would stop. A skip is the second step. */
+    Optional<Advice> advice() {
+        if (verdict != LogVerdict.STOPS || cause == null || kind == Kind.orphan || kind == Kind.foreign) {
             return Optional.empty();
         }
-        return switch (kind) {
-            case subscription -> Optional.of(PulsarAdminCommand.skip(topic, subscription));
-            case topic -> Optional.of(PulsarAdminCommand.skipInTopic(topic));
-            case coordinator -> Optional.of(PulsarAdminCommand.skipInCoordinator(log));
-            case orphan, foreign -> Optional.empty();
+        Advice.Log failed = switch (kind) {
+            case subscription -> new Advice.Log(LogKind.PENDING_ACKS, topic, subscription);
+            case topic -> new Advice.Log(LogKind.TRANSACTION_BUFFER, topic, null);
+            default -> new Advice.Log(LogKind.COORDINATOR, LogNaming.coordinatorTopic(log), null);
         };
+        return cause.loss().map(problem -> Advice.of(problem, failed, Advice.Known.offline(problem, cause.ledger())));
     }
 
     /** Topic and subscription if known, otherwise the name of the log. */

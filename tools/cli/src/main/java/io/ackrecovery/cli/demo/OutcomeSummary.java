@@ -1,6 +1,7 @@
 package io.ackrecovery.cli.demo;
 
 import io.ackrecovery.cli.Remedy;
+import io.ackrecovery.log.LogKind;
 import io.ackrecovery.supervisor.policy.Causes;
 import io.ackrecovery.supervisor.status.Gap;
 import io.ackrecovery.supervisor.status.Outcome;
@@ -38,10 +39,10 @@ record OutcomeSummary(String verdict, Throwable cause, String why, List<Gap> gap
                 : withoutCause("closed", null);
     }
 
-    /** What an operator can do; null if no action is needed or the failure is unknown. */
+    /** What an operator can do; null if no action is needed. */
     String remedy() {
         if (cause != null) {
-            return Remedy.of(cause);
+            return Remedy.of(cause, LogKind.PENDING_ACKS);
         }
         return gaps.isEmpty() ? null : Remedy.OF_A_GAP;
     }

@@ -2,11 +2,12 @@ package io.ackrecovery.cli.hanging;
 
 import io.ackrecovery.cli.Colors;
 import io.ackrecovery.cli.TerminalText;
-import io.ackrecovery.store.hanging.EndCommand;
 import io.ackrecovery.store.hanging.Ruling;
+import io.ackrecovery.store.internal.Advice;
 import java.io.PrintWriter;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
@@ -27,7 +28,7 @@ public record HangingTable(PrintWriter out, Colors paint, boolean all) {
                         .toList(),
                 this::print);
         if (!report.transactions().isEmpty()) {
-            out.println("These commands need the plug-in. " + EndCommand.BEFORE_END);
+            out.println("These commands need the plug-in.");
         }
         list(report.notKnown(), what -> out.println("Not known: " + TerminalText.of(what)));
         if (!report.equals(HangingReport.NONE)) {
@@ -66,7 +67,10 @@ public record HangingTable(PrintWriter out, Colors paint, boolean all) {
                                 ? "; it may have been committed, so choose one of these commands"
                                 : ""));
         ruling.unexamined().ifPresent(text -> detail("search", text));
-        found.commands().forEach(command -> detail("end", command));
+        for (Advice.Step step : Advice.toEnd(ruling, found.commands()).steps()) {
+            detail("remedy", step.text());
+            detail("end", Objects.requireNonNull(step.command()));
+        }
     }
 
     private static String age(HangingTransaction found) {

@@ -3,6 +3,7 @@ package io.ackrecovery.cli.inspect;
 import io.ackrecovery.cli.CommandFailed;
 import io.ackrecovery.log.LogEntry;
 import io.ackrecovery.log.LogGap;
+import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.MalformedEntry;
 import io.ackrecovery.store.PendingAckEntry;
 import io.ackrecovery.store.checkpoint.Checkpoint;
@@ -31,7 +32,7 @@ record FileInspection(Path file, RecordWindow window, boolean withRecords) {
                 window.apply(
                         List.of(new PendingAckEntry(entry.position(), PendingAckRecordFormat.decode(entry.payload()))));
             } catch (MalformedRecord malformed) {
-                losses.add(Loss.of(malformed(entry, malformed)));
+                losses.add(Loss.of(malformed(entry, malformed), LogKind.PENDING_ACKS));
             }
         }
         return new InspectReport(

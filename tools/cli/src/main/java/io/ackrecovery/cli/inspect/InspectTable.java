@@ -2,9 +2,9 @@ package io.ackrecovery.cli.inspect;
 
 import io.ackrecovery.cli.Colors;
 import io.ackrecovery.cli.ExitCode;
-import io.ackrecovery.cli.PulsarAdminCommand;
 import io.ackrecovery.cli.TerminalText;
 import io.ackrecovery.cli.hanging.HangingTable;
+import io.ackrecovery.store.internal.Advice;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -56,13 +56,13 @@ final class InspectTable {
                     "%nrecords of ended transactions: %d; a checkpoint would leave about %d of %d entries%n",
                     report.endedRecords(), report.entriesAfterCheckpoint(), report.entries());
         }
-        out.printf("%nopen transactions: %d%n", report.openTransactions().size());
         Set<String> hangingIds =
                 report.hanging() == null ? Set.of() : report.hanging().ids();
-        report.openTransactions().forEach(open -> print(open, hangingIds.contains(open.transaction())));
-        if (!report.openTransactions().isEmpty()) {
-            out.println(PulsarAdminCommand.BEFORE_ABORT);
+        if (report.openTransactions().stream().anyMatch(open -> !hangingIds.contains(open.transaction()))) {
+            out.printf("%nFor each open transaction: %s%n", Advice.BEFORE_ABORT);
         }
+        out.printf("%nopen transactions: %d%n", report.openTransactions().size());
+        report.openTransactions().forEach(open -> print(open, hangingIds.contains(open.transaction())));
         out.printf("%nlosses: %d%n", report.losses().size());
         report.losses().forEach(this::print);
         out.println();
@@ -78,9 +78,6 @@ final class InspectTable {
                     default ->
                         paint.waiting("The log could not be read completely: " + TerminalText.of(report.failure()));
                 });
-        if (report.deleteCommand() != null) {
-            out.println(PulsarAdminCommand.BEFORE_DELETE);
-        }
     }
 
     private void facts(InspectReport report) {
@@ -88,6 +85,7 @@ final class InspectTable {
         fact("topic", report.topic());
         fact("subscription", report.subscription());
         fact("note", report.foreign() ? "not a log: it has other cursors" : null);
+        fact("warning", report.deleteCommand() == null ? null : Advice.BEFORE_DELETE);
         fact("delete", report.deleteCommand());
         fact("mark-delete", report.markDelete());
         fact("topic position", report.subscriptionMarkDelete());

@@ -203,7 +203,7 @@ record Inspection(ClusterAddress address, LogSelection selection) {
                 meter.size() < 0 ? null : (Long) meter.size(),
                 failure == null,
                 failure,
-                losses.stream().map(Loss::of).toList(),
+                losses.stream().map(loss -> Loss.of(loss, log.kind())).toList(),
                 state == null ? null : state.endedRecords(),
                 state == null ? null : Checkpoint.entriesLeft(state),
                 OpenTransactionReport.of(open),

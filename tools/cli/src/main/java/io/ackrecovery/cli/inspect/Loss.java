@@ -2,6 +2,7 @@ package io.ackrecovery.cli.inspect;
 
 import io.ackrecovery.cli.Remedy;
 import io.ackrecovery.log.LogException;
+import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.MalformedEntry;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.util.HexFormat;
@@ -17,14 +18,14 @@ import java.util.HexFormat;
  */
 record Loss(String kind, String first, String resumeAt, long entries, String message, String remedy, String bytes) {
 
-    static Loss of(LogException loss) {
+    static Loss of(LogException loss, LogKind kind) {
         return new Loss(
                 Causes.nameOf(loss.getClass()),
                 loss.gap().first().toString(),
                 loss.gap().resumeAt().toString(),
                 loss.gap().entries(),
                 Causes.text(loss),
-                Remedy.of(loss),
+                Remedy.of(loss, kind),
                 loss instanceof MalformedEntry malformed
                         ? HexFormat.of().formatHex(malformed.entry().payload())
                         : null);

@@ -7,10 +7,14 @@ import io.ackrecovery.cli.ExitCode;
 import io.ackrecovery.cli.ProgressLine;
 import io.ackrecovery.cli.audit.LogReport.Kind;
 import io.ackrecovery.cli.hanging.HangingReport;
+import io.ackrecovery.log.EntryLost;
 import io.ackrecovery.log.LedgerLost;
 import io.ackrecovery.log.LogGap;
+import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.MalformedEntry;
 import io.ackrecovery.log.survey.LogFilter;
+import io.ackrecovery.store.internal.Advice;
 import io.ackrecovery.supervisor.status.Gap;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -21,15 +25,19 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class AuditReportTest {
 
     private static LogReport log(String name, LogVerdict verdict, Long entries, Long millis) {
         CauseReport cause = verdict == LogVerdict.STOPS
-                ? CauseReport.of(new LedgerLost(
-                        "log x: cannot open ledger 7",
-                        new LogGap(new LogPosition(7, 0), new LogPosition(8, 0), 3),
-                        null))
+                ? CauseReport.of(
+                        new LedgerLost(
+                                "log x: cannot open ledger 7",
+                                new LogGap(new LogPosition(7, 0), new LogPosition(8, 0), 3),
+                                null),
+                        LogKind.PENDING_ACKS)
                 : null;
         return new LogReport(
                 name,
@@ -116,6 +124,47 @@ class AuditReportTest {
                         "pulsar-admin ack-recovery skip",
                         "1 load, 0 partial, 1 would stop")
                 .contains("NOT every log would load.");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"subscription, PENDING_ACKS", "topic, TRANSACTION_BUFFER", "coordinator, COORDINATOR"})
+    void theWarningsOfASkipComeBeforeItsCommand(Kind kind, LogKind logKind) {
+        LogGap gap = new LogGap(new LogPosition(7, 0), new LogPosition(8, 0), 3);
+        for (Throwable loss : List.of(
+                new LedgerLost("lost", gap, null),
+                new EntryLost("lost", gap, null),
+                new MalformedEntry("malformed", gap, null, null))) {
+            AuditReport report = report(new LogReport(
+                    LogKind.logOfCoordinator(0),
+                    kind,
+                    kind == Kind.coordinator ? null : "persistent://t/n/orders",
+                    kind == Kind.subscription ? "sub" : null,
+                    LogVerdict.STOPS,
+                    CauseReport.of(loss, logKind),
+                    List.of(),
+                    1L,
+                    0,
+                    0,
+                    1,
+                    null,
+                    null,
+                    0,
+                    null,
+                    null,
+                    List.of(),
+                    null,
+                    null,
+                    null,
+                    null,
+                    null));
+            LogReport log = report.logs().get(0);
+            String warnings = String.join(" ", Advice.beforeSkip(logKind, false));
+
+            assertThat(table(report, false))
+                    .containsSubsequence(warnings, log.skipCommand())
+                    .containsOnlyOnce(log.skipCommand());
+            assertThat(log.cause().remedy()).contains(warnings);
+        }
     }
 
     @Test

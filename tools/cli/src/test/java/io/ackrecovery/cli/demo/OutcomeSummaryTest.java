@@ -50,11 +50,12 @@ class OutcomeSummaryTest {
     }
 
     @Test
-    void unknownCauseHasNoRemedy() {
-        Throwable unknown = new IllegalStateException("?");
-
-        assertThat(OutcomeSummary.of(new Outcome.Stopped("log", Progress.NONE, List.of(), unknown))
-                        .remedy())
-                .isNull();
+    void unknownCauseIsCalledUnknown() {
+        for (Throwable unknown : List.of(new IllegalStateException("?"), LogRefused.unexpected("refCnt: 0", null))) {
+            assertThat(OutcomeSummary.of(new Outcome.Stopped("log", Progress.NONE, List.of(), unknown))
+                            .remedy())
+                    .contains("unknown")
+                    .doesNotContain("Password");
+        }
     }
 }

@@ -1,0 +1,228 @@
+package io.ackrecovery.store.internal;
+
+import io.ackrecovery.log.LogKind;
+import io.ackrecovery.log.LogNaming;
+import io.ackrecovery.store.hanging.AdminCommands;
+import io.ackrecovery.store.hanging.Decision;
+import io.ackrecovery.store.hanging.Ruling;
+import io.ackrecovery.store.record.TxnId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The only table of what an operator should do about a log or a transaction. The command line, previews and {@code
+ * diagnose} present it, and print the text of a step before its command.
+ *
+ * @param steps in the order in which to consider them
+ */
+public record Advice(List<Step> steps) {
+
+    /** After a skip in the log of a subscription. */
+    public static final String AFTER_A_GAP = "expect redelivery of the messages that the gap acknowledged";
+
+    public static final String BEFORE_ABORT =
+            "Abort it only if its application will not commit it. A restarted job, for"
+                    + " example in Flink, may still do so, and would LOSE these results. An abort hides its messages, and releases"
+                    + " those that it has acknowledged.";
+
+    public static final String BEFORE_DELETE = "Before you delete a log, check that nothing uses it:"
+            + " 'pulsar-admin topics subscriptions TOPIC' must not list its subscription.";
+
+    private static final String PREVIEW = "Omit --yes for a preview.";
+    private static final String RECONNECT = "All clients of the topic reconnect.";
+
+    /**
+     * One thing to do.
+     *
+     * @param action what to do and under which condition, as sentences
+     * @param warnings what to do first, and the consequences
+     */
+    public record Step(
+            String action, List<String> warnings, @Nullable String command) {
+
+        static Step of(String action) {
+            return new Step(action, List.of(), null);
+        }
+
+        /** All that must be read before the command. */
+        public String text() {
+            boolean hasPreview = command != null && command.endsWith(" --yes");
+            return Stream.of(List.of(action), warnings, hasPreview ? List.of(PREVIEW) : List.<String>of())
+                    .flatMap(List::stream)
+                    .collect(Collectors.joining(" "));
+        }
+    }
+
+    /**
+     * The log that has failed.
+     *
+     * @param topic null if no command can address the log, as in an exported file
+     */
+    public record Log(
+            LogKind kind, @Nullable String topic, @Nullable String subscription) {
+
+        public static Log unnamed(LogKind kind) {
+            return new Log(kind, null, null);
+        }
+
+        /** A coordinator needs no topic. */
+        public static Log of(String name, @Nullable String topic, @Nullable String subscription) {
+            LogKind kind = LogKind.of(name);
+            return new Log(kind, kind == LogKind.COORDINATOR ? LogNaming.coordinatorTopic(name) : topic, subscription);
+        }
+
+        private @Nullable String command(String verb) {
+            if (topic == null) {
+                return null;
+            }
+            return subscription == null
+                    ? AdminCommands.onTopic("ack-recovery " + verb + " --topic", topic)
+                    : AdminCommands.onSubscription(verb, topic, subscription);
+        }
+
+        private @Nullable String skip(String verb) {
+            String command = command(verb);
+            return command == null
+                    ? null
+                    : command
+                            + switch (kind) {
+                                case PENDING_ACKS -> " --yes";
+                                case TRANSACTION_BUFFER -> " --kind transaction_buffer --yes";
+                                case COORDINATOR -> " --kind transaction_coordinator --yes";
+                            };
+        }
+    }
+
+    /**
+     * What is known about a failure.
+     *
+     * @param isRetrying whether a broker keeps trying by itself
+     */
+    public record Known(
+            boolean isRetrying,
+            boolean isSkippable,
+            @Nullable Long ledger) {
+
+        /** For a tool that has read the log itself, and has no status of a recovery. */
+        public static Known offline(Problem problem, @Nullable Long ledger) {
+            return new Known(false, problem == Problem.LOST || problem == Problem.MALFORMED, ledger);
+        }
+    }
+
+    /** For a recovery that has failed, or would fail. */
+    public static Advice of(Problem problem, Log log, Known known) {
+        if (known.isRetrying()) {
+            return new Advice(whileRetrying(problem, log, known));
+        }
+        List<Step> steps = new ArrayList<>();
+        steps.add(new Step(
+                repair(problem, known.ledger() == null ? "the ledger" : "ledger " + known.ledger()),
+                log.kind() == LogKind.PENDING_ACKS ? List.of(RECONNECT) : List.of(),
+                log.command("retry")));
+        if (known.isSkippable()) {
+            steps.add(new Step("Otherwise skip the data for good.", beforeSkip(log.kind(), false), log.skip("skip")));
+        }
+        return new Advice(steps);
+    }
+
+    private static String repair(Problem problem, String ledger) {
+        return switch (problem) {
+            case LOST -> "If you can restore " + ledger + ", do that and retry.";
+            case DAMAGED -> "Repair the bookies of " + ledger + ", then retry.";
+            case MALFORMED ->
+                "Save the entry with inspect --entry. If a newer broker has written it, upgrade and retry.";
+            case REFUSED -> "Correct managedLedgerPassword, the digest type or the path, then retry.";
+            case UNAVAILABLE, SNAPSHOT_UNAVAILABLE ->
+                "Restore access to the bookies and the metadata store, then retry.";
+            case MOVED -> "Check that the new owner of the log serves the topic. Otherwise retry.";
+            case OTHER ->
+                "This failure is unknown. If the error names a setting, correct it; otherwise report a bug. Then retry.";
+        };
+    }
+
+    private static List<Step> whileRetrying(Problem problem, Log log, Known known) {
+        return switch (problem) {
+            case SNAPSHOT_UNAVAILABLE -> {
+                String command = log.command("skip --snapshot");
+                yield List.of(new Step(
+                        "If that takes too long, read the whole topic instead.",
+                        beforeSkipOfSnapshot(),
+                        command == null ? null : command + " --yes"));
+            }
+            case UNAVAILABLE ->
+                List.of(
+                        Step.of(
+                                "Start the bookies, or restore the way to them and to the metadata store. No retry or restart is needed."),
+                        known.isSkippable()
+                                ? new Step(
+                                        "If the bookies are gone for good, skip the rest of the ledger.",
+                                        beforeSkip(log.kind(), true),
+                                        log.skip("skip --unavailable"))
+                                : Step.of(
+                                        "If the bookies are gone for good, see docs/operations.md#a-ledger-stays-unavailable"));
+            default ->
+                List.of(
+                        Step.of(
+                                "Diagnose it again. If nothing changes, a thread of its broker may be blocked: take a thread dump."));
+        };
+    }
+
+    /** @param mayReturn whether the data is only unavailable */
+    public static List<String> beforeSkip(LogKind kind, boolean mayReturn) {
+        List<String> warnings = new ArrayList<>();
+        if (mayReturn) {
+            warnings.add(
+                    "The ledger is unavailable, not known to be lost: if its bookies come back, the recovery continues."
+                            + " Skip it only if they are gone for good.");
+        }
+        warnings.addAll(
+                switch (kind) {
+                    case PENDING_ACKS ->
+                        List.of("A skip loses no message, but some can be delivered again or stay pending.");
+                    case TRANSACTION_BUFFER ->
+                        List.of("After a skip, the messages in the gap are LOST, and transactions can be in doubt.");
+                    case COORDINATOR ->
+                        List.of(
+                                "STOP TRANSACTIONAL CLIENTS before a skip: it can leave transactions in doubt or forgotten, and Pulsar can"
+                                        + " abort a forgotten one when a later one ends.",
+                                "Every broker must have the plug-in, because a stock broker lets transactions in doubt time out.");
+                });
+        if (mayReturn && kind == LogKind.COORDINATOR) {
+            warnings.add("After the skip, delete the ledger before you commit a transaction in doubt.");
+        }
+        return List.copyOf(warnings);
+    }
+
+    public static List<String> beforeSkipOfSnapshot() {
+        return List.of("Nothing is lost, but consumers wait until the topic is read, even if the snapshot returns."
+                + " A lost ledger anywhere in the topic stops this recovery.");
+    }
+
+    /** For a transaction that its client can still commit. */
+    public static Step toAbort(TxnId transaction) {
+        return new Step(BEFORE_ABORT, List.of(), AdminCommands.abort(transaction));
+    }
+
+    /** @param commands those of {@link Ruling#commands} */
+    public static Advice toEnd(Ruling ruling, List<String> commands) {
+        return new Advice(commands.stream()
+                .map(command -> {
+                    // The names in a command are encoded, so they contain no option.
+                    Decision end = command.contains(" --commit ") ? Decision.COMMIT : Decision.ABORT;
+                    String action = commands.size() == 1
+                            ? "End it."
+                            : "If the application has " + (end == Decision.COMMIT ? "" : "not ") + "committed it, "
+                                    + end + " it.";
+                    return new Step(action, List.of(ruling.end(end).effect(), "This cannot be undone."), command);
+                })
+                .toList());
+    }
+
+    /** All steps without their commands. */
+    public String text() {
+        return steps.stream().map(Step::text).collect(Collectors.joining(" "));
+    }
+}
