@@ -103,7 +103,8 @@ record LastLedgerCheck(StoredMetadata stored, Set<Long> knownLost) {
                 return CompletableFuture.failedFuture(new LogUnavailable(
                         "log " + log + ": cannot open ledger " + ledger.id() + ": it has no metadata, and bookies "
                                 + copies.keySet()
-                                + " did not answer whether they have entries of it; start these bookies",
+                                + " did not answer whether they have entries of it; start these bookies or, if they are gone"
+                                + " for good, delete their cookies with bookkeeper shell cookie_delete",
                         lost.getCause()));
             }
             LOG.warn(

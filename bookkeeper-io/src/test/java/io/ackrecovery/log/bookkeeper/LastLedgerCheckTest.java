@@ -36,6 +36,25 @@ class LastLedgerCheckTest {
                 .hasMessageContaining("ledger " + written.get(5).ledgerId());
     }
 
+    @Test
+    void namesTheCookiesOfBookiesThatDoNotAnswer() throws Exception {
+        logs.writer("retired");
+        long empty = StoredMetadata.listed(logs.factory.getMetaStore(), "retired")
+                .join()
+                .ledgers()
+                .get(0)
+                .id();
+        logs.client.deleteLedger(empty);
+        for (int bookie = 0; bookie < logs.bookKeeper.bookies(); bookie++) {
+            logs.bookKeeper.stopBookie(bookie);
+        }
+        try {
+            assertThatThrownBy(() -> check(logs.client, "retired")).hasMessageContaining("cookie_delete");
+        } finally {
+            logs.bookKeeper.startAllBookies();
+        }
+    }
+
     /** Broker tests use a client like this one. */
     @Test
     void skipsTheCheckForAMockedClient() throws Exception {

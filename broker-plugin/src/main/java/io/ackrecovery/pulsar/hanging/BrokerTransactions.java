@@ -284,7 +284,7 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
         }
         return searches.progress(TxnIds.fromPulsar(found.transaction()), Set.of(), settings.timeout())
                 .thenCompose(searched -> examine(found.transaction(), request.topics())
-                        .thenApply(again -> again.and(Requests.facts(searched.facts()))));
+                        .thenApply(again -> again.and(Requests.facts(searched))));
     }
 
     private CompletableFuture<EndPreview> end(Examination found, TransactionRequest request, Decision decision) {

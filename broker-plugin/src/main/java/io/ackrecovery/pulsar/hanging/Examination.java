@@ -70,6 +70,13 @@ record Examination(TxnID transaction, Presence presence, NamedTopics topics, Lis
                 && (!participants.isEmpty() || ruling.decision().isPresent())) {
             notes.add(ruling.reason());
         }
+        // Earlier versions of pulsar-admin print only the notes.
+        Ruling.End commit = ruling.end(Decision.COMMIT);
+        if (commit.refusal().isEmpty()
+                && commit.acknowledgements() == Decision.ABORT
+                && holders.stream().anyMatch(SubscriptionHolder.class::isInstance)) {
+            notes.add(commit.effect());
+        }
         ruling.unexamined().ifPresent(notes::add);
         if (presence instanceof Presence.NotKnown answer) {
             notes.add("no answer from its coordinator: " + answer.reason());

@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -29,6 +30,8 @@ import java.util.concurrent.TimeUnit;
 final class FullSearch {
 
     private static final int MAX_UNREADABLE = 100;
+
+    private static final String LOST = "entries are lost, and were not skipped; diagnose prints the repair";
 
     /** How many timeouts the search may last without progress, or without a request for its progress. */
     private static final int PATIENCE = 6;
@@ -83,17 +86,17 @@ final class FullSearch {
             return;
         }
         FoundLog log = all.get(searched);
-        // A topic without a sign of transactions is read too, because its snapshot may be lost.
-        CompletableFuture<Void> read = Stages.call(
-                        () -> unloaded.read(logs, log, found.keySet(), Long.MAX_VALUE, this::onEntry))
-                .thenAcceptAsync(inLog -> onRead(log, inLog), thread());
-        read.exceptionallyCompose(failure -> logs.mayHaveTransactions(log)
-                        .thenCompose(mayHave -> mayHave ? read : CompletableFuture.completedFuture(null)))
+        // A topic without a sign of transactions is read too, because its snapshot may be lost. Its damage is ignored.
+        Stages.call(() -> unloaded.read(logs, log, found.keySet(), Long.MAX_VALUE, this::onEntry))
+                .thenApplyAsync(read -> onRead(log, read), thread())
+                .exceptionally(failure -> Optional.of(Causes.text(failure)))
+                .thenCompose(damage -> damage.isEmpty()
+                        ? CompletableFuture.completedFuture(damage)
+                        : logs.mayHaveTransactions(log).thenApply(mayHave -> damage.filter(any -> mayHave)))
                 .whenCompleteAsync(
-                        (none, failure) -> {
-                            if (failure != null) {
-                                onUnreadable(log, Causes.text(failure));
-                            }
+                        (damage, failure) -> {
+                            (failure == null ? damage : Optional.of(Causes.text(failure)))
+                                    .ifPresent(reason -> onUnreadable(log, reason));
                             searched++;
                             readNext(logs);
                         },
@@ -111,10 +114,8 @@ final class FullSearch {
         }
     }
 
-    private void onRead(FoundLog log, UnloadedLogs.Read read) {
-        if (!read.isComplete()) {
-            onUnreadable(log, "entries are lost, and were not skipped");
-        }
+    /** Returns the damage that counts only if the log may have transactions. */
+    private Optional<String> onRead(FoundLog log, UnloadedLogs.Read read) {
         found.forEach((transaction, soFar) -> {
             Set<Fact> inLog = read.facts(transaction);
             if (!inLog.isEmpty() && !done.isDone()) {
@@ -130,6 +131,15 @@ final class FullSearch {
                                 inLog.contains(Fact.TERMINATED)));
             }
         });
+        if (read.isComplete()) {
+            return Optional.empty();
+        }
+        if (found.keySet().stream().anyMatch(each -> !read.facts(each).isEmpty())) {
+            // It has transactions, whatever its snapshot says.
+            onUnreadable(log, LOST);
+            return Optional.empty();
+        }
+        return Optional.of(LOST);
     }
 
     private boolean proceed() {

@@ -1,6 +1,7 @@
 package io.ackrecovery.pulsar.hanging;
 
 import io.ackrecovery.admin.hanging.Participant;
+import io.ackrecovery.admin.hanging.SearchProgress;
 import io.ackrecovery.admin.hanging.TransactionRequest;
 import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.store.hanging.Fact;
@@ -55,6 +56,13 @@ final class Requests {
                         .orElseThrow(
                                 () -> new Refusal(400, "unknown fact: " + name + "; openapi.json lists the facts")))
                 .collect(Collectors.toSet());
+    }
+
+    /** A search does not report its own failure as a fact, which brokers of release 1.0.0 would refuse. */
+    static Set<Fact> facts(SearchProgress searched) {
+        return Fact.union(
+                facts(searched.facts()),
+                searched.done() && !searched.unreadable().isEmpty() ? Set.of(Fact.SEARCH_FAILED) : Set.of());
     }
 
     @SuppressWarnings({"TypeParameterUnusedInFormals", "DoNotCallSuggester"}) // Never returns.

@@ -111,7 +111,7 @@ record RuledDoubts(
                                 presence,
                                 NamedTopics.NONE,
                                 List.of(),
-                                evidence.and(Requests.facts(searched.facts())))));
+                                evidence.and(Requests.facts(searched)))));
     }
 
     /**

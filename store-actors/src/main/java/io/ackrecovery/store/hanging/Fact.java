@@ -53,7 +53,9 @@ public enum Fact {
     /** All that remains of the logs of all topics and subscriptions was read. */
     SEARCHED_ALL,
     /** The operator accepts that messages can be lost. */
-    LOSS_ACCEPTED;
+    LOSS_ACCEPTED,
+    /** A search has run, and could not read some logs. Changes only the advice. */
+    SEARCH_FAILED;
 
     /** What a coordinator that has the transaction says. */
     public static Fact ofCoordinator(Status status, boolean inDoubt, boolean hasTimedOut) {

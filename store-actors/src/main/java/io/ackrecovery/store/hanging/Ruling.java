@@ -21,6 +21,7 @@ import static io.ackrecovery.store.hanging.Fact.OPERATOR_ABORT;
 import static io.ackrecovery.store.hanging.Fact.OPERATOR_COMMIT;
 import static io.ackrecovery.store.hanging.Fact.RUNNING;
 import static io.ackrecovery.store.hanging.Fact.SEARCHED_ALL;
+import static io.ackrecovery.store.hanging.Fact.SEARCH_FAILED;
 import static io.ackrecovery.store.hanging.Fact.TERMINATED;
 import static io.ackrecovery.store.hanging.Fact.TIMED_OUT;
 
@@ -82,6 +83,9 @@ public final class Ruling {
 
     private static final String SEARCH =
             "; add --search to read all logs first, or --accept-loss to go on without that";
+    private static final String REPAIR =
+            "; the search could not read all logs: restore or repair those that it names, or"
+                    + " check them in the application and add --accept-loss";
     private static final String LOST = " Messages that wait in a terminated topic are LOST, and Pulsar may already have"
             + " acknowledged their inputs: send them again.";
     private static final String UNASSIGNED =
@@ -178,7 +182,10 @@ public final class Ruling {
         String cause = is(IN_DOUBT)
                 ? "Skipped records may have named more participants"
                 : "Its coordinator has forgotten its participants";
-        return Optional.of(cause + ", and not all logs were searched; end-transaction --search reads them.");
+        return Optional.of(cause
+                + (has(SEARCH_FAILED)
+                        ? ", and the search could not read all logs."
+                        : ", and not all logs were searched; end-transaction --search reads them."));
     }
 
     /** Whether a command should search all logs. Records that lie after a marker need no search. */
@@ -254,19 +261,23 @@ public final class Ruling {
         boolean hides = is(IN_DOUBT) || has(MESSAGES_OPEN, MESSAGES_LATE, TERMINATED);
         return when(
                 hides && isIncomplete() && !has(OPERATOR_ABORT),
-                "it may have been committed in a log that was not searched" + SEARCH);
+                "it may have been committed in a log that was not searched" + remedy());
+    }
+
+    private String remedy() {
+        return has(SEARCH_FAILED) ? REPAIR : SEARCH;
     }
 
     private Optional<String> riskOfAcknowledging() {
         return when(
                 has(ACKS_OPEN) && isIncomplete(),
-                "its results may be aborted in a topic that was not searched" + SEARCH);
+                "its results may be aborted in a topic that was not searched" + remedy());
     }
 
     private Optional<String> riskOfGuessing() {
         return when(
                 outcome() == Outcome.UNDECIDED && has(NOT_RECOVERED) && isIncomplete(),
-                "what is not recovered may have the decision" + SEARCH);
+                "what is not recovered may have the decision" + remedy());
     }
 
     /** In doubt, a message is delivered again rather than lost. */

@@ -166,6 +166,18 @@ class RulingTest {
                 .isFalse();
     }
 
+    @ParameterizedTest
+    @MethodSource("coordinators")
+    void aFailedSearchAllowsNothingMoreAndIsNotAdvisedAgain(Fact coordinator) {
+        assertAlways(Set.of(coordinator, Fact.SEARCH_FAILED), (facts, ruling) -> {
+            Set<Fact> before = EnumSet.copyOf(facts);
+            before.remove(Fact.SEARCH_FAILED);
+            return Stream.of(Decision.values())
+                    .allMatch(end -> allows(ruling, end) == allows(Ruling.of(before), end)
+                            && !ruling.end(end).refusal().orElse("").contains("--search"));
+        });
+    }
+
     @Test
     void anAbortWithoutASearchBindsNoOtherParticipant() {
         assertThat(Ruling.of(parse("forgotten acks_open")).end(ABORT).isBinding())

@@ -59,8 +59,10 @@ record EndHanging(
         Set<String> names = new TreeSet<>(topics);
         Set<String> facts = new TreeSet<>(acceptLoss ? Set.of("loss_accepted") : Set.of());
         EndPreviews previews = previewsOfAllParticipants(names);
+        boolean searchFailed = false;
         if (search) {
             JsonNode searched = new LogSearch(api(), out, transaction).run();
+            searchFailed = !searched.path("unreadable").isEmpty();
             searched.path("facts").forEach(fact -> facts.add(fact.asText()));
             searched.path("found").forEach(each -> names.add(Name.of(each).topic()));
             previews = previewsOfAllParticipants(names);
@@ -76,13 +78,14 @@ record EndHanging(
                     "Nothing was ended. Its coordinator is not loaded, so its decision is not known. With --yes, the command"
                             + " loads the coordinator, and Pulsar then aborts all its transactions that have timed out.");
         } else {
-            decide(previews, facts, decision, confirmed);
+            decide(previews, facts, searchFailed, decision, confirmed);
         }
     }
 
-    private void decide(EndPreviews previews, Set<String> facts, Optional<String> decision, boolean confirmed)
+    private void decide(
+            EndPreviews previews, Set<String> facts, boolean searchFailed, Optional<String> decision, boolean confirmed)
             throws Exception {
-        JsonNode ruling = api().ruling(facts);
+        JsonNode ruling = ruling(facts, searchFailed);
         out.ruling(ruling);
         if (previews.all().stream().noneMatch(each -> each.hasCoordinator() || each.says("coordinator", "forgotten"))) {
             throw refusal("It is not known whether the coordinator is still running transaction " + transaction);
@@ -100,12 +103,27 @@ record EndHanging(
             out.note("Transaction " + transaction + " is no longer open in a loaded topic or in its coordinator.");
         } else if (confirmed) {
             refuseIfObstructed(previews);
-            end(previews, facts, decision.orElseThrow());
+            end(previews, facts, searchFailed, decision.orElseThrow());
         } else {
             List<String> ends = decision.or(() -> recorded).map(List::of).orElse(List.of(COMMIT, ABORT));
             ends.forEach(end -> printEffect(ruling.path(end), end));
             out.note("Nothing was ended. Repeat the command with --" + String.join(" or --", ends) + " and --yes.");
         }
+    }
+
+    /** A failed search changes only the wording, so a broker that does not know this fact is asked without it. */
+    private JsonNode ruling(Set<String> facts, boolean searchFailed) throws Exception {
+        if (searchFailed) {
+            try {
+                return api().ruling(Stream.concat(facts.stream(), Stream.of("search_failed"))
+                        .toList());
+            } catch (PulsarAdminException failed) {
+                if (failed.getStatusCode() != 400) {
+                    throw failed;
+                }
+            }
+        }
+        return api().ruling(facts);
     }
 
     private void requireAllowed(JsonNode ruling, String decision) throws PulsarAdminException {
@@ -216,7 +234,7 @@ record EndHanging(
     }
 
     /** An interrupted commit must not leave an input acknowledged without its result, so all messages go first. */
-    private void end(EndPreviews previews, Set<String> facts, String decision) throws Exception {
+    private void end(EndPreviews previews, Set<String> facts, boolean searchFailed, String decision) throws Exception {
         List<Name> notRecovered = previews.names("notRecovered");
         if (decision.equals(COMMIT)) {
             List<Name> waiting = notRecovered.stream()
@@ -231,7 +249,7 @@ record EndHanging(
         }
         EndPreviews answers = endOnEachBroker(previews, facts, decision, false);
         requireRecovered(notRecovered);
-        JsonNode ruling = api().ruling(facts);
+        JsonNode ruling = ruling(facts, searchFailed);
         out.note(ruling.path(decision).path("effect").asText());
         if (ruling.path("outcome").asText().equals("conflict")) {
             List<Name> aborted = Stream.of(previews, answers)

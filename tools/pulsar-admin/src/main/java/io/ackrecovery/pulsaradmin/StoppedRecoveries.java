@@ -27,8 +27,10 @@ record StoppedRecoveries(PulsarAdmin admin, Recoveries recoveries, RecoveryFilte
     /** Returns at least one. */
     List<JsonNode> find() throws Exception {
         List<JsonNode> stopped = matching(recoveries.find(filter, "stopped"));
-        if (stopped.isEmpty() && filter.topic() != null && !isCoordinator()) {
-            stopped = load();
+        List<JsonNode> loadedBefore = List.of();
+        if (stopped.isEmpty() && filter.topic() != null) {
+            loadedBefore = matching(recoveries.find(filter, null));
+            stopped = isCoordinator() ? stopped : load();
         }
         if (stopped.isEmpty() && !recoveries.scope().missing().isEmpty()) {
             // The owner may have answered, with recoveries in other phases.
@@ -37,12 +39,27 @@ record StoppedRecoveries(PulsarAdmin admin, Recoveries recoveries, RecoveryFilte
         recoveries.requireComplete("Nothing was skipped, because these brokers may have a recovery that matches:");
 
         if (stopped.isEmpty()) {
-            throw AckRecoveryCommands.refusal("No stopped recovery matches; only a stopped recovery can skip lost data"
-                    + ". A log that was loaded before its loss stops at its next load, so unload its topic first"
-                    + (isCoordinator() ? ". A coordinator loads when a client with transactions connects" : "")
-                    + owner());
+            throw AckRecoveryCommands.refusal("No stopped recovery matches. " + whyNotStopped(loadedBefore) + owner());
         }
         return stopped;
+    }
+
+    /** @param loadedBefore the recoveries that matched before this command could load their topic */
+    private String whyNotStopped(List<JsonNode> loadedBefore) {
+        if (loadedBefore.isEmpty() && isCoordinator()) {
+            return "The coordinator is not loaded; it loads when a client with transactions connects";
+        }
+        if (loadedBefore.isEmpty() && filter.topic() != null) {
+            return "No recovery of this topic needs lost data. If its consumers stand at lost messages, diagnose prints how to move them on";
+        }
+        if (loadedBefore.stream().anyMatch(each -> !isIn("recovered", each))) {
+            return "The recovery is still running, perhaps after an earlier skip; diagnose its topic. For a ledger that stays unavailable, add --unavailable";
+        }
+        return (loadedBefore.stream().anyMatch(each -> each.path("gapCount").asInt() > 0)
+                        ? "Its loss is already skipped"
+                        : "A loaded log had no loss at its last load")
+                + ". Only if data was lost since then, unload "
+                + (isCoordinator() ? "the namespace pulsar/system" : "its topic") + " first";
     }
 
     private boolean isCoordinator() {

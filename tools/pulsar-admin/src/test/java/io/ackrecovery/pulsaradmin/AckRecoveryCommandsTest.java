@@ -90,6 +90,17 @@ class AckRecoveryCommandsTest {
     }
 
     @Test
+    void aSecondSkipInACoordinatorSaysWhatHasHappened() {
+        String topic = "persistent://pulsar/system/transaction_coordinator_assign-partition-0";
+        String list = "GET recoveries?scope=node&topic=" + Recoveries.encode(topic);
+        broker.on(list + "&phase=stopped", 200, page("null")).on(list, 200, page("null"));
+        assertFails("The coordinator is not loaded", "skip", Map.of("--topic", topic));
+
+        broker.on(list, 200, page("null", "{\"phase\": \"recovered\", \"gapCount\": 1}"));
+        assertFails("already skipped", "skip", Map.of("--topic", topic));
+    }
+
+    @Test
     void skipNeedsASingleRecovery() {
         scriptStopped("", recovery("orders", "billing", "stopped"), recovery("orders", "shipping", "stopped"));
 

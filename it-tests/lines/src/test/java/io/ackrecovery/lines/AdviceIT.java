@@ -1,0 +1,176 @@
+package io.ackrecovery.lines;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ackrecovery.it.support.BrokerCluster;
+import io.ackrecovery.it.support.Coordinators;
+import io.ackrecovery.it.support.HangingCases;
+import io.ackrecovery.it.support.HangingResource;
+import io.ackrecovery.it.support.JavaProcess;
+import io.ackrecovery.it.support.Pause;
+import io.ackrecovery.it.support.RecoveryResource;
+import io.ackrecovery.it.support.RunningBroker;
+import io.ackrecovery.it.support.SubscriptionLogs;
+import io.ackrecovery.it.support.TransactionClient;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.apache.pulsar.client.api.Consumer;
+import org.apache.pulsar.client.api.transaction.Transaction;
+import org.apache.pulsar.client.api.transaction.TxnID;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What the tools advise has its warning, and leads somewhere. Each test damages its own Pulsar cluster. */
+@Tag("long")
+@Timeout(value = 4, unit = TimeUnit.MINUTES)
+class AdviceIT {
+
+    private static final String PREFIX = "persistent://public/default/";
+    private static final String STOP_CLIENTS = "STOP TRANSACTIONAL CLIENTS";
+    private static final Duration HOUR = Duration.ofHours(1);
+
+    @TempDir
+    Path folder;
+
+    private BrokerCluster cluster;
+    private RunningBroker broker;
+    private OperatorShell shell;
+    private HangingCases cases;
+    private HangingResource api;
+
+    @BeforeEach
+    void start() throws Exception {
+        cluster = new BrokerCluster();
+        broker = cluster.run(BrokerCluster.OURS, conf -> {
+            HangingResource.configure(conf);
+            conf.setBrokerDeleteInactiveTopicsEnabled(false);
+            conf.getProperties().setProperty("ackRecoveryStoreSuspectAfter", "2");
+        });
+        shell = new OperatorShell(folder, broker.broker().getWebServiceAddress());
+        cases = new HangingCases(broker);
+        api = new HangingResource(broker);
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        broker.close();
+        cluster.close();
+    }
+
+    @Test
+    void onlyALogWithTransactionsBlocksASearchAndNoRefusalLoops() throws Exception {
+        String plain = PREFIX + "plain";
+        broker.client().subscribe(plain).close();
+        broker.client().produce(plain, 1);
+        loseFirstLedger(plain);
+        String first = abortOfForgotten("first");
+
+        assertThat(shell.paste(first)).contains("is aborted");
+        assertThat(shell.pasteRefused("pulsar-admin ack-recovery skip --topic " + plain))
+                .contains("diagnose")
+                .doesNotContain("unload");
+
+        loseFirstLedger(PREFIX + "first");
+
+        assertThat(shell.pasteRefused(abortOfForgotten("second")))
+                .contains("Not searched: " + PREFIX + "first", "--accept-loss")
+                .doesNotContain("add --search", "--search reads them");
+    }
+
+    @Test
+    void everyToolSaysToStopTheClientsBeforeASkipInACoordinator() throws Exception {
+        String topic = PREFIX + "held";
+        Transaction first = cases.send(topic, HOUR);
+        broker.client().produce(topic, broker.client().begin(), 5, 1);
+        cases.loseCoordinatorLog();
+        Coordinators.of(broker.broker()).connect(0);
+        RecoveryResource recovery = new RecoveryResource(broker, Coordinators.log(0));
+        recovery.await("stopped");
+
+        String diagnosed = shell.paste("pulsar-admin ack-recovery diagnose " + topic);
+        String skip = printedSkip(diagnosed);
+
+        assertThat(audit()).containsSubsequence(STOP_CLIENTS, skip);
+        assertThat(recovery.preview().get("notes").toString()).contains(STOP_CLIENTS);
+        assertThat(diagnosed).contains(first.getTxnID().toString()).containsOnlyOnce(skip);
+        assertThat(diagnosed.replaceAll("\\s+", " ")).containsSubsequence(STOP_CLIENTS, skip);
+        assertThat(shell.paste(skip)).contains(STOP_CLIENTS);
+    }
+
+    @Test
+    void pulsarAdminSkipsALedgerThatStaysUnavailable() throws Exception {
+        String topic = PREFIX + "unavailable";
+        try (Consumer<Integer> consumer = broker.client().subscribe(topic)) {
+            broker.client().produce(topic, 40);
+            TransactionClient.ack(consumer, broker.client().begin(), 35);
+        }
+        long gone = broker.ledgersOfLog(topic).get(1);
+        broker.unload(topic);
+        broker.tap().failReads(gone, Integer.MAX_VALUE);
+        CompletableFuture<Consumer<Integer>> waiting = broker.client().subscribeAsync(topic);
+        RecoveryResource recovery = new RecoveryResource(broker, SubscriptionLogs.name(topic));
+        Pause.until(() -> recovery.await("backing_off").get("skippable").asBoolean());
+
+        String skip = printedSkip(shell.paste("pulsar-admin ack-recovery diagnose " + topic));
+
+        assertThat(shell.paste(skip.replace(" --yes", ""))).contains("not known to be lost", "Nothing was skipped");
+        assertThat(shell.paste(skip)).contains("continues without this data");
+        assertThat(recovery.awaitRecovered().get("gaps").toString()).contains("ledger " + gone);
+        waiting.thenAccept(Consumer::closeAsync);
+        assertThat(shell.pasteRefused(skip.replace(" --unavailable", ""))).contains("already skipped");
+    }
+
+    /** Release f582c965 of the extension sends no facts, and prints the notes of the preview. */
+    @Test
+    void theNotesSayThatACommitReleasesAcknowledgements() throws Exception {
+        String topic = PREFIX + "released";
+        Transaction transaction = broker.client().begin();
+        cases.acknowledge(topic, transaction);
+        Coordinators.of(broker.broker()).commit(transaction.getTxnID());
+
+        assertThat(api.send(transaction.getTxnID(), "preview", topic)).contains("come again");
+        assertThat(api.send(transaction.getTxnID(), "commit", topic))
+                .startsWith("200")
+                .contains("come again");
+    }
+
+    private String abortOfForgotten(String name) throws Exception {
+        TxnID transaction = cases.send(PREFIX + name, HOUR).getTxnID();
+        Coordinators.of(broker.broker()).commit(transaction);
+        return api.awaitHanging(transaction).at("/commands/1").asText();
+    }
+
+    private void loseFirstLedger(String topic) throws Exception {
+        long lost = broker.ledgersOf(topic).get(0);
+        broker.unload(topic);
+        broker.client().produce(topic, 1);
+        broker.unload(topic);
+        broker.broker().getBookKeeperClient().deleteLedger(lost);
+    }
+
+    private static String printedSkip(String output) {
+        return output.lines()
+                .map(String::strip)
+                .filter(line -> line.startsWith("pulsar-admin ack-recovery skip"))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private String audit() throws Exception {
+        try (JavaProcess process = JavaProcess.ackRecovery(
+                Files.createTempDirectory(folder, "run"),
+                "audit",
+                "--metadata-url=" + cluster.metadataUrl(),
+                "--connect-timeout=1m")) {
+            assertThat(process.awaitExit()).as("%s", process.err()).isEqualTo(2);
+            return String.join("\n", process.out());
+        }
+    }
+}
