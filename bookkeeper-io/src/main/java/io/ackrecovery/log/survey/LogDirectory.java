@@ -13,9 +13,11 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -42,6 +44,7 @@ final class LogDirectory {
     private final StoredMetadata stored;
     private final LogFilter filter;
     private final Predicate<String> topics;
+    private final Map<String, List<Subscription>> shared = new ConcurrentHashMap<>();
 
     LogDirectory(MetadataStore store, StoredMetadata stored, LogFilter filter) {
         this.store = store;
@@ -163,6 +166,7 @@ final class LogDirectory {
             if (!isSelected(log, owners)) {
                 return CompletableFuture.completedFuture(Optional.empty());
             }
+            noteIfShared(log, owners);
             CompletableFuture<List<String>> cursors = LogKind.of(log) == LogKind.TRANSACTION_BUFFER
                     ? CompletableFuture.completedFuture(List.of())
                     : store.getChildren(ROOT + "/" + log);
@@ -172,6 +176,22 @@ final class LogDirectory {
                             (user, names) ->
                                     Optional.of(new FoundLog(log, user.map(LogDirectory::subscription), names)));
         });
+    }
+
+    /** Only subscriptions that have this log in the same line of Pulsar share it. */
+    private void noteIfShared(String log, List<Owner> owners) {
+        for (LogNaming naming : owners.size() < 2 ? List.<LogNaming>of() : List.of(LogNaming.values())) {
+            List<Owner> sharing =
+                    naming.owners(log).stream().filter(owners::contains).toList();
+            if (sharing.size() > 1) {
+                shared.put(log, sharing.stream().map(LogDirectory::subscription).toList());
+            }
+        }
+    }
+
+    /** Of the logs that were found so far, those whose name several subscriptions have. */
+    Map<String, List<Subscription>> shared() {
+        return Map.copyOf(shared);
     }
 
     private boolean isSelected(String log, List<Owner> owners) {

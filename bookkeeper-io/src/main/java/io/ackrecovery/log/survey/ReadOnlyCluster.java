@@ -117,14 +117,16 @@ public final class ReadOnlyCluster implements AutoCloseable {
 
     /** All matching logs of these kinds, ordered by name. Omits topics that never had a transaction. */
     public CompletionStage<List<FoundLog>> find(LogFilter filter, Set<LogKind> kinds) {
-        return find(filter, kinds, log -> snapshots.hasTransactions(LogKind.topicOf(log)));
+        return find(
+                new LogDirectory(store, stored, filter), kinds, log -> snapshots.hasTransactions(LogKind.topicOf(log)));
     }
 
     /** All matching logs. Unlike {@link #find(LogFilter, Set)}, includes topics whose snapshots are unavailable. */
     public CompletionStage<LogListing> list(LogFilter filter) {
         Map<String, LogException> undecided = new ConcurrentHashMap<>();
+        LogDirectory directory = new LogDirectory(store, stored, filter);
         CompletionStage<List<FoundLog>> found = find(
-                filter,
+                directory,
                 EnumSet.allOf(LogKind.class),
                 log -> snapshots
                         .checkSegmentsTopic(LogKind.topicOf(log))
@@ -135,16 +137,16 @@ public final class ReadOnlyCluster implements AutoCloseable {
                                     FailureClassifier.classify(failure, FailureContext.of(log, "read its snapshot")));
                             return true;
                         }));
-        return Stages.classified(found.thenApply(logs -> new LogListing(logs, undecided)), LISTING);
+        return Stages.classified(found.thenApply(logs -> new LogListing(logs, undecided, directory.shared())), LISTING);
     }
 
     private CompletionStage<List<FoundLog>> find(
-            LogFilter filter, Set<LogKind> kinds, Function<String, CompletableFuture<Boolean>> hasTransactions) {
+            LogDirectory directory, Set<LogKind> kinds, Function<String, CompletableFuture<Boolean>> hasTransactions) {
         Function<FoundLog, CompletableFuture<Boolean>> isUsed = log -> log.kind() == LogKind.TRANSACTION_BUFFER
                 ? hasTransactions.apply(log.name())
                 : CompletableFuture.completedFuture(true);
         return Stages.classified(
-                Stages.call(() -> new LogDirectory(store, stored, filter).find(kinds))
+                Stages.call(() -> directory.find(kinds))
                         .thenCompose(found -> Stages.forEach(found, MAX_PARALLEL, isUsed)
                                 .thenApply(used -> IntStream.range(0, found.size())
                                         .filter(used::get)

@@ -10,7 +10,9 @@ public enum ExitCode {
     /** Metadata or bookies are unreachable. */
     UNREACHABLE(3),
     /** Interrupted by Ctrl-C. */
-    INTERRUPTED(130);
+    INTERRUPTED(130),
+    /** A stock broker would do worse with at least one log. Only with {@code audit --for-stock}. */
+    WORSE_ON_STOCK(4);
 
     private final int code;
 

@@ -44,7 +44,9 @@ public record TransactionReplay(LogRecovery recovery, Supplier<List<OpenTransact
      * @param cursor of the log
      */
     public static TransactionReplay of(String log, StoredCursor cursor, RecordObserver observer) {
-        return LogKind.of(log) == LogKind.COORDINATOR ? ofCoordinator(log, cursor, observer) : ofTopic(log, observer);
+        return LogKind.of(log) == LogKind.COORDINATOR
+                ? ofCoordinator(log, cursor, observer, List.of(), unfinished -> {})
+                : ofTopic(log, observer);
     }
 
     /** Collects the transactions of a coordinator without changing its log. */
@@ -67,18 +69,32 @@ public record TransactionReplay(LogRecovery recovery, Supplier<List<OpenTransact
         });
     }
 
-    private static TransactionReplay ofCoordinator(String log, StoredCursor cursor, RecordObserver observer) {
+    /**
+     * The replay of a coordinator's log.
+     *
+     * @param dropped the lost ledgers that Pulsar has removed from the log
+     * @param unfinished receives each transaction that has not ended, when the open ones are requested
+     */
+    public static TransactionReplay ofCoordinator(
+            String log,
+            StoredCursor cursor,
+            RecordObserver observer,
+            List<Long> dropped,
+            Consumer<Unfinished> unfinished) {
         CoordinatorTransactions transactions = coordinatorTransactions(cursor);
         Consumer<List<CoordinatorRecord>> seen = records -> observer.onEntry(
                 records.get(0).entry().position(),
                 () -> records.stream().map(RecordText::of).toList());
-        return new TransactionReplay(
-                recovery(log, transactions, seen),
-                // The broker completes the others when it has loaded the log.
-                () -> transactions.finish().stream()
-                        .filter(transaction -> transaction.status() == Status.OPEN)
-                        .map(TransactionReplay::open)
-                        .toList());
+        return new TransactionReplay(recovery(log, transactions, seen), () -> {
+            dropped.forEach(transactions::onDropped);
+            List<Unfinished> all = transactions.finish();
+            all.forEach(unfinished);
+            // The broker completes the others when it has loaded the log.
+            return all.stream()
+                    .filter(transaction -> transaction.status() == Status.OPEN)
+                    .map(TransactionReplay::open)
+                    .toList();
+        });
     }
 
     private static OpenTransaction open(Unfinished transaction) {

@@ -81,7 +81,14 @@ record Audit(
                         found,
                         listing.undecided(),
                         new LogExamination(
-                                cluster, logs, replays, options.skipLostData(), options.bookies(), clock, suspects));
+                                cluster,
+                                logs,
+                                replays,
+                                options.skipLostData(),
+                                options.bookies(),
+                                listing.shared(),
+                                clock,
+                                suspects));
             }
         }
     }

@@ -56,12 +56,13 @@ import picocli.CommandLine.Spec;
             "2:at least one log would stop or be partial; with --fail-on-hanging, also a hanging transaction",
             "3:metadata unreachable, or some logs could not be read and no other log has a problem; with"
                     + " --fail-on-hanging, also if it is not known whether transactions hang",
+            "4:only with --for-stock: a stock broker would hang, or lose or deliver the wrong messages",
             "130:interrupted by Ctrl-C",
         })
 public final class AuditCommand implements Callable<Integer> {
 
     private static final Set<String> ALLOWED_WITH_MERGE =
-            Set.of("--merge", "--all", "--output", "--verbose", "--fail-on-hanging");
+            Set.of("--merge", "--all", "--output", "--verbose", "--fail-on-hanging", "--for-stock");
 
     @Spec
     private CommandSpec spec;
@@ -121,6 +122,12 @@ public final class AuditCommand implements Callable<Integer> {
             description = "Exit with 2 if a transaction is hanging, and with 3 if that is not known.")
     private boolean failOnHanging;
 
+    @Option(
+            names = "--for-stock",
+            description =
+                    "Before you remove the plug-in: like --fail-on-hanging, and exit with 4 if a stock broker would do worse.")
+    private boolean forStock;
+
     @Mixin
     private HangingOptions hanging;
 
@@ -135,6 +142,9 @@ public final class AuditCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         AuditReport report = merge == null ? audit(out) : merge();
         output.write(out, report, paint -> new AuditTable(out, paint, all).print(report));
+        if (forStock) {
+            return report.exitCodeForStock().code();
+        }
         return (failOnHanging ? report.exitCodeWithHanging() : report.exitCode()).code();
     }
 

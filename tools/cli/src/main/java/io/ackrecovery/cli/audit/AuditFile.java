@@ -147,6 +147,7 @@ record AuditFile(Path file) {
         require(log.gaps() != null && !log.gaps().contains(null), path + "gaps");
         require(log.entries() != null || log.replayMillis() == null, path + "entries");
         require(log.goneLedgers() != null, path + "goneLedgers");
+        require(log.onStock() == null || log.onStock().stream().allMatch(Objects::nonNull), path + "onStock");
     }
 
     private static boolean isTime(String text) {

@@ -114,4 +114,16 @@ record AuditReport(
         }
         return exitCode() == ExitCode.OK && !hanging.notKnown().isEmpty() ? ExitCode.UNREACHABLE : exitCode();
     }
+
+    /** With {@code --for-stock}. Documents of earlier versions do not say what a stock broker would do. */
+    ExitCode exitCodeForStock() {
+        ExitCode code = exitCodeWithHanging();
+        if (code == ExitCode.UNHEALTHY) {
+            return code;
+        }
+        if (logs.stream().anyMatch(LogReport::isWorseOnStock)) {
+            return ExitCode.WORSE_ON_STOCK;
+        }
+        return logs.stream().anyMatch(log -> log.onStock() == null) ? ExitCode.UNREACHABLE : code;
+    }
 }

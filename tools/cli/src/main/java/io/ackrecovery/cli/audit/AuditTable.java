@@ -68,7 +68,8 @@ final class AuditTable {
         return log.verdict() != LogVerdict.LOADS
                 || !log.goneLedgers().isEmpty()
                 || isAtRisk(log)
-                || log.snapshot() != null;
+                || log.snapshot() != null
+                || log.isWorseOnStock();
     }
 
     private static boolean isAtRisk(LogReport log) {
@@ -111,6 +112,9 @@ final class AuditTable {
                     log.snapshot().losses().isEmpty()
                             ? "none; until the topic writes one, a stock broker would deliver its aborted messages"
                             : "in a damaged snapshot topic, see below");
+        }
+        if (log.isWorseOnStock()) {
+            log.onStock().forEach(risk -> detail("stock:", risk));
         }
         if (isAtRisk(log)) {
             detail("at risk:", "ledgers " + list(log.dependentLedgers()) + " would lose entries without these bookies");
@@ -172,6 +176,11 @@ final class AuditTable {
                     report.shard());
         }
         scope(report);
+        long worse = report.logs().stream().filter(LogReport::isWorseOnStock).count();
+        if (worse > 0) {
+            out.println(paint.waiting(
+                    "Do not remove the plug-in yet. Logs with which a stock broker would do worse: " + worse));
+        }
         out.println(conclusion(report));
     }
 

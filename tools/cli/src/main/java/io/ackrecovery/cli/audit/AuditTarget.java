@@ -4,12 +4,14 @@ import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.store.FoldingTarget;
 import io.ackrecovery.store.PendingAckEntry;
 import io.ackrecovery.store.PendingAckTarget;
+import io.ackrecovery.store.internal.StockRisk;
 import io.ackrecovery.store.record.AckedPosition;
 import io.ackrecovery.store.record.OpenTransaction;
 import io.ackrecovery.store.record.PendingAckRecord;
 import io.ackrecovery.store.record.PendingAckState;
 import io.ackrecovery.store.record.TopicPosition;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
@@ -18,6 +20,7 @@ final class AuditTarget implements PendingAckTarget {
 
     private final FoldingTarget fold = new FoldingTarget();
     private final TopicPosition subscription;
+    private final StockReplay stock;
     private volatile Needed firstNeeded;
 
     /** The first entry that acknowledges a position after the subscription's mark-delete position. */
@@ -26,11 +29,13 @@ final class AuditTarget implements PendingAckTarget {
     /** @param subscription mark-delete position of the subscription on the topic */
     AuditTarget(TopicPosition subscription) {
         this.subscription = subscription;
+        stock = new StockReplay(subscription);
     }
 
     @Override
     public CompletionStage<Void> apply(List<PendingAckEntry> entries) {
         for (PendingAckEntry entry : entries) {
+            entry.records().forEach(stock::apply);
             if (firstNeeded == null) {
                 firstNeeded = needed(entry);
             }
@@ -70,5 +75,9 @@ final class AuditTarget implements PendingAckTarget {
 
     PendingAckState state() {
         return fold.state();
+    }
+
+    Set<StockRisk> stockRisks() {
+        return stock.risks();
     }
 }

@@ -9,25 +9,35 @@ import io.ackrecovery.cli.audit.LogReport.Kind;
 import io.ackrecovery.cli.hanging.Suspects;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.bookkeeper.DroppedLedgers;
 import io.ackrecovery.log.bookkeeper.StoredCursor;
+import io.ackrecovery.log.bookkeeper.TopicSnapshot;
 import io.ackrecovery.log.survey.FoundLog;
 import io.ackrecovery.log.survey.FoundLog.Subscription;
 import io.ackrecovery.log.survey.LedgerFacts;
 import io.ackrecovery.log.survey.LogSurvey;
 import io.ackrecovery.log.survey.ReadOnlyCluster;
 import io.ackrecovery.store.PendingAckRecovery;
+import io.ackrecovery.store.internal.StockRisk;
+import io.ackrecovery.store.record.CoordinatorRecord.Status;
 import io.ackrecovery.store.record.OpenTransaction;
 import io.ackrecovery.store.record.TopicPosition;
 import io.ackrecovery.supervisor.policy.Causes;
 import io.ackrecovery.supervisor.status.Gap;
 import io.ackrecovery.supervisor.status.Outcome;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** Examines one log: reads its metadata, and replays it if a broker would. */
 final class LogExamination {
@@ -37,6 +47,7 @@ final class LogExamination {
     private final Replays replays;
     private final boolean skipLostData;
     private final Set<String> bookies;
+    private final Map<String, List<Subscription>> shared;
     private final InstantSource clock;
     private final Suspects suspects;
 
@@ -46,6 +57,7 @@ final class LogExamination {
             Replays replays,
             boolean skipLostData,
             Set<String> bookies,
+            Map<String, List<Subscription>> shared,
             InstantSource clock,
             Suspects suspects) {
         this.cluster = cluster;
@@ -53,6 +65,7 @@ final class LogExamination {
         this.replays = replays;
         this.skipLostData = skipLostData;
         this.bookies = bookies;
+        this.shared = shared;
         this.clock = clock;
         this.suspects = suspects;
     }
@@ -72,15 +85,33 @@ final class LogExamination {
             return replayTopic(log, survey);
         }
         if (log.kind() == LogKind.COORDINATOR) {
-            TransactionReplay replay = TransactionReplay.of(log.name(), survey.cursor(), (entry, records) -> {});
-            return replay(log, replay, false, open -> null).thenApply(replayed -> report(log, survey, replayed, null));
+            return replayCoordinator(log, survey);
         }
         LogPosition settled = survey.subscription();
         AuditTarget target = new AuditTarget(new TopicPosition(settled.ledgerId(), settled.entryId()));
         TransactionReplay replay =
                 new TransactionReplay(new PendingAckRecovery(log.name(), target), target::openTransactions);
         return replay(log, replay, skipLostData, open -> Shrinking.of(target, open))
-                .thenApply(replayed -> report(log, survey, replayed, null));
+                .thenApply(replayed -> report(log, survey, replayed, null, target::stockRisks));
+    }
+
+    private CompletionStage<LogReport> replayCoordinator(FoundLog log, LogSurvey survey) {
+        Set<StockRisk> risks = EnumSet.noneOf(StockRisk.class);
+        return DroppedLedgers.of(cluster.storedLogs().metadata(), log.name())
+                .thenCompose(dropped -> {
+                    TransactionReplay replay = TransactionReplay.ofCoordinator(
+                            log.name(), survey.cursor(), (entry, records) -> {}, dropped, unfinished -> {
+                                if (unfinished.inDoubt()) {
+                                    risks.add(StockRisk.IN_DOUBT);
+                                }
+                                if (unfinished.status() == Status.OPEN
+                                        && unfinished.records().get(0).count() > 1) {
+                                    risks.add(StockRisk.BATCHED_BEGINNING);
+                                }
+                            });
+                    return replay(log, replay, false, open -> null);
+                })
+                .thenApply(replayed -> report(log, survey, replayed, null, () -> risks));
     }
 
     /** The replay comes first, because it retries snapshots that are unavailable. */
@@ -90,16 +121,40 @@ final class LogExamination {
                 TransactionReplay.of(log.name(), survey.cursor(), (entry, records) -> hasTransactions.set(true));
         return replay(log, replay, false, open -> null).thenCompose(replayed -> {
             if (replayed.meter().size() < 0 && LogVerdict.of(replayed.outcome()) == LogVerdict.UNKNOWN) {
-                return CompletableFuture.completedFuture(report(log, survey, replayed, null));
+                return CompletableFuture.completedFuture(report(log, survey, replayed, null, Set::of));
             }
             return cluster.snapshot(log.name()).thenApply(snapshot -> {
                 SnapshotReport found = SnapshotReport.of(
                         snapshot, hasTransactions.get() || !(replayed.outcome() instanceof Outcome.Complete));
                 return snapshot.isReplayed()
-                        ? report(log, survey, replayed, found)
+                        ? report(
+                                log, survey, replayed, found, () -> stockRisks(snapshot, survey, hasTransactions.get()))
                         : notReplayed(log, LogVerdict.LOADS, null, survey, found);
             });
         });
+    }
+
+    /** @param hasTransactions whether the replay has met any */
+    private static Set<StockRisk> stockRisks(TopicSnapshot snapshot, LogSurvey survey, boolean hasTransactions) {
+        List<LedgerFacts> ledgers = survey.ledgers();
+        if (hasTransactions
+                && snapshot.terminated()
+                && !ledgers.isEmpty()
+                && ledgers.get(ledgers.size() - 1).entries() <= 0) {
+            return Set.of(StockRisk.TERMINATED);
+        }
+        return hasTransactions && snapshot.position().isEmpty() ? Set.of(StockRisk.NO_SNAPSHOT) : Set.of();
+    }
+
+    private List<String> onStock(FoundLog log, Set<StockRisk> risks) {
+        List<String> lines = new ArrayList<>();
+        if (shared.containsKey(log.name())) {
+            lines.add(shared.get(log.name()).stream()
+                    .map(each -> "subscription " + each.name() + " of " + each.topic())
+                    .collect(Collectors.joining(" and ", "This is the log of ", ". " + StockRisk.SHARED_LOG.text())));
+        }
+        risks.stream().sorted().map(StockRisk::text).forEach(lines::add);
+        return lines;
     }
 
     private CompletionStage<Replayed> replay(
@@ -143,11 +198,21 @@ final class LogExamination {
         }
     }
 
-    private LogReport report(FoundLog log, LogSurvey survey, Replayed replayed, SnapshotReport snapshot) {
+    /** @param found called after the open transactions were requested */
+    private LogReport report(
+            FoundLog log,
+            LogSurvey survey,
+            Replayed replayed,
+            SnapshotReport snapshot,
+            Supplier<Set<StockRisk>> found) {
         GoneLedgers gone = new GoneLedgers(log.kind(), survey);
         boolean complete = replayed.isReadCompletely();
         List<OpenTransaction> open = complete ? replayed.replay().open().get() : List.of();
         Meter meter = replayed.meter();
+        Set<StockRisk> risks = new HashSet<>(complete ? found.get() : Set.of());
+        if (!replayed.gaps().isEmpty()) {
+            risks.add(StockRisk.GAP);
+        }
         if (complete) {
             suspects.addRead(log, open);
         } else {
@@ -175,7 +240,8 @@ final class LogExamination {
                 dependent(survey),
                 null,
                 replayed.outcome() instanceof Outcome.Complete ? gone.whyItLoads() : null,
-                snapshot);
+                snapshot,
+                onStock(log, risks));
     }
 
     /** Report of a log whose metadata could not be read. */
@@ -213,7 +279,8 @@ final class LogExamination {
                 dependent(survey),
                 null,
                 verdict == LogVerdict.LOADS ? gone.whyItLoads() : null,
-                snapshot);
+                snapshot,
+                onStock(log, Set.of()));
     }
 
     private List<Long> dependent(LogSurvey survey) {

@@ -25,6 +25,7 @@ import java.util.Optional;
  * @param skipCommand command that skips the loss at which the log stops; null for other logs
  * @param goneNote why the log loads despite {@code goneLedgers}; otherwise null
  * @param snapshot null unless this is a topic whose snapshot is missing or may be lost
+ * @param onStock what a stock broker would do worse, with the remedies; null in documents of earlier versions
  */
 record LogReport(
         String log,
@@ -48,7 +49,8 @@ record LogReport(
         List<Long> dependentLedgers,
         String skipCommand,
         String goneNote,
-        SnapshotReport snapshot) {
+        SnapshotReport snapshot,
+        List<String> onStock) {
 
     /** What the log belongs to. */
     enum Kind {
@@ -100,7 +102,8 @@ record LogReport(
                 dependentLedgers,
                 skip().orElse(null),
                 goneNote,
-                snapshot);
+                snapshot,
+                onStock);
     }
 
     private Optional<String> skip() {
@@ -128,5 +131,10 @@ record LogReport(
             return log;
         }
         return subscription == null ? topic + " (transactions)" : topic + " " + subscription;
+    }
+
+    @JsonIgnore
+    boolean isWorseOnStock() {
+        return onStock != null && !onStock.isEmpty();
     }
 }

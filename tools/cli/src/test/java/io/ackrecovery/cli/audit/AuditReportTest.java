@@ -61,7 +61,8 @@ class AuditReportTest {
                 null,
                 null,
                 null,
-                null);
+                null,
+                List.of());
     }
 
     private static AuditReport report(LogReport... logs) {
@@ -89,6 +90,46 @@ class AuditReportTest {
         assertThat(report(log("c", LogVerdict.PARTIAL, 1L, 1L)).exitCode()).isEqualTo(ExitCode.UNHEALTHY);
         assertThat(report(log("d", LogVerdict.NOT_LOADED, null, null)).exitCode())
                 .isEqualTo(ExitCode.OK);
+    }
+
+    @Test
+    void onlyTheOptionForStockFailsForWhatAStockBrokerDoesWorse() {
+        AuditReport worse = report(loading(List.of("A stock broker hangs.")));
+
+        assertThat(worse.exitCodeWithHanging()).isEqualTo(ExitCode.OK);
+        assertThat(worse.exitCodeForStock()).isEqualTo(ExitCode.WORSE_ON_STOCK);
+        assertThat(table(worse, false)).contains("stock:    A stock broker hangs.", "Do not remove the plug-in yet");
+        assertThat(report(loading(List.of())).exitCodeForStock()).isEqualTo(ExitCode.OK);
+        assertThat(report(loading(null)).exitCodeForStock())
+                .as("a document of an earlier version")
+                .isEqualTo(ExitCode.UNREACHABLE);
+    }
+
+    private static LogReport loading(List<String> onStock) {
+        return new LogReport(
+                "a",
+                Kind.subscription,
+                "persistent://t/n/a",
+                "sub",
+                LogVerdict.LOADS,
+                null,
+                List.of(),
+                1L,
+                0,
+                0,
+                1,
+                1L,
+                null,
+                0,
+                null,
+                null,
+                List.of(),
+                null,
+                null,
+                null,
+                null,
+                null,
+                onStock);
     }
 
     @Test
@@ -156,7 +197,8 @@ class AuditReportTest {
                     null,
                     null,
                     null,
-                    null));
+                    null,
+                    List.of()));
             LogReport log = report.logs().get(0);
             String warnings = String.join(" ", Advice.beforeSkip(logKind, false));
 

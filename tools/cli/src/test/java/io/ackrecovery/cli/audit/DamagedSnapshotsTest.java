@@ -134,6 +134,7 @@ class DamagedSnapshotsTest {
                 null,
                 null,
                 null,
-                snapshot);
+                snapshot,
+                List.of());
     }
 }

@@ -143,6 +143,7 @@ class ShardMergeTest {
                 List.of(),
                 null,
                 null,
-                null);
+                null,
+                List.of());
     }
 }
