@@ -233,3 +233,19 @@ tests:
               summary: "An open transaction has held back a topic on b for 16m 0s"
               runbook: docs/operations.md#ackrecoverytopicheldback
       - {alertname: AckRecoveryTopicHeldBack, eval_time: 21m, exp_alerts: []}
+  - name: a check for hanging transactions that has stopped, and a slow one
+    interval: 1m
+    input_series:
+      - series: 'ack_recovery_hanging_check_delay_seconds{instance="b"}'
+        values: '0+60x15'
+      - series: 'ack_recovery_hanging_check_delay_seconds{instance="c"}'
+        values: '40x15'
+    alert_rule_test:
+      - {alertname: AckRecoveryHangingCheckStopped, eval_time: 10m, exp_alerts: []}
+      - alertname: AckRecoveryHangingCheckStopped
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: {instance: b, severity: warning}
+            exp_annotations:
+              summary: "The check for hanging transactions on b is overdue by 11m 0s"
+              runbook: docs/operations.md#ackrecoveryhangingcheckstopped

@@ -115,3 +115,11 @@ groups:
         annotations:
           summary: "No coordinator answers about {{ $value }} old transactions on {{ $labels.instance }}"
           runbook: docs/operations.md#ackrecoveryhangingnotknown
+
+      - alert: AckRecoveryHangingCheckStopped
+        expr: max by (instance) (ack_recovery_hanging_check_delay_seconds) > 600
+        labels:
+          severity: warning
+        annotations:
+          summary: "The check for hanging transactions on {{ $labels.instance }} is overdue by {{ $value | humanizeDuration }}"
+          runbook: docs/operations.md#ackrecoveryhangingcheckstopped

@@ -85,6 +85,32 @@ public final class StoredLogs {
                 .thenCompose(whole -> read(whole, after(whole, whole.size() - count), entries));
     }
 
+    /** Like {@link #readLast}, for the entries up to and including a position. */
+    public CompletableFuture<Boolean> readUpTo(String log, LogPosition last, long count, Predicate<LogEntry> entries) {
+        return Stages.call(() -> logs.openWhole(log))
+                .thenCompose(whole -> read(
+                        whole,
+                        after(whole, countUpTo(whole, last) - count),
+                        entry -> !entry.position().isAfter(last)
+                                && entries.test(entry)
+                                && last.isAfter(entry.position())));
+    }
+
+    private static long countUpTo(PendingAckLog log, LogPosition last) {
+        long count = 0;
+        for (LogPosition from = log.first(); !from.isAfter(last); ) {
+            LogGap rest = log.restOfLedger(from);
+            if (rest == null || !rest.resumeAt().isAfter(from)) {
+                break;
+            }
+            count += from.ledgerId() == last.ledgerId()
+                    ? Math.min(rest.entries(), last.entryId() - from.entryId() + 1)
+                    : rest.entries();
+            from = rest.resumeAt();
+        }
+        return count;
+    }
+
     private static LogPosition after(PendingAckLog log, long omitted) {
         LogPosition from = log.first();
         for (long left = omitted; left > 0; ) {

@@ -8,6 +8,7 @@ import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
+import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.bookkeeper.mledger.impl.ManagedLedgerImpl;
 import org.apache.commons.lang3.tuple.Pair;
@@ -108,6 +109,19 @@ public final class StockInternals {
             return (Executor) ManagedLedgerImpl.class.getMethod("getExecutor").invoke(topic);
         } catch (ReflectiveOperationException missing) {
             throw new IllegalStateException("Pulsar lacks getExecutor() in ManagedLedgerImpl", missing);
+        }
+    }
+
+    /** As Pulsar 5's own provider does. Its entry cache would otherwise parse each entry as a message, and log the failure. */
+    public static void storesNoMessages(ManagedLedgerConfig log) {
+        try {
+            ManagedLedgerConfig.class
+                    .getMethod("setPulsarMessageEntries", boolean.class)
+                    .invoke(log, false);
+        } catch (NoSuchMethodException earlierLine) {
+            // Its cache parses nothing.
+        } catch (ReflectiveOperationException failed) {
+            throw new IllegalStateException("cannot call setPulsarMessageEntries of ManagedLedgerConfig", failed);
         }
     }
 

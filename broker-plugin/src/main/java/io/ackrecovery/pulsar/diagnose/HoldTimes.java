@@ -1,5 +1,6 @@
 package io.ackrecovery.pulsar.diagnose;
 
+import io.ackrecovery.pulsar.logs.OpenTransactions;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;

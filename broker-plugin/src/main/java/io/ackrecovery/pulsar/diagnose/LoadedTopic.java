@@ -3,6 +3,7 @@ package io.ackrecovery.pulsar.diagnose;
 import com.google.common.collect.Range;
 import io.ackrecovery.pulsar.compat.StockInternals;
 import io.ackrecovery.pulsar.diagnose.TopicFacts.Hold;
+import io.ackrecovery.pulsar.logs.OpenTransactions;
 import io.ackrecovery.pulsar.logs.TxnIds;
 import java.util.ArrayList;
 import java.util.Comparator;

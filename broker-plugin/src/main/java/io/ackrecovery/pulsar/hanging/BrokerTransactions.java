@@ -25,6 +25,7 @@ import io.opentelemetry.api.metrics.ObservableDoubleGauge;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -57,8 +58,8 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
     private final InstantSource clock;
     private final String apiBase;
     private final Predicate<Caller> usesTls;
-    private final ScheduledThreadPoolExecutor thread =
-            new ScheduledThreadPoolExecutor(1, BrokerTransactions::newThread, new ThreadPoolExecutor.DiscardPolicy());
+    private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(
+            1, task -> newThread(task, "ack-recovery-hanging"), new ThreadPoolExecutor.DiscardPolicy());
     private final Coordinators coordinators;
     private final EvidenceSearch search;
     private final FullSearches searches;
@@ -66,6 +67,12 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
     private final BrokerDirectory directory;
     private final List<ObservableDoubleGauge> gauges = new CopyOnWriteArrayList<>();
     private volatile HangingReport report = HangingReport.EMPTY;
+
+    /** When the last periodic check has succeeded, in milliseconds since 1970. */
+    private volatile long checkedAt;
+
+    /** What the last periodic check has found stuck. */
+    private List<String> stuck = List.of();
 
     /** The last check or look that was queued. Used on {@link #thread}, like {@link #queuedLook}. */
     private CompletableFuture<?> checking = CompletableFuture.completedFuture(null);
@@ -96,6 +103,7 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
         coordinators = new Coordinators(broker, calls, new CoordinatorLoader(broker, calls, unloaded));
         search = new EvidenceSearch(
                 calls,
+                new HolderLocks(calls, task -> newThread(task, "ack-recovery-topic-lock")),
                 new Participants(broker, calls, unloaded),
                 StoredDecisions.of(broker),
                 doubts,
@@ -106,8 +114,8 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
         directory = new BrokerDirectory(broker.getLocalMetadataStore());
     }
 
-    private static Thread newThread(Runnable task) {
-        Thread thread = new Thread(task, "ack-recovery-hanging");
+    private static Thread newThread(Runnable task, String name) {
+        Thread thread = new Thread(task, name);
         thread.setDaemon(true);
         // The broker creates its admin client on first use, with the class loader of that thread.
         thread.setContextClassLoader(PulsarService.class.getClassLoader());
@@ -127,7 +135,11 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
         } else if (!StockInternals.showsOpenTransactions()) {
             report = HangingReport.withoutCheck(UNSUPPORTED);
         } else {
-            meters.forEach(meter -> gauges.addAll(HangingMetrics.register(meter, this::report)));
+            checkedAt = clock.millis();
+            for (Meter meter : meters) {
+                gauges.addAll(HangingMetrics.register(meter, this::report));
+                gauges.add(HangingMetrics.registerDelay(meter, this::delay));
+            }
             schedule();
         }
     }
@@ -137,6 +149,7 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
                 () -> enqueue(this::run).whenComplete((found, failure) -> {
                     if (failure == null) {
                         report = found;
+                        checkedAt = clock.millis();
                     } else {
                         LOG.warn("Cannot check for hanging transactions: {}", Causes.text(failure));
                     }
@@ -154,9 +167,22 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
     }
 
     private CompletableFuture<HangingReport> run() {
-        return broker.getState() == PulsarService.State.Started
-                ? check.run(Holder.byTransaction(broker))
-                : CompletableFuture.completedFuture(report);
+        if (broker.getState() != PulsarService.State.Started) {
+            return CompletableFuture.completedFuture(report);
+        }
+        Map<TxnID, List<Holder>> open = Holder.byTransaction(broker);
+        return check.run(open).thenCombine(Look.stuck(search.locks(), open), (found, stuckNow) -> {
+            stuckNow.stream()
+                    .filter(each -> !stuck.contains(each))
+                    .forEach(each -> LOG.warn("Transactions cannot end: {}", each));
+            stuck = stuckNow;
+            return found;
+        });
+    }
+
+    private Duration delay() {
+        return Duration.ofMillis(
+                Math.max(0, clock.millis() - checkedAt - settings.interval().toMillis()));
     }
 
     @Override
@@ -289,7 +315,14 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
 
     private CompletableFuture<EndPreview> end(Examination found, TransactionRequest request, Decision decision) {
         EndPreview before = describe(found);
-        return new Ending(found, request, decision, coordinators, search.participants(), search.decisions())
+        return new Ending(
+                        found,
+                        request,
+                        decision,
+                        coordinators,
+                        search.participants(),
+                        search.locks(),
+                        search.decisions())
                 .run(clock.millis())
                 .whenCompleteAsync((ended, failure) -> check.onEnded(found.transaction()), thread)
                 .thenApply(ended -> before);
@@ -328,6 +361,7 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
     @Override
     public void close() {
         thread.shutdownNow();
+        search.locks().close();
         coordinators.loader().close();
         gauges.forEach(ObservableDoubleGauge::close);
     }

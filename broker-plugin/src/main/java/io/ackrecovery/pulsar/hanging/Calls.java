@@ -9,8 +9,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Makes calls into Pulsar. They start and complete on one thread of this package, because they take locks of topics and
- * subscriptions, which must not hold up an actor or a callback of the broker.
+ * Makes calls into Pulsar. They start and complete on one thread of this package, which owns the state of the check and
+ * holds up no actor or callback of the broker. Calls that take a lock of a topic go through {@link HolderLocks}.
  */
 record Calls(Executor thread, Duration timeout) {
 

@@ -10,6 +10,7 @@ import io.ackrecovery.store.hanging.Ruling;
 import io.ackrecovery.store.record.CoordinatorRecord.Status;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -28,6 +29,7 @@ record Ending(
         Decision decision,
         Coordinators coordinators,
         Participants participants,
+        HolderLocks locks,
         StoredDecisions decisions) {
 
     /** Throws or fails with a {@link Refusal}. */
@@ -183,17 +185,26 @@ record Ending(
     /** Pulsar reports success for some ends that it has ignored. */
     private CompletableFuture<Void> endIn(Holder holder, Decision end) {
         TxnAction action = end == Decision.COMMIT ? TxnAction.COMMIT : TxnAction.ABORT;
-        return calls().make(() -> holder.open().contains(id()) ? holder.end(id(), action) : alreadyEnded())
-                .handle((none, failure) -> {
-                    if (end == Decision.COMMIT
-                            && holder.trace(id(), Set.of()).markers().contains(Decision.ABORT)) {
-                        throw notEnded(holder.topic().getName(), "a low-water mark has aborted it meanwhile");
-                    }
-                    if (failure != null || holder.open().contains(id())) {
-                        throw notEnded(
-                                holder.topic().getName(), failure == null ? "it is still open" : Causes.text(failure));
-                    }
-                    return null;
+        return locks.call(
+                        holder,
+                        () -> (holder.open().contains(id()) ? holder.end(id(), action) : alreadyEnded())
+                                .handle((none, failure) -> Optional.ofNullable(failure)))
+                .thenCompose(failure -> locks.call(
+                                holder, () -> CompletableFuture.completedFuture(holder.trace(id(), Set.of())))
+                        .thenAccept(trace -> {
+                            if (end == Decision.COMMIT && trace.markers().contains(Decision.ABORT)) {
+                                throw notEnded(holder.topic().getName(), "a low-water mark has aborted it meanwhile");
+                            }
+                            if (failure.isPresent() || trace.isOpen()) {
+                                throw notEnded(
+                                        holder.topic().getName(),
+                                        failure.map(Causes::text).orElse("it is still open"));
+                            }
+                        }))
+                .exceptionally(failure -> {
+                    throw Causes.unwrap(failure) instanceof Refusal refusal
+                            ? refusal
+                            : notEnded(holder.topic().getName(), Causes.text(failure));
                 });
     }
 

@@ -28,7 +28,12 @@ import org.apache.pulsar.client.api.transaction.TxnID;
  * @param doubts knows the transactions of a coordinator that a skip has left in doubt
  */
 record EvidenceSearch(
-        Calls calls, Participants participants, StoredDecisions decisions, LossPreviews doubts, int maxEntries) {
+        Calls calls,
+        HolderLocks locks,
+        Participants participants,
+        StoredDecisions decisions,
+        LossPreviews doubts,
+        int maxEntries) {
 
     private static final int MAX_LOGS = 32;
     private static final int LOGS_AT_ONCE = 4;
@@ -67,16 +72,15 @@ record EvidenceSearch(
     /** After a failure, omits the remaining logs, each of which could take a timeout. */
     private CompletableFuture<Evidence> inLogs(TxnID transaction, List<Holder> logs) {
         AtomicInteger left = new AtomicInteger(MAX_LOGS);
-        return Stages.forEach(
-                        logs,
-                        LOGS_AT_ONCE,
-                        log -> left.getAndDecrement() <= 0
-                                ? CompletableFuture.completedFuture(MarkerSearch.Result.omitted(log, transaction))
-                                : MarkerSearch.run(calls, log, transaction, maxEntries)
-                                        .exceptionally(failure -> {
-                                            left.set(0);
-                                            return MarkerSearch.Result.omitted(log, transaction);
-                                        }))
+        return Stages.forEach(logs, LOGS_AT_ONCE, log -> {
+                    MarkerSearch search = new MarkerSearch(participants.unloaded(), locks, log, transaction);
+                    return left.getAndDecrement() <= 0
+                            ? search.omit()
+                            : search.run(maxEntries).exceptionallyCompose(failure -> {
+                                left.set(0);
+                                return search.omit();
+                            });
+                })
                 .thenApply(searches -> new Evidence(
                         searches.stream()
                                 .flatMap(search -> search.facts().stream())

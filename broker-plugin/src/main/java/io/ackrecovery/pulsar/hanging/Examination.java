@@ -19,8 +19,15 @@ import org.apache.pulsar.client.api.transaction.TxnID;
  * A fresh look at one transaction for an operator's command. Does not depend on the periodic check.
  *
  * @param holders where it is open in this broker
+ * @param stuck those of them whose lock is not released
  */
-record Examination(TxnID transaction, Presence presence, NamedTopics topics, List<Holder> holders, Evidence evidence) {
+record Examination(
+        TxnID transaction,
+        Presence presence,
+        NamedTopics topics,
+        List<Holder> holders,
+        List<Holder> stuck,
+        Evidence evidence) {
 
     /** The search is limited, and most subscriptions of a topic have no part in the transaction. */
     private static final Comparator<Holder> TOPICS_FIRST = Comparator.comparing(SubscriptionHolder.class::isInstance);
@@ -43,23 +50,27 @@ record Examination(TxnID transaction, Presence presence, NamedTopics topics, Lis
                     return search.run(transaction, presence, logs, now)
                             .thenApply(evidence -> evidence.and(
                                     topics.notRecovered().isEmpty() ? Set.of() : Set.of(Fact.NOT_RECOVERED)))
-                            .thenApply(evidence -> new Examination(transaction, presence, topics, holders, evidence));
+                            .thenCombine(
+                                    search.locks().stuck(holders),
+                                    (evidence, stuck) ->
+                                            new Examination(transaction, presence, topics, holders, stuck, evidence));
                 }));
     }
 
     /** Adds what other brokers or a search have found. */
     Examination and(Set<Fact> facts) {
-        return new Examination(transaction, presence, topics, holders, evidence.and(facts));
+        return new Examination(transaction, presence, topics, holders, stuck, evidence.and(facts));
     }
 
     /** Why no end is possible now. */
     Stream<String> obstacles() {
-        return holders.stream()
-                .flatMap(
-                        holder -> holder
+        return Stream.concat(
+                stuck.stream().map(holder -> holder.name() + " " + HolderLocks.STUCK),
+                holders.stream()
+                        .flatMap(holder -> holder
                                 .obstacle(transaction)
                                 .map(reason -> "in " + holder.topic().getName() + ", " + reason)
-                                .stream());
+                                .stream()));
     }
 
     EndPreview preview(String broker, boolean ownsCoordinator) {

@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.apache.bookkeeper.mledger.Entry;
 import org.apache.bookkeeper.mledger.ManagedLedger;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.pulsar.broker.PulsarService;
@@ -23,7 +22,8 @@ import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.api.proto.TxnAction;
 
-/** A loaded topic or subscription, in which transactions can be open. Reads only memory, except where it says so. */
+/** A loaded topic or subscription, in which transactions can be open. Reads only memory and takes no lock,
+ * except where it says so. */
 sealed interface Holder permits TopicHolder, SubscriptionHolder {
 
     /** A low-water mark that ends no transaction. */
@@ -61,13 +61,13 @@ sealed interface Holder permits TopicHolder, SubscriptionHolder {
     }
 
     /** The loaded topics and subscriptions that cannot show their transactions yet. */
-    static List<Participant> notRecovered(PulsarService broker) {
-        List<Participant> found = new ArrayList<>();
+    static List<Holder> notRecovered(PulsarService broker) {
+        List<Holder> found = new ArrayList<>();
         broker.getBrokerService().forEachTopic(topic -> {
             for (Holder holder : of(topic)) {
                 CompletableFuture<?> recovered = holder.recovered();
                 if (!recovered.isDone() || recovered.isCompletedExceptionally()) {
-                    found.add(holder.describe("is not recovered"));
+                    found.add(holder);
                 }
             }
         });
@@ -78,6 +78,14 @@ sealed interface Holder permits TopicHolder, SubscriptionHolder {
 
     Participant describe(String state);
 
+    default String name() {
+        String subscription = describe("").subscription();
+        return (subscription == null ? "" : "subscription " + subscription + " of ") + topic().getName();
+    }
+
+    /** What Pulsar synchronizes on. Only {@link HolderLocks} may take it. */
+    Object lock();
+
     /** Completes when it is recovered, or has nothing to recover. */
     CompletableFuture<?> recovered();
 
@@ -87,7 +95,7 @@ sealed interface Holder permits TopicHolder, SubscriptionHolder {
     /** In the order in which Pulsar compares them with the low-water marks. */
     List<TxnID> open();
 
-    /** Call this after the search, so that the records of an open transaction lie after these markers. */
+    /** Call this after the search, so that the records of an open transaction lie after these markers. Locks. */
     default Trace trace(TxnID transaction, Set<Decision> markers) {
         return new Trace(open().contains(transaction), markers);
     }
@@ -100,16 +108,13 @@ sealed interface Holder permits TopicHolder, SubscriptionHolder {
     /** Why ending the transaction now would also affect another one, with the remedy. */
     Optional<String> obstacle(TxnID transaction);
 
-    /** Writes the end to the log, as the request of a coordinator does. */
+    /** Writes the end to the log, as the request of a coordinator does. Locks. */
     CompletableFuture<Void> end(TxnID transaction, TxnAction action);
 
     CompletableFuture<ManagedLedger> log();
 
     /** The last entry of the log that can have an earlier end of the transaction. */
     Position searchFrom(TxnID transaction, ManagedLedger log);
-
-    /** The end of the transaction that this entry of the log records. */
-    Optional<Decision> decisionIn(Entry entry, TxnID transaction);
 
     /** After each end, Pulsar aborts the first open transaction if a low-water mark has passed it earlier. */
     default Optional<TxnID> abortedAfter(TxnID transaction, Map<Long, Long> lowWaterMarks) {

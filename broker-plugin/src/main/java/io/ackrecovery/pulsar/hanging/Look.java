@@ -54,6 +54,14 @@ record Look(HangingCheck check, Coordinators coordinators, EvidenceSearch search
         return CompletableFuture.supplyAsync(this::open, later).thenCompose(open -> check.look(open, begun));
     }
 
+    /** Names the holders of these transactions whose lock is not released. */
+    static CompletableFuture<List<String>> stuck(HolderLocks locks, Map<TxnID, List<Holder>> open) {
+        return locks.stuck(open.values().stream().flatMap(List::stream).toList())
+                .thenApply(stuck -> stuck.stream()
+                        .map(holder -> holder.name() + " " + HolderLocks.STUCK)
+                        .toList());
+    }
+
     private Map<TxnID, List<Holder>> open() {
         return Holder.byTransaction(coordinators.broker());
     }
@@ -62,15 +70,18 @@ record Look(HangingCheck check, Coordinators coordinators, EvidenceSearch search
         Set<String> listed = found.transactions().stream()
                 .map(HangingReport.Hanging::transaction)
                 .collect(Collectors.toSet());
-        Stream<String> notRecovered = Holder.notRecovered(coordinators.broker()).stream()
-                .map(each -> (each.subscription() == null ? "" : "subscription " + each.subscription() + " of ")
-                        + each.topic() + " " + each.state());
+        Stream<String> notRecovered =
+                Holder.notRecovered(coordinators.broker()).stream().map(each -> each.name() + " is not recovered");
         return Stages.forEach(List.copyOf(coordinators.local().keySet()), Calls.AT_ONCE, search::inDoubt)
                 .thenApply(inDoubt -> inDoubt.stream()
                         .flatMap(List::stream)
                         .filter(id -> !listed.contains(id))
                         .map(id -> "transaction " + id + " is in doubt, and hangs unless its client ends it"))
-                .thenApply(inDoubt ->
-                        Stream.concat(notRecovered, inDoubt).limit(MAX_LISTED).toList());
+                .thenCombine(
+                        stuck(search.locks(), open()),
+                        (inDoubt, stuck) -> Stream.of(stuck.stream(), notRecovered, inDoubt)
+                                .flatMap(texts -> texts)
+                                .limit(MAX_LISTED)
+                                .toList());
     }
 }

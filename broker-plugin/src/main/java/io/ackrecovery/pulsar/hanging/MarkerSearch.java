@@ -1,130 +1,96 @@
 package io.ackrecovery.pulsar.hanging;
 
 import io.ackrecovery.admin.hanging.Participant;
-import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.log.LogKind;
+import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.bookkeeper.Positions;
+import io.ackrecovery.log.survey.StoredLogs;
+import io.ackrecovery.pulsar.logs.TxnIds;
 import io.ackrecovery.store.hanging.Decision;
 import io.ackrecovery.store.hanging.Fact;
-import java.util.ArrayList;
-import java.util.List;
+import io.ackrecovery.store.hanging.Trace;
+import io.ackrecovery.store.hanging.Traces;
+import io.ackrecovery.store.record.TxnId;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import org.apache.bookkeeper.mledger.AsyncCallbacks.ReadEntryCallback;
-import org.apache.bookkeeper.mledger.Entry;
 import org.apache.bookkeeper.mledger.ManagedLedger;
-import org.apache.bookkeeper.mledger.ManagedLedgerException;
-import org.apache.bookkeeper.mledger.ManagedLedgerException.NonRecoverableLedgerException;
-import org.apache.bookkeeper.mledger.Position;
 import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.common.naming.TopicName;
 
 /**
- * Reads one open log backwards for an end of a transaction. A message or acknowledgement that arrives after that end
- * opens the transaction again, and the marker is then the only record of the decision. Used once.
+ * Searches a loaded log for an end of a transaction. A message or acknowledgement that arrives after that end opens the
+ * transaction again, and the marker is then the only record of the decision. Reads from the bookies, because the entry
+ * cache belongs to the consumers.
  */
-final class MarkerSearch {
+record MarkerSearch(UnloadedLogs unloaded, HolderLocks locks, Holder holder, TxnID transaction) {
 
     private static final long MAX_BYTES = 64L << 20;
+
+    /** A marker is usually close to the late record, so these entries are read first. */
+    private static final int NEAREST = 100;
 
     /**
      * What the searched entries record.
      *
      * @param isPartial whether entries were left out, because of a limit or a loss
      */
-    record Result(Participant log, Set<Fact> facts, boolean isPartial) {
+    record Result(Participant log, Set<Fact> facts, boolean isPartial) {}
 
-        static Result omitted(Holder holder, TxnID transaction) {
-            return new Result(
-                    holder.describe("was not searched"), holder.facts(holder.trace(transaction, Set.of())), true);
-        }
-    }
-
-    private final Calls calls;
-    private final Holder holder;
-    private final ManagedLedger log;
-    private final TxnID transaction;
-    private final Set<Decision> markers = ConcurrentHashMap.newKeySet();
-    private final AtomicLong bytes = new AtomicLong();
-    private final CompletableFuture<Result> result = new CompletableFuture<>();
-    private volatile boolean hasLoss;
-
-    private MarkerSearch(Calls calls, Holder holder, ManagedLedger log, TxnID transaction) {
-        this.calls = calls;
-        this.holder = holder;
-        this.log = log;
-        this.transaction = transaction;
-    }
+    private record Markers(Set<Decision> found, boolean isPartial) {}
 
     /** Fails if an entry that is not lost cannot be read. */
-    static CompletableFuture<Result> run(Calls calls, Holder holder, TxnID transaction, int maxEntries) {
-        return calls.make(holder::log).thenCompose(log -> {
-            MarkerSearch search = new MarkerSearch(calls, holder, log, transaction);
-            search.readBack(holder.searchFrom(transaction, log), maxEntries);
-            return calls.make(() -> search.result).whenComplete((found, failure) -> search.result.cancel(false));
-        });
+    CompletableFuture<Result> run(int maxEntries) {
+        AtomicBoolean answered = new AtomicBoolean();
+        return unloaded.calls()
+                .make(() -> holder.log()
+                        .thenComposeAsync(
+                                log -> search(log, maxEntries, answered),
+                                unloaded.calls().thread()))
+                .whenComplete((markers, failure) -> answered.set(true))
+                .thenCompose(markers -> result("was searched", markers));
     }
 
-    private void readBack(Position from, int maxEntries) {
-        List<Position> positions = new ArrayList<>();
-        Position position = from.getEntryId() < 0 ? log.getPreviousPosition(from) : from;
-        for (;
-                exists(position) && positions.size() < Math.min(Calls.AT_ONCE, maxEntries);
-                position = log.getPreviousPosition(position)) {
-            positions.add(position);
-        }
-        if (positions.isEmpty()
-                || markers.contains(Decision.COMMIT)
-                || hasLoss
-                || bytes.get() > MAX_BYTES
-                || result.isDone()) {
-            result.complete(new Result(
-                    holder.describe("was searched"),
-                    holder.facts(holder.trace(transaction, markers)),
-                    hasLoss || !positions.isEmpty() || exists(position)));
-            return;
-        }
-        Position next = position;
-        Stages.forEach(positions, Calls.AT_ONCE, this::read)
-                .thenRunAsync(() -> readBack(next, maxEntries - positions.size()), calls.thread())
-                .exceptionally(failure -> {
-                    result.completeExceptionally(failure);
-                    return null;
-                });
+    /** What the holder knows without a read. */
+    CompletableFuture<Result> omit() {
+        return result("was not searched", new Markers(Set.of(), true));
     }
 
-    private boolean exists(Position position) {
-        return position.getEntryId() >= 0 && log.getLedgersInfo().containsKey(position.getLedgerId());
+    private CompletableFuture<Markers> search(ManagedLedger log, int maxEntries, AtomicBoolean answered) {
+        String name = holder instanceof TopicHolder ? LogKind.bufferOf(log.getName()) : log.getName();
+        LogPosition last = Positions.fromManagedLedger(holder.searchFrom(transaction, log));
+        long bytesPerEntry = log.getTotalSize() / Math.max(1, log.getNumberOfEntries());
+        long limit = Math.min(maxEntries, Math.max(1, MAX_BYTES / Math.max(1, bytesPerEntry)));
+        return unloaded.openLike(TopicName.get(holder.topic().getName()), log.getConfig())
+                .thenCompose(logs -> read(logs, name, last, Math.min(NEAREST, limit), answered)
+                        .thenCompose(nearest -> nearest.isPartial()
+                                        && limit > NEAREST
+                                        && !nearest.found().contains(Decision.COMMIT)
+                                ? read(logs, name, last, limit, answered)
+                                : CompletableFuture.completedFuture(nearest)));
     }
 
-    private CompletableFuture<Void> read(Position position) {
-        CompletableFuture<Void> read = new CompletableFuture<>();
-        log.asyncReadEntry(
-                position,
-                new ReadEntryCallback() {
-                    @Override
-                    public void readEntryComplete(Entry entry, Object context) {
-                        try {
-                            bytes.addAndGet(entry.getLength());
-                            holder.decisionIn(entry, transaction).ifPresent(markers::add);
-                            read.complete(null);
-                        } catch (RuntimeException failed) {
-                            read.completeExceptionally(failed);
-                        } finally {
-                            entry.release();
-                        }
-                    }
+    private CompletableFuture<Markers> read(
+            StoredLogs logs, String log, LogPosition last, long count, AtomicBoolean answered) {
+        TxnId id = TxnIds.fromPulsar(transaction);
+        Traces traces = new Traces(LogKind.of(log), Set.of(id));
+        AtomicLong entries = new AtomicLong();
+        return logs.readUpTo(log, last, count, entry -> {
+                    traces.add(entry);
+                    entries.incrementAndGet();
+                    return !answered.get();
+                })
+                .thenApply(isComplete -> new Markers(traces.of(id).markers(), !isComplete || entries.get() >= count));
+    }
 
-                    @Override
-                    public void readEntryFailed(ManagedLedgerException failure, Object context) {
-                        if (failure instanceof NonRecoverableLedgerException) {
-                            hasLoss = true;
-                            read.complete(null);
-                        } else {
-                            read.completeExceptionally(failure);
-                        }
-                    }
-                },
-                null);
-        return read;
+    /** A holder that is stuck may know of an abort, so it counts as not examined. */
+    private CompletableFuture<Result> result(String state, Markers markers) {
+        return locks.call(holder, () -> CompletableFuture.completedFuture(holder.trace(transaction, markers.found())))
+                .thenApply(holder::facts)
+                .exceptionally(stuck -> Fact.union(
+                        holder.facts(new Trace(holder.open().contains(transaction), markers.found())),
+                        Set.of(Fact.NOT_RECOVERED)))
+                .thenApply(facts -> new Result(holder.describe(state), facts, markers.isPartial()));
     }
 }

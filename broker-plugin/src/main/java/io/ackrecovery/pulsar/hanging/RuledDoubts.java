@@ -111,6 +111,7 @@ record RuledDoubts(
                                 presence,
                                 NamedTopics.NONE,
                                 List.of(),
+                                List.of(),
                                 evidence.and(Requests.facts(searched)))));
     }
 
@@ -131,7 +132,13 @@ record RuledDoubts(
             facts.add(Fact.IN_DOUBT);
         }
         Ending ending = ending(
-                new Examination(found.transaction(), found.presence(), NamedTopics.NONE, List.of(), Evidence.of(facts)),
+                new Examination(
+                        found.transaction(),
+                        found.presence(),
+                        NamedTopics.NONE,
+                        List.of(),
+                        List.of(),
+                        Evidence.of(facts)),
                 List.of(),
                 decision);
         ending.refuseIfRuledOut();
@@ -155,6 +162,7 @@ record RuledDoubts(
                 decision,
                 coordinators,
                 search.participants(),
+                search.locks(),
                 search.decisions());
     }
 }

@@ -2,20 +2,15 @@ package io.ackrecovery.pulsar.hanging;
 
 import io.ackrecovery.admin.hanging.Participant;
 import io.ackrecovery.pulsar.compat.StockInternals;
-import io.ackrecovery.pulsar.logs.TxnIds;
-import io.ackrecovery.store.hanging.Decision;
+import io.ackrecovery.pulsar.logs.OpenTransactions;
 import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.hanging.Trace;
-import io.ackrecovery.store.record.MalformedRecord;
-import io.ackrecovery.store.record.PendingAckRecord;
-import io.ackrecovery.store.record.PendingAckRecordFormat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.apache.bookkeeper.mledger.Entry;
 import org.apache.bookkeeper.mledger.ManagedLedger;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.commons.lang3.tuple.Pair;
@@ -48,12 +43,19 @@ record SubscriptionHolder(PersistentTopic topic, PersistentSubscription subscrip
     public List<TxnID> open() {
         List<TxnID> open = new ArrayList<>(0);
         if (handle.getStats(false).ongoingTxnSize > 0) {
-            synchronized (handle) {
-                open.addAll(StockInternals.individualAcks(handle).keySet());
-            }
+            open.addAll(individual().keySet());
         }
         cumulative().map(Pair::getKey).filter(id -> !open.contains(id)).ifPresent(open::add);
         return open;
+    }
+
+    private Map<TxnID, Map<Position, Position>> individual() {
+        return OpenTransactions.all(StockInternals.individualAcks(handle), handle);
+    }
+
+    @Override
+    public Object lock() {
+        return handle;
     }
 
     private Optional<Pair<TxnID, Position>> cumulative() {
@@ -67,12 +69,7 @@ record SubscriptionHolder(PersistentTopic topic, PersistentSubscription subscrip
 
     @Override
     public String heldBack(TxnID transaction) {
-        int entries;
-        synchronized (handle) {
-            entries = StockInternals.individualAcks(handle)
-                    .getOrDefault(transaction, Map.of())
-                    .size();
-        }
+        int entries = individual().getOrDefault(transaction, Map.of()).size();
         return cumulative()
                 .filter(ack -> ack.getKey().equals(transaction))
                 .map(ack -> "holds a cumulative acknowledgement up to " + ack.getValue()
@@ -104,19 +101,5 @@ record SubscriptionHolder(PersistentTopic topic, PersistentSubscription subscrip
     @Override
     public Position searchFrom(TxnID transaction, ManagedLedger log) {
         return log.getLastConfirmedEntry();
-    }
-
-    @Override
-    public Optional<Decision> decisionIn(Entry entry, TxnID transaction) {
-        try {
-            return PendingAckRecordFormat.decode(entry.getData()).stream()
-                    .filter(record -> record.txnId().equals(TxnIds.fromPulsar(transaction)))
-                    .filter(record ->
-                            record instanceof PendingAckRecord.Commit || record instanceof PendingAckRecord.Abort)
-                    .map(end -> end instanceof PendingAckRecord.Commit ? Decision.COMMIT : Decision.ABORT)
-                    .findFirst();
-        } catch (MalformedRecord skippedByTheRecovery) {
-            return Optional.empty();
-        }
     }
 }

@@ -2,25 +2,23 @@ package io.ackrecovery.pulsar.hanging;
 
 import io.ackrecovery.admin.hanging.Participant;
 import io.ackrecovery.pulsar.compat.StockInternals;
+import io.ackrecovery.pulsar.logs.OpenTransactions;
 import io.ackrecovery.store.hanging.Decision;
 import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.hanging.Trace;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.apache.bookkeeper.mledger.Entry;
 import org.apache.bookkeeper.mledger.ManagedLedger;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
 import org.apache.pulsar.broker.transaction.buffer.impl.SupervisedTransactionBuffer;
 import org.apache.pulsar.broker.transaction.buffer.impl.TopicTransactionBuffer;
 import org.apache.pulsar.client.api.transaction.TxnID;
-import org.apache.pulsar.common.api.proto.MessageMetadata;
 import org.apache.pulsar.common.api.proto.TxnAction;
-import org.apache.pulsar.common.protocol.Commands;
-import org.apache.pulsar.common.protocol.Markers;
 
 /** The messages that transactions have sent to a topic. */
 record TopicHolder(PersistentTopic topic, TopicTransactionBuffer buffer) implements Holder {
@@ -51,19 +49,22 @@ record TopicHolder(PersistentTopic topic, TopicTransactionBuffer buffer) impleme
 
     @Override
     public List<TxnID> open() {
-        if (buffer.getOngoingTxnCount() == 0) {
-            return List.of();
-        }
-        synchronized (buffer) {
-            return List.copyOf(StockInternals.ongoingTransactions(buffer).keySet());
-        }
+        return buffer.getOngoingTxnCount() == 0
+                ? List.of()
+                : List.copyOf(firstMessages().keySet());
     }
 
     private Optional<Position> firstMessage(TxnID transaction) {
-        synchronized (buffer) {
-            return Optional.ofNullable(
-                    StockInternals.ongoingTransactions(buffer).get(transaction));
-        }
+        return Optional.ofNullable(firstMessages().get(transaction));
+    }
+
+    private Map<TxnID, Position> firstMessages() {
+        return OpenTransactions.all(StockInternals.ongoingTransactions(buffer), buffer);
+    }
+
+    @Override
+    public Object lock() {
+        return buffer;
     }
 
     /** The buffer knows an abort however far back its marker lies. */
@@ -109,20 +110,5 @@ record TopicHolder(PersistentTopic topic, TopicTransactionBuffer buffer) impleme
     @Override
     public Position searchFrom(TxnID transaction, ManagedLedger log) {
         return firstMessage(transaction).orElseGet(log::getLastConfirmedEntry);
-    }
-
-    @Override
-    public Optional<Decision> decisionIn(Entry entry, TxnID transaction) {
-        MessageMetadata message;
-        try {
-            message = Commands.parseMessageMetadata(entry.getDataBuffer().duplicate());
-        } catch (RuntimeException notAMarker) {
-            return Optional.empty();
-        }
-        if (!Markers.isTxnMarker(message)
-                || !transaction.equals(new TxnID(message.getTxnidMostBits(), message.getTxnidLeastBits()))) {
-            return Optional.empty();
-        }
-        return Optional.of(Markers.isTxnAbortMarker(message) ? Decision.ABORT : Decision.COMMIT);
     }
 }

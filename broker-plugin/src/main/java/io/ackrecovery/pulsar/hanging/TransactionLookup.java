@@ -39,12 +39,14 @@ public final class TransactionLookup {
     private final PulsarService broker;
     private final EvidenceSearch search;
 
-    /** The executor must not be that of the periodic check, which waits for those locks. */
+    /** The executor must have one thread. */
     public TransactionLookup(PulsarService broker, HangingSettings settings, LossPreviews doubts, Executor thread) {
         this.broker = broker;
         Calls calls = new Calls(thread, settings.timeout());
+        // Examines no loaded log, so this starts no thread.
         search = new EvidenceSearch(
                 calls,
+                new HolderLocks(calls, Thread::new),
                 new Participants(broker, calls, new UnloadedLogs(broker, calls)),
                 StoredDecisions.of(broker),
                 doubts,

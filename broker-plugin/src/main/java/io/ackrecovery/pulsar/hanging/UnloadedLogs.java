@@ -35,9 +35,11 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
+import org.apache.bookkeeper.mledger.ManagedLedgerFactory;
 import org.apache.bookkeeper.mledger.impl.ManagedLedgerFactoryImpl;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.ServiceConfiguration;
+import org.apache.pulsar.common.naming.TopicName;
 
 /** Reads topics, subscriptions and coordinators from the bookies, whether or not a broker has loaded them. */
 record UnloadedLogs(PulsarService broker, Calls calls) {
@@ -45,12 +47,23 @@ record UnloadedLogs(PulsarService broker, Calls calls) {
     /** Without the policies of a topic, whose lookup would load system topics. So tiered storage is unreadable. */
     CompletableFuture<StoredLogs> open() {
         ServiceConfiguration conf = broker.getConfiguration();
-        if (!(broker.getDefaultManagedLedgerFactory() instanceof ManagedLedgerFactoryImpl factory)) {
+        return open(
+                broker.getDefaultManagedLedgerFactory(),
+                new ManagedLedgerConfig()
+                        .setPassword(conf.getManagedLedgerPassword())
+                        .setDigestType(conf.getManagedLedgerDigestType()));
+    }
+
+    /** With the storage class and the tiered storage of a loaded log. */
+    CompletableFuture<StoredLogs> openLike(TopicName topic, ManagedLedgerConfig config) {
+        return open(
+                broker.getBrokerService().getManagedLedgerFactoryForTopic(topic, config.getStorageClassName()), config);
+    }
+
+    private CompletableFuture<StoredLogs> open(ManagedLedgerFactory storage, ManagedLedgerConfig config) {
+        if (!(storage instanceof ManagedLedgerFactoryImpl factory)) {
             return CompletableFuture.failedFuture(new IllegalStateException("the logs are not stored in BookKeeper"));
         }
-        ManagedLedgerConfig config = new ManagedLedgerConfig()
-                .setPassword(conf.getManagedLedgerPassword())
-                .setDigestType(conf.getManagedLedgerDigestType());
         return calls.make(factory::getBookKeeper)
                 .thenApply(client -> new StoredLogs(
                         broker.getLocalMetadataStore(),

@@ -7,6 +7,7 @@ import io.ackrecovery.log.bookkeeper.BatchReads;
 import io.ackrecovery.log.bookkeeper.ManagedLedgerLogs;
 import io.ackrecovery.log.bookkeeper.ReadOnlyLogs;
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.pulsar.compat.StockInternals;
 import io.ackrecovery.store.RecoverySettings;
 import io.ackrecovery.store.record.MalformedRecord;
 import io.ackrecovery.store.record.PendingAckRecord;
@@ -138,6 +139,7 @@ public record TopicLog(
     }
 
     private CompletableFuture<Optional<Ledgers>> ledgers(TopicName name, ManagedLedgerConfig config) {
+        StockInternals.storesNoMessages(config);
         return storage(name, config) instanceof ManagedLedgerFactoryImpl factory
                 ? factory.getBookKeeper().thenApply(client -> Optional.of(new Ledgers(factory, client, config)))
                 : CompletableFuture.completedFuture(Optional.empty());

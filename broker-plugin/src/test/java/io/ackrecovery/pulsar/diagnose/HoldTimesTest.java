@@ -2,6 +2,7 @@ package io.ackrecovery.pulsar.diagnose;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ackrecovery.pulsar.logs.OpenTransactions;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

@@ -105,7 +105,7 @@ class MonitoringTest {
                 .map(found -> found.group(1).replaceFirst("_(bucket|sum|count)$", ""))
                 .collect(Collectors.toCollection(TreeSet::new));
         assertThat(families)
-                .hasSize(17)
+                .hasSize(18)
                 .allSatisfy(family -> assertThat(dashboard).contains(family));
     }
 
@@ -144,6 +144,7 @@ class MonitoringTest {
             ActiveMetric.register(text.meter(), () -> true);
             BuildInfo.CURRENT.register(text.meter());
             HangingMetrics.register(text.meter(), () -> HangingReport.EMPTY);
+            HangingMetrics.registerDelay(text.meter(), () -> Duration.ZERO);
             HeldBackMetric.register(text.meter(), () -> 0);
             metrics.phaseChanged("a", null, RecoveryPhase.OPENING);
             metrics.attemptBegan("a", 1);

@@ -2,6 +2,7 @@ package io.ackrecovery.admin.hanging;
 
 import io.opentelemetry.api.metrics.Meter;
 import io.opentelemetry.api.metrics.ObservableDoubleGauge;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -33,5 +34,17 @@ public final class HangingMetrics {
                                 .mapToDouble(hanging -> hanging.ageInMillis() / 1000.0)
                                 .max()
                                 .orElse(0))));
+    }
+
+    /**
+     * Returns the gauge that shows a check which has stopped. The other gauges then keep their last values.
+     *
+     * @param delay called on any thread; must not block
+     */
+    public static ObservableDoubleGauge registerDelay(Meter meter, Supplier<Duration> delay) {
+        return meter.gaugeBuilder("ack_recovery.hanging.check_delay")
+                .setDescription("For how long the result of the next check has been due.")
+                .setUnit("s")
+                .buildWithCallback(gauge -> gauge.record(delay.get().toMillis() / 1000.0));
     }
 }

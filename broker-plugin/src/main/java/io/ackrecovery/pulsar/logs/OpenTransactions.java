@@ -1,4 +1,4 @@
-package io.ackrecovery.pulsar.diagnose;
+package io.ackrecovery.pulsar.logs;
 
 import io.ackrecovery.pulsar.compat.StockInternals;
 import java.util.ConcurrentModificationException;
@@ -16,7 +16,7 @@ import org.apache.pulsar.client.api.transaction.TxnID;
  * Reads the oldest open transactions without the lock of their buffer or handle. Pulsar keeps them in linked maps,
  * which an iterator does not change. A concurrent change can only shorten the result, or leave an ended one in it.
  */
-final class OpenTransactions {
+public final class OpenTransactions {
 
     private static final int ATTEMPTS = 8;
     private static final int ATTEMPTS_FOR_THE_OLDEST = 256;
@@ -24,7 +24,7 @@ final class OpenTransactions {
     private OpenTransactions() {}
 
     /** With their first messages. Empty until the buffer is recovered. */
-    static Map<TxnID, Position> in(PersistentTopic topic, int max) {
+    public static Map<TxnID, Position> in(PersistentTopic topic, int max) {
         return topic.getTransactionBuffer() instanceof TopicTransactionBuffer buffer
                         && buffer.getOngoingTxnCount() > 0
                         && buffer.checkIfReady()
@@ -33,7 +33,7 @@ final class OpenTransactions {
                 : Map.of();
     }
 
-    static <K, V> Map<K, V> oldest(Map<K, V> changing, int max) {
+    public static <K, V> Map<K, V> oldest(Map<K, V> changing, int max) {
         Map<K, V> found = new LinkedHashMap<>();
         // Only the oldest is worth many attempts: without it, a blocked topic would look healthy.
         int attempts = 1;
@@ -41,6 +41,20 @@ final class OpenTransactions {
             attempts++;
         }
         return found;
+    }
+
+    /** All of them, the oldest first. Takes the lock only if the map keeps changing, which shows that the lock is not stuck. */
+    public static <K, V> Map<K, V> all(Map<K, V> changing, Object lock) {
+        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+            Map<K, V> found = new LinkedHashMap<>();
+            int size = changing.size();
+            if (copy(changing, size + 1, found) && found.size() == size) {
+                return found;
+            }
+        }
+        synchronized (lock) {
+            return new LinkedHashMap<>(changing);
+        }
     }
 
     /** Returns false if the map has changed meanwhile. Counts its steps, because the links may be inconsistent. */
