@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.ServiceConfiguration;
@@ -148,6 +149,16 @@ public final class WebLink implements BrokerLink, AutoCloseable {
             }
         });
         return result;
+    }
+
+    /** The configuration of the broker that owns a bundle, as JSON. That broker need not have the plug-in. */
+    public CompletableFuture<Response> configurationOf(NamespaceEphemeralData owner) {
+        String url = broker.getConfiguration().isBrokerClientTlsEnabled() || owner.getHttpUrl() == null
+                ? owner.getHttpUrlTls()
+                : owner.getHttpUrl();
+        CompletableFuture<Response> result = new CompletableFuture<>();
+        client.send("GET", url + "/admin/v2/brokers/configuration/runtime", new byte[0], result);
+        return result.orTimeout(settings.timeout().toMillis(), TimeUnit.MILLISECONDS);
     }
 
     @Override

@@ -4,11 +4,14 @@ import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.apache.pulsar.broker.PulsarServerException;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.client.admin.PulsarAdminException.NotFoundException;
 import org.apache.pulsar.client.admin.Transactions;
 import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.common.policies.data.TransactionCoordinatorStats;
+import org.apache.pulsar.common.policies.data.TransactionMetadata;
 import org.apache.pulsar.common.util.FutureUtil;
 import org.apache.pulsar.transaction.coordinator.exceptions.CoordinatorException.TransactionNotFoundException;
 import org.slf4j.Logger;
@@ -21,12 +24,13 @@ public record CoordinatorQueries(PulsarService broker) {
 
     /** Whether the coordinator of a transaction no longer has it. False if the coordinator cannot be asked. */
     CompletableFuture<Boolean> hasEnded(TxnID transaction) {
-        return Stages.call(this::transactions)
-                .thenCompose(admin -> admin.getTransactionMetadataAsync(transaction)
-                        .thenApply(open -> false)
-                        .exceptionallyCompose(failure -> isNotFound(transaction, failure)
-                                ? wasAssigned(admin, transaction)
-                                : CompletableFuture.failedFuture(failure)))
+        // A coordinator that is closed has no transactions, and one that another broker has taken over lacks the newer
+        // ones.
+        return ask(
+                        transaction,
+                        open -> false,
+                        coordinator -> coordinator.state.equals("Ready")
+                                && transaction.getLeastSigBits() <= coordinator.leastSigBits)
                 .exceptionally(failure -> {
                     LOG.warn("Cannot check whether transaction {} has ended: {}", transaction, Causes.text(failure));
                     return false;
@@ -34,22 +38,31 @@ public record CoordinatorQueries(PulsarService broker) {
     }
 
     /**
-     * A coordinator or topic that is not loaded has the same status code, so only the reason shows that the transaction
-     * itself is missing.
+     * Fails if the coordinator is not loaded. If the coordinator has the transaction, this is expensive: a web thread of its
+     * broker waits for all participants, and there is no answer if one of them is not loaded.
+     *
+     * @param ifAbsent receives statistics that are newer than the answer
      */
-    public static boolean isNotFound(TxnID transaction, Throwable failure) {
-        return FutureUtil.unwrapCompletionException(failure) instanceof NotFoundException missing
-                && Objects.equals(new TransactionNotFoundException(transaction).getMessage(), missing.getHttpError());
+    public <T> CompletableFuture<T> ask(
+            TxnID transaction,
+            Function<TransactionMetadata, T> ifPresent,
+            Function<TransactionCoordinatorStats, T> ifAbsent) {
+        return Stages.call(this::transactions)
+                .thenCompose(admin -> admin.getTransactionMetadataAsync(transaction)
+                        .thenApply(ifPresent)
+                        .exceptionallyCompose(failure -> isNotFound(transaction, failure)
+                                ? admin.getCoordinatorStatsByIdAsync(Math.toIntExact(transaction.getMostSigBits()))
+                                        .thenApply(ifAbsent)
+                                : CompletableFuture.failedFuture(failure)));
     }
 
     /**
-     * A coordinator that is closed has no transactions, and one that another broker has taken over lacks the newer
-     * ones.
+     * A coordinator or topic that is not loaded has the same status code, so only the reason shows that the transaction
+     * itself is missing.
      */
-    private static CompletableFuture<Boolean> wasAssigned(Transactions admin, TxnID transaction) {
-        return admin.getCoordinatorStatsByIdAsync(Math.toIntExact(transaction.getMostSigBits()))
-                .thenApply(coordinator ->
-                        coordinator.state.equals("Ready") && transaction.getLeastSigBits() <= coordinator.leastSigBits);
+    private static boolean isNotFound(TxnID transaction, Throwable failure) {
+        return FutureUtil.unwrapCompletionException(failure) instanceof NotFoundException missing
+                && Objects.equals(new TransactionNotFoundException(transaction).getMessage(), missing.getHttpError());
     }
 
     private CompletableFuture<Transactions> transactions() {

@@ -11,6 +11,7 @@ import io.ackrecovery.admin.hanging.TransactionRequest;
 import io.ackrecovery.admin.recoveries.Caller;
 import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.pulsar.brokers.BrokerDirectory;
+import io.ackrecovery.pulsar.brokers.WebLink;
 import io.ackrecovery.pulsar.compat.StockInternals;
 import io.ackrecovery.pulsar.logs.TxnIds;
 import io.ackrecovery.store.hanging.Decision;
@@ -91,6 +92,7 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
             HangingSettings settings,
             InstantSource clock,
             LossPreviews doubts,
+            WebLink link,
             String apiBase,
             Predicate<Caller> usesTls) {
         this.broker = broker;
@@ -100,7 +102,7 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
         this.usesTls = usesTls;
         Calls calls = new Calls(thread, settings.timeout());
         UnloadedLogs unloaded = new UnloadedLogs(broker, calls);
-        coordinators = new Coordinators(broker, calls, new CoordinatorLoader(broker, calls, unloaded));
+        coordinators = new Coordinators(broker, calls, new CoordinatorLoader(broker, calls, unloaded, link));
         search = new EvidenceSearch(
                 calls,
                 new HolderLocks(calls, task -> newThread(task, "ack-recovery-topic-lock")),
@@ -122,8 +124,8 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
         return thread;
     }
 
-    /** The previews of the constructor, whose commands follow the same rule as those of this class. */
-    public LossPreviews ruledDoubts(LossBook losses, Duration answerTimeout) {
+    /** Returns the previews that the constructor has received, with commands for transactions in doubt that follow the ruling. */
+    public LossPreviews inDoubtCommands(LossBook losses, Duration answerTimeout) {
         return new RuledDoubts(search, coordinators, searches, clock, losses, answerTimeout.dividedBy(2));
     }
 

@@ -1,9 +1,15 @@
 package io.ackrecovery.pulsar.hanging;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.pulsar.brokers.WebLink;
+import io.ackrecovery.pulsar.compat.Provider;
+import java.io.IOException;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.namespace.NamespaceEphemeralData;
+import org.apache.pulsar.broker.namespace.NamespaceService;
 import org.apache.pulsar.client.api.PulsarClientException;
 import org.apache.pulsar.client.impl.ClientCnx;
 import org.apache.pulsar.client.impl.PulsarClientImpl;
@@ -18,18 +24,20 @@ import org.jspecify.annotations.Nullable;
  */
 final class CoordinatorLoader implements AutoCloseable {
 
+    private static final ObjectMapper JSON = new ObjectMapper();
+
     private final PulsarService broker;
     private final Calls calls;
     private final UnloadedLogs unloaded;
-    private final CoordinatorOwners owners;
+    private final WebLink link;
     /** Created on the thread of {@link Calls}. Runs on the broker's threads. */
     private volatile @Nullable PulsarClientImpl client;
 
-    CoordinatorLoader(PulsarService broker, Calls calls, UnloadedLogs unloaded) {
+    CoordinatorLoader(PulsarService broker, Calls calls, UnloadedLogs unloaded, WebLink link) {
         this.broker = broker;
         this.calls = calls;
         this.unloaded = unloaded;
-        owners = new CoordinatorOwners(broker, calls);
+        this.link = link;
     }
 
     /** The owner may run an earlier version of the plug-in, which lets such transactions time out. */
@@ -43,7 +51,41 @@ final class CoordinatorLoader implements AutoCloseable {
 
     CompletableFuture<Void> load(long id) {
         TopicName topic = SystemTopicNames.TRANSACTION_COORDINATOR_ASSIGN.getPartition((int) id);
-        return owners.supervising(topic).thenCompose(owner -> connect(id, topic, owner));
+        return ownerOf(topic)
+                .thenCompose(
+                        owner -> hasOurProvider(owner)
+                                .thenCompose(
+                                        isSupervised -> isSupervised
+                                                ? connect(id, topic, owner)
+                                                : CompletableFuture.failedFuture(
+                                                        new IllegalStateException(
+                                                                "its broker has Pulsar's own provider, so a client with transactions must connect first"))));
+    }
+
+    private CompletableFuture<NamespaceEphemeralData> ownerOf(TopicName assignment) {
+        NamespaceService namespaces = broker.getNamespaceService();
+        return calls.make(() -> namespaces.getBundleAsync(assignment).thenCompose(namespaces::getOwnerAsync))
+                .thenApply(owner -> owner.orElseThrow(() -> new IllegalStateException("no broker owns it")));
+    }
+
+    /** Pulsar's own replay of a damaged log never ends. */
+    private CompletableFuture<Boolean> hasOurProvider(NamespaceEphemeralData owner) {
+        if (Objects.equals(owner.getHttpUrl(), broker.getWebServiceAddress())
+                && Objects.equals(owner.getHttpUrlTls(), broker.getWebServiceAddressTls())) {
+            return CompletableFuture.completedFuture(Provider.COORDINATORS.isActive(broker.getConfiguration()));
+        }
+        return calls.make(() -> link.configurationOf(owner))
+                .thenCompose(answer -> calls.make(() -> {
+                    if (answer.status() != 200) {
+                        throw new IOException(
+                                "its broker has answered " + answer.status() + " to a request for its settings");
+                    }
+                    String provider = JSON.readTree(answer.body())
+                            .path(Provider.COORDINATORS.key())
+                            .asText();
+                    return CompletableFuture.completedFuture(
+                            Provider.COORDINATORS.ownClass().equals(provider));
+                }));
     }
 
     private CompletableFuture<Void> connect(long id, TopicName topic, NamespaceEphemeralData owner) {
@@ -71,7 +113,7 @@ final class CoordinatorLoader implements AutoCloseable {
 
         @Override
         public CompletableFuture<Void> connectionOpened(ClientCnx connection) {
-            return owners.of(assignment)
+            return ownerOf(assignment)
                     .thenCompose(now -> now.equals(owner)
                             ? super.connectionOpened(connection)
                             : CompletableFuture.failedFuture(

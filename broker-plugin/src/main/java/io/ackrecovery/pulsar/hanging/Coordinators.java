@@ -78,21 +78,16 @@ record Coordinators(PulsarService broker, Calls calls, CoordinatorLoader loader)
                         : CompletableFuture.failedFuture(failure));
     }
 
-    /**
-     * Never fails. If the coordinator has the transaction, this is expensive: a web thread of its broker waits for all
-     * participants, and there is no answer if one of them is not loaded.
-     */
+    /** Never fails. Expensive, see {@link CoordinatorQueries#ask}. */
     CompletableFuture<Presence> ask(TxnID transaction) {
-        return calls.make(() -> broker.getAdminClient().transactions().getTransactionMetadataAsync(transaction))
-                .<Presence>thenApply(found -> new Presence.Elsewhere(
-                        found.openTimestamp + found.timeoutAt,
-                        found.producedPartitions.size() + found.ackedPartitions.size(),
-                        Status.valueOf(found.status)))
-                .exceptionallyCompose(failure -> CoordinatorQueries.isNotFound(transaction, failure)
-                        ? stats(transaction.getMostSigBits())
-                                .thenApply(stats -> stats.map(loaded -> absent(transaction, loaded))
-                                        .orElseGet(Coordinators::notLoaded))
-                        : CompletableFuture.failedFuture(failure))
+        return calls.make(() -> new CoordinatorQueries(broker)
+                        .ask(
+                                transaction,
+                                found -> new Presence.Elsewhere(
+                                        found.openTimestamp + found.timeoutAt,
+                                        found.producedPartitions.size() + found.ackedPartitions.size(),
+                                        Status.valueOf(found.status)),
+                                stats -> absent(transaction, stats)))
                 .exceptionally(failure -> new Presence.NotKnown(Causes.text(failure)));
     }
 

@@ -29,7 +29,7 @@ final class RemoteQueries {
 
     private static final Logger LOG = LoggerFactory.getLogger(RemoteQueries.class);
 
-    /** For each allowed query, this many that a coordinator answers without its participants. */
+    /** A query that a coordinator answers without asking its participants is cheap: this many count as one. */
     private static final int CHEAP_PER_QUERY = 20;
 
     private final Coordinators coordinators;

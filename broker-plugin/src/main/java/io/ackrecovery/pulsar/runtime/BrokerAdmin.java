@@ -64,6 +64,7 @@ record BrokerAdmin(RecoveryFeed feed, RecoveryHistory history, LossBook losses, 
             List<Meter> meters) {
         Duration answerTimeout = settings.admin().answerTimeout();
         Recoveries supervised = Recoveries.of(system, system.scheduler(), answerTimeout);
+        WebLink link = new WebLink(broker, settings.gather(), API_BASE);
         BrokerTransactions hanging = new BrokerTransactions(
                 broker,
                 settings.hanging(),
@@ -78,6 +79,7 @@ record BrokerAdmin(RecoveryFeed feed, RecoveryHistory history, LossBook losses, 
                         losses::mayHeal,
                         logs,
                         answerTimeout),
+                link,
                 API_BASE,
                 caller -> ((BrokerCaller) caller).usesTls());
         AdminContext operations = new AdminContext(
@@ -86,12 +88,12 @@ record BrokerAdmin(RecoveryFeed feed, RecoveryHistory history, LossBook losses, 
                 feed,
                 history,
                 log -> LogOwners.name(broker.getBrokerService(), claims, log),
-                hanging.ruledDoubts(losses, answerTimeout),
+                hanging.inDoubtCommands(losses, answerTimeout),
                 Optional.empty(),
                 peers.map(ClusterPeers.class::cast));
         hanging.start(settings.replayOnly(), meters);
         system.getWhenTerminated().thenRun(hanging::close);
-        WebLink link = new WebLink(broker, settings.gather(), API_BASE);
+
         system.getWhenTerminated().thenRun(link::close);
         BrokerDiagnoses diagnoses =
                 new BrokerDiagnoses(broker, settings.hanging(), operations, unfinished, clock, meters);
