@@ -3,7 +3,6 @@ package io.ackrecovery.pulsar.buffer;
 import io.ackrecovery.pulsar.guard.Guard;
 import io.ackrecovery.pulsar.guard.IgnoredAbort;
 import io.ackrecovery.pulsar.guard.LateMessage;
-import io.ackrecovery.pulsar.hanging.Leftovers;
 import io.netty.buffer.ByteBuf;
 import java.util.Optional;
 import java.util.Set;

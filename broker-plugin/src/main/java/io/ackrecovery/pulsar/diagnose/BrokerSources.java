@@ -12,7 +12,7 @@ import io.ackrecovery.log.bookkeeper.SnapshotDamage;
 import io.ackrecovery.log.bookkeeper.SnapshotFormat;
 import io.ackrecovery.log.bookkeeper.SnapshotTopics;
 import io.ackrecovery.log.bookkeeper.Stages;
-import io.ackrecovery.pulsar.hanging.TransactionLookup;
+import io.ackrecovery.pulsar.hanging.evidence.TransactionLookup;
 import io.ackrecovery.pulsar.logs.BrokerPartitioning;
 import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.record.TxnId;

@@ -1,6 +1,6 @@
 package io.ackrecovery.pulsar.diagnose;
 
-import io.ackrecovery.pulsar.hanging.TransactionLookup;
+import io.ackrecovery.pulsar.hanging.evidence.TransactionLookup;
 import java.util.List;
 
 /**

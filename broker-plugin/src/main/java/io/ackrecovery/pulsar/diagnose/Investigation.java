@@ -6,7 +6,7 @@ import io.ackrecovery.log.bookkeeper.SnapshotDamage;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.diagnose.Observations.Transaction;
 import io.ackrecovery.pulsar.diagnose.TopicFacts.Hold;
-import io.ackrecovery.pulsar.hanging.TransactionLookup.Known;
+import io.ackrecovery.pulsar.hanging.evidence.TransactionLookup.Known;
 import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.record.TxnId;
 import io.ackrecovery.supervisor.policy.Causes;

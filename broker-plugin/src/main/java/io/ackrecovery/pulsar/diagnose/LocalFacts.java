@@ -7,7 +7,7 @@ import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.compat.StockInternals;
 import io.ackrecovery.pulsar.diagnose.TopicFacts.Hold;
 import io.ackrecovery.pulsar.diagnose.TopicFacts.State;
-import io.ackrecovery.pulsar.hanging.TransactionLookup;
+import io.ackrecovery.pulsar.hanging.evidence.TransactionLookup;
 import io.ackrecovery.store.record.TxnId;
 import java.util.ArrayList;
 import java.util.Comparator;

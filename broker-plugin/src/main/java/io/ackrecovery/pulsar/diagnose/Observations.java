@@ -1,7 +1,7 @@
 package io.ackrecovery.pulsar.diagnose;
 
 import io.ackrecovery.log.bookkeeper.SnapshotDamage;
-import io.ackrecovery.pulsar.hanging.TransactionLookup;
+import io.ackrecovery.pulsar.hanging.evidence.TransactionLookup;
 import io.ackrecovery.store.hanging.Fact;
 import java.util.List;
 import java.util.Optional;

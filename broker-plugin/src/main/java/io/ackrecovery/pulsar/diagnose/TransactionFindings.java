@@ -3,7 +3,7 @@ package io.ackrecovery.pulsar.diagnose;
 import io.ackrecovery.admin.hanging.Participant;
 import io.ackrecovery.pulsar.diagnose.Observations.Transaction;
 import io.ackrecovery.pulsar.diagnose.TopicFacts.Hold;
-import io.ackrecovery.pulsar.hanging.TransactionLookup;
+import io.ackrecovery.pulsar.hanging.evidence.TransactionLookup;
 import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.hanging.Ruling;
 import io.ackrecovery.store.internal.Advice;

@@ -13,6 +13,26 @@ import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.pulsar.brokers.BrokerDirectory;
 import io.ackrecovery.pulsar.brokers.WebLink;
 import io.ackrecovery.pulsar.compat.StockInternals;
+import io.ackrecovery.pulsar.hanging.access.Calls;
+import io.ackrecovery.pulsar.hanging.access.CoordinatorLoader;
+import io.ackrecovery.pulsar.hanging.access.Coordinators;
+import io.ackrecovery.pulsar.hanging.access.HangingSettings;
+import io.ackrecovery.pulsar.hanging.access.LoadedParticipant;
+import io.ackrecovery.pulsar.hanging.access.ParticipantLocks;
+import io.ackrecovery.pulsar.hanging.access.Participants;
+import io.ackrecovery.pulsar.hanging.access.Requests;
+import io.ackrecovery.pulsar.hanging.access.UnloadedLogs;
+import io.ackrecovery.pulsar.hanging.check.HangingCheck;
+import io.ackrecovery.pulsar.hanging.check.LongTransactions;
+import io.ackrecovery.pulsar.hanging.check.OnDemandCheck;
+import io.ackrecovery.pulsar.hanging.ending.Ending;
+import io.ackrecovery.pulsar.hanging.ending.InDoubtCommands;
+import io.ackrecovery.pulsar.hanging.evidence.Evidence;
+import io.ackrecovery.pulsar.hanging.evidence.EvidenceSearch;
+import io.ackrecovery.pulsar.hanging.evidence.Examination;
+import io.ackrecovery.pulsar.hanging.evidence.FullSearches;
+import io.ackrecovery.pulsar.hanging.evidence.StoredDecisions;
+import io.ackrecovery.pulsar.hanging.evidence.TransactionLookup;
 import io.ackrecovery.pulsar.logs.TxnIds;
 import io.ackrecovery.store.hanging.Decision;
 import io.ackrecovery.store.hanging.Fact;
@@ -105,7 +125,7 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
         coordinators = new Coordinators(broker, calls, new CoordinatorLoader(broker, calls, unloaded, link));
         search = new EvidenceSearch(
                 calls,
-                new HolderLocks(calls, task -> newThread(task, "ack-recovery-topic-lock")),
+                new ParticipantLocks(calls, task -> newThread(task, "ack-recovery-topic-lock")),
                 new Participants(broker, calls, unloaded),
                 StoredDecisions.of(broker),
                 doubts,
@@ -126,7 +146,7 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
 
     /** Returns the previews that the constructor has received, with commands for transactions in doubt that follow the ruling. */
     public LossPreviews inDoubtCommands(LossBook losses, Duration answerTimeout) {
-        return new RuledDoubts(search, coordinators, searches, clock, losses, answerTimeout.dividedBy(2));
+        return new InDoubtCommands(search, coordinators, searches, clock, losses, answerTimeout.dividedBy(2));
     }
 
     /** Starts the periodic check and its metrics, unless it is off. */
@@ -172,8 +192,8 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
         if (broker.getState() != PulsarService.State.Started) {
             return CompletableFuture.completedFuture(report);
         }
-        Map<TxnID, List<Holder>> open = Holder.byTransaction(broker);
-        return check.run(open).thenCombine(Look.stuck(search.locks(), open), (found, stuckNow) -> {
+        Map<TxnID, List<LoadedParticipant>> open = LoadedParticipant.byTransaction(broker);
+        return check.run(open).thenCombine(OnDemandCheck.stuck(search.locks(), open), (found, stuckNow) -> {
             stuckNow.stream()
                     .filter(each -> !stuck.contains(each))
                     .forEach(each -> LOG.warn("Transactions cannot end: {}", each));
@@ -213,7 +233,7 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
             if (queuedLook == null) {
                 queuedLook = enqueue(() -> {
                     queuedLook = null;
-                    return new Look(check, coordinators, search, clock).run(report.off());
+                    return new OnDemandCheck(check, coordinators, search, clock).run(report.off());
                 });
             }
             return queuedLook;

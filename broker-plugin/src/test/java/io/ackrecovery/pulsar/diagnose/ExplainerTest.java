@@ -14,7 +14,7 @@ import io.ackrecovery.pulsar.diagnose.TopicFacts.Consumers;
 import io.ackrecovery.pulsar.diagnose.TopicFacts.Hold;
 import io.ackrecovery.pulsar.diagnose.TopicFacts.State;
 import io.ackrecovery.pulsar.diagnose.TopicFacts.Subscription;
-import io.ackrecovery.pulsar.hanging.TransactionLookup;
+import io.ackrecovery.pulsar.hanging.evidence.TransactionLookup;
 import io.ackrecovery.store.hanging.AdminCommands;
 import io.ackrecovery.store.hanging.Decision;
 import io.ackrecovery.store.hanging.Fact;

@@ -7,7 +7,7 @@ import io.ackrecovery.admin.hanging.Participant;
 import io.ackrecovery.admin.recoveries.Json;
 import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.log.bookkeeper.SnapshotDamage;
-import io.ackrecovery.pulsar.hanging.TransactionLookup;
+import io.ackrecovery.pulsar.hanging.evidence.TransactionLookup;
 import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.record.TxnId;
 import java.time.Instant;

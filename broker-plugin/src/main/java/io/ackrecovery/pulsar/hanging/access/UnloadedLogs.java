@@ -1,0 +1,228 @@
+package io.ackrecovery.pulsar.hanging.access;
+
+import io.ackrecovery.log.ApprovedGaps;
+import io.ackrecovery.log.LogEntry;
+import io.ackrecovery.log.LogGap;
+import io.ackrecovery.log.LogKind;
+import io.ackrecovery.log.LogLoss;
+import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.PendingAckLog;
+import io.ackrecovery.log.TopicNames;
+import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.log.bookkeeper.StoredMetadata;
+import io.ackrecovery.log.survey.FoundLog;
+import io.ackrecovery.log.survey.StoredLogs;
+import io.ackrecovery.store.hanging.Fact;
+import io.ackrecovery.store.hanging.Trace;
+import io.ackrecovery.store.hanging.Traces;
+import io.ackrecovery.store.record.CoordinatorRecord;
+import io.ackrecovery.store.record.CoordinatorRecord.Operation;
+import io.ackrecovery.store.record.CoordinatorRecordReader;
+import io.ackrecovery.store.record.MalformedRecord;
+import io.ackrecovery.store.record.TxnId;
+import io.ackrecovery.supervisor.policy.Causes;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
+import org.apache.bookkeeper.mledger.ManagedLedgerFactory;
+import org.apache.bookkeeper.mledger.impl.ManagedLedgerFactoryImpl;
+import org.apache.pulsar.broker.PulsarService;
+import org.apache.pulsar.broker.ServiceConfiguration;
+import org.apache.pulsar.common.naming.TopicName;
+
+/** Reads topics, subscriptions and coordinators from the bookies, whether or not a broker has loaded them. */
+public record UnloadedLogs(PulsarService broker, Calls calls) {
+
+    /** Without the policies of a topic, whose lookup would load system topics. So tiered storage is unreadable. */
+    public CompletableFuture<StoredLogs> open() {
+        ServiceConfiguration conf = broker.getConfiguration();
+        return open(
+                broker.getDefaultManagedLedgerFactory(),
+                new ManagedLedgerConfig()
+                        .setPassword(conf.getManagedLedgerPassword())
+                        .setDigestType(conf.getManagedLedgerDigestType()));
+    }
+
+    /** With the storage class and the tiered storage of a loaded log. */
+    public CompletableFuture<StoredLogs> openLike(TopicName topic, ManagedLedgerConfig config) {
+        return open(
+                broker.getBrokerService().getManagedLedgerFactoryForTopic(topic, config.getStorageClassName()), config);
+    }
+
+    private CompletableFuture<StoredLogs> open(ManagedLedgerFactory storage, ManagedLedgerConfig config) {
+        if (!(storage instanceof ManagedLedgerFactoryImpl factory)) {
+            return CompletableFuture.failedFuture(new IllegalStateException("the logs are not stored in BookKeeper"));
+        }
+        return calls.make(factory::getBookKeeper)
+                .thenApply(client -> new StoredLogs(
+                        broker.getLocalMetadataStore(),
+                        new StoredMetadata(factory.getMetaStore(), client, config),
+                        calls.thread()));
+    }
+
+    /** Why a search can miss markers without a failure. */
+    public Optional<String> blindSpot() {
+        if (!broker.getConfiguration().getBrokerEntryPayloadProcessors().isEmpty()) {
+            return Optional.of("brokerEntryPayloadProcessors changes how messages are stored");
+        }
+        return broker.getManagedLedgerStorage().getStorageClasses().size() > 1
+                ? Optional.of("only the default storage class is read")
+                : Optional.empty();
+    }
+
+    /** False in case of doubt. */
+    CompletableFuture<Boolean> isTerminated(String topic) {
+        return calls.make(() -> open().thenCompose(logs ->
+                        StoredMetadata.isTerminated(logs.metadata().metaStore(), TopicNames.managedLedgerOf(topic))))
+                .exceptionally(unknown -> false);
+    }
+
+    /**
+     * What the last entries of a log say about some transactions.
+     *
+     * @param onEntry returns whether to continue; the facts of a read that it ends are not valid
+     */
+    public CompletableFuture<Read> read(
+            StoredLogs logs, FoundLog log, Set<TxnId> transactions, long entries, BooleanSupplier onEntry) {
+        Traces traces = new Traces(log.kind(), transactions);
+        return logs.readLast(log.name(), entries, entry -> {
+                    traces.add(entry);
+                    return onEntry.getAsBoolean();
+                })
+                .thenCompose(isComplete -> {
+                    boolean isOpenInTopic = log.kind() != LogKind.PENDING_ACKS
+                            && transactions.stream()
+                                    .anyMatch(each -> traces.of(each).isOpen());
+                    return (isOpenInTopic ? isTerminated(log.asTopic()) : CompletableFuture.completedFuture(false))
+                            .thenApply(isTerminated -> new Read(log.kind(), traces, isTerminated, isComplete));
+                });
+    }
+
+    /** @param isComplete false if entries are lost that no operator has skipped */
+    public record Read(LogKind kind, Traces traces, boolean isTerminated, boolean isComplete) {
+
+        public Set<Fact> facts(TxnId transaction) {
+            Trace trace = traces.of(transaction);
+            return kind == LogKind.PENDING_ACKS ? trace.inSubscription() : trace.inTopic(isTerminated);
+        }
+    }
+
+    /** Whether its coordinator's log has the transaction open and not in doubt. False if that cannot be read. */
+    public CompletableFuture<Boolean> wouldTimeOut(TxnId transaction) {
+        String name = LogKind.logOfCoordinator(transaction.mostBits());
+        AtomicBoolean answered = new AtomicBoolean();
+        return calls.make(() -> open().thenCompose(logs -> logs.open(name, Set.of())
+                        .thenCompose(log -> openBefore(
+                                logs,
+                                name,
+                                log,
+                                lastSkip(log.approved()).orElse(LogPosition.EARLIEST),
+                                entry -> !answered.get()))))
+                .handle((open, failure) -> {
+                    answered.set(true);
+                    return failure == null
+                            && open.isComplete()
+                            && !open.isEarlier().getOrDefault(transaction, true);
+                });
+    }
+
+    /** Reads the coordinator's log only if that has a skip. False at a new loss, at which a load would stop. */
+    CompletableFuture<Boolean> hasDoubts(long coordinator) {
+        String name = LogKind.logOfCoordinator(coordinator);
+        AtomicBoolean answered = new AtomicBoolean();
+        return calls.make(() -> open().thenCompose(logs -> logs.open(name, Set.of())
+                        .thenCompose(log -> {
+                            Optional<LogPosition> skipped = lastSkip(log.approved());
+                            return skipped.isEmpty()
+                                    ? log.close().thenApply(closed -> false)
+                                    : openBefore(logs, name, log, skipped.get(), entry -> !answered.get())
+                                            .thenApply(open -> open.isComplete()
+                                                    && !open.earlier().isEmpty());
+                        })))
+                .exceptionallyCompose(failure -> Causes.unwrap(failure) instanceof LogLoss
+                        ? CompletableFuture.completedFuture(false)
+                        : CompletableFuture.failedFuture(failure))
+                .whenComplete((hasDoubts, failure) -> answered.set(true));
+    }
+
+    private static Optional<LogPosition> lastSkip(ApprovedGaps skips) {
+        return Stream.concat(
+                        skips.entries().stream(),
+                        skips.ledgers().stream().map(ledger -> new LogPosition(ledger, Long.MAX_VALUE)))
+                .max(Comparator.naturalOrder());
+    }
+
+    /** The transactions of a coordinator that are open where a gap begins. Fails after the timeout. */
+    public CompletableFuture<List<TxnId>> openAt(String coordinator, LogGap gap, Duration timeout) {
+        AtomicBoolean answered = new AtomicBoolean();
+        CompletableFuture<Open> read = open().thenCompose(logs -> logs.open(
+                        coordinator, Set.of(gap.first().ledgerId()))
+                .thenCompose(log -> openBefore(
+                        logs,
+                        coordinator,
+                        log,
+                        gap.first(),
+                        entry -> !answered.get() && gap.first().isAfter(entry.position()))));
+        return Stages.withTimeout(timeout, read.thenApply(Open::earlier), TimeoutException::new)
+                .whenComplete((open, failure) -> answered.set(true));
+    }
+
+    /**
+     * The open transactions of a coordinator.
+     *
+     * @param isEarlier false for those that have begun after a given position
+     * @param isComplete false if the log has a loss that is not skipped
+     */
+    private record Open(Map<TxnId, Boolean> isEarlier, boolean isComplete) {
+
+        List<TxnId> earlier() {
+            return isEarlier.entrySet().stream()
+                    .filter(Map.Entry::getValue)
+                    .map(Map.Entry::getKey)
+                    .toList();
+        }
+    }
+
+    private static CompletableFuture<Open> openBefore(
+            StoredLogs logs, String name, PendingAckLog log, LogPosition position, Predicate<LogEntry> isWanted) {
+        CoordinatorRecordReader reader = new CoordinatorRecordReader();
+        Map<TxnId, Boolean> isEarlier = new TreeMap<>();
+        return logs.metadata()
+                .cursor(name, LogKind.COORDINATOR.cursor())
+                .thenCompose(cursor -> logs.read(log, entry -> {
+                    if (!isWanted.test(entry)) {
+                        return false;
+                    }
+                    for (CoordinatorRecord record : records(reader, entry)) {
+                        if (record.operation() == Operation.UPDATE) {
+                            isEarlier.remove(record.txnId());
+                        } else if (!cursor.isDeleted(entry.position(), record.index())) {
+                            isEarlier.putIfAbsent(
+                                    record.txnId(),
+                                    record.operation() != Operation.NEW || position.isAfter(entry.position()));
+                        }
+                    }
+                    return true;
+                }))
+                .thenApply(isComplete -> new Open(isEarlier, isComplete));
+    }
+
+    private static List<CoordinatorRecord> records(CoordinatorRecordReader reader, LogEntry entry) {
+        try {
+            return reader.read(entry);
+        } catch (MalformedRecord reportedByTheRecovery) {
+            return List.of();
+        }
+    }
+}

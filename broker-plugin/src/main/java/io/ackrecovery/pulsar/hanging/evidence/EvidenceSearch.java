@@ -1,0 +1,145 @@
+package io.ackrecovery.pulsar.hanging.evidence;
+
+import io.ackrecovery.admin.hanging.Participant;
+import io.ackrecovery.log.LogKind;
+import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.log.survey.ParticipantLog;
+import io.ackrecovery.log.survey.StoredLogs;
+import io.ackrecovery.pulsar.hanging.access.Calls;
+import io.ackrecovery.pulsar.hanging.access.CoordinatorAnswer;
+import io.ackrecovery.pulsar.hanging.access.LoadedParticipant;
+import io.ackrecovery.pulsar.hanging.access.ParticipantLocks;
+import io.ackrecovery.pulsar.hanging.access.Participants;
+import io.ackrecovery.pulsar.hanging.access.UnloadedLogs;
+import io.ackrecovery.pulsar.logs.TxnIds;
+import io.ackrecovery.store.hanging.Fact;
+import io.ackrecovery.store.record.CoordinatorRecord.Status;
+import io.ackrecovery.store.record.TxnId;
+import io.ackrecovery.supervisor.status.LossPreviews;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import org.apache.pulsar.client.api.transaction.TxnID;
+
+/**
+ * Collects the {@link Evidence} of a transaction from what this broker has loaded, and from the last entries of
+ * the other participants that its coordinator lists.
+ *
+ * @param doubts knows the transactions of a coordinator that a skip has left in doubt
+ */
+public record EvidenceSearch(
+        Calls calls,
+        ParticipantLocks locks,
+        Participants participants,
+        StoredDecisions decisions,
+        LossPreviews doubts,
+        int maxEntries) {
+
+    private static final int MAX_LOGS = 32;
+    private static final int LOGS_AT_ONCE = 4;
+
+    /** Searches the logs in the given order. They must be ready. */
+    public CompletableFuture<Evidence> run(
+            TxnID transaction, CoordinatorAnswer coordinatorAnswer, List<LoadedParticipant> logs, long now) {
+        return inLogs(transaction, logs)
+                .thenCombine(
+                        isInDoubt(transaction, coordinatorAnswer),
+                        (found, inDoubt) -> found.and(coordinatorAnswer.facts(inDoubt, now)))
+                .thenCombine(
+                        calls.make(() -> decisions.get(transaction)),
+                        (found, stored) ->
+                                found.and(stored.map(Fact::ofOperator).stream().toList()))
+                .thenCompose(found -> withParticipants(found, coordinatorAnswer))
+                .thenCompose(found -> inListed(transaction, found).thenApply(found::and));
+    }
+
+    /** Asks the participants for their current state. Reads no log. */
+    public CompletableFuture<Evidence> withParticipants(Evidence found, CoordinatorAnswer coordinatorAnswer) {
+        return coordinatorAnswer instanceof CoordinatorAnswer.Here here
+                ? participants.of(here.transaction()).thenApply(found::with)
+                : CompletableFuture.completedFuture(found);
+    }
+
+    CompletableFuture<Boolean> isInDoubt(TxnID transaction, CoordinatorAnswer coordinatorAnswer) {
+        return coordinatorAnswer instanceof CoordinatorAnswer.Here here && here.status() == Status.OPEN
+                ? inDoubt(transaction.getMostSigBits()).thenApply(all -> all.contains(transaction.toString()))
+                : CompletableFuture.completedFuture(false);
+    }
+
+    /** The coordinator must be in this broker. */
+    public CompletableFuture<List<String>> inDoubt(long coordinator) {
+        return calls.make(() -> doubts.inDoubt(LogKind.logOfCoordinator(coordinator)));
+    }
+
+    /** After a failure, omits the remaining logs, each of which could take a timeout. */
+    private CompletableFuture<Evidence> inLogs(TxnID transaction, List<LoadedParticipant> logs) {
+        AtomicInteger left = new AtomicInteger(MAX_LOGS);
+        return Stages.forEach(logs, LOGS_AT_ONCE, log -> {
+                    MarkerSearch search = new MarkerSearch(participants.unloaded(), locks, log, transaction);
+                    return left.getAndDecrement() <= 0
+                            ? search.omit()
+                            : search.run(maxEntries).exceptionallyCompose(failure -> {
+                                left.set(0);
+                                return search.omit();
+                            });
+                })
+                .thenApply(searches -> new Evidence(
+                        searches.stream()
+                                .flatMap(search -> search.facts().stream())
+                                .collect(Collectors.toSet()),
+                        List.of(),
+                        searches));
+    }
+
+    /** Returns what it has found within one timeout. */
+    CompletableFuture<Set<Fact>> inListed(TxnID transaction, Evidence found) {
+        List<Participant> others = found.listed().stream()
+                .filter(each -> !each.deleted() && found.logs(search -> true).noneMatch(each::hasNameOf))
+                .toList();
+        if (others.isEmpty()) {
+            return CompletableFuture.completedFuture(Set.of());
+        }
+        UnloadedLogs unloaded = participants.unloaded();
+        Map<Participant, Set<Fact>> read = new ConcurrentHashMap<>();
+        AtomicBoolean answered = new AtomicBoolean();
+        return calls.make(() -> unloaded.open()
+                        .thenCompose(logs -> Stages.forEach(
+                                others.stream().limit(MAX_LOGS).toList(),
+                                LOGS_AT_ONCE,
+                                each -> inListed(transaction, logs, each, answered)
+                                        .thenAccept(facts -> read.put(each, facts)))))
+                .handle((all, failure) -> {
+                    answered.set(true);
+                    return others.stream()
+                            .flatMap(each -> orAssumed(each, read.getOrDefault(each, Set.of())).stream())
+                            .collect(Collectors.toSet());
+                });
+    }
+
+    private CompletableFuture<Set<Fact>> inListed(
+            TxnID transaction, StoredLogs logs, Participant listed, AtomicBoolean answered) {
+        TxnId id = TxnIds.fromPulsar(transaction);
+        return logs.participant(listed.topic(), Optional.ofNullable(listed.subscription()))
+                .thenCompose(log -> log instanceof ParticipantLog.Present present
+                        ? participants
+                                .unloaded()
+                                .read(logs, present.log(), Set.of(id), maxEntries, () -> !answered.get())
+                                .thenApply(read -> Fact.union(
+                                        read.facts(id), read.isComplete() ? Set.of() : Set.of(Fact.NOT_RECOVERED)))
+                        : CompletableFuture.completedFuture(Set.<Fact>of()))
+                .exceptionally(unreadable -> Set.of());
+    }
+
+    /** A subscription whose last entries show nothing can have earlier acknowledgements, which a commit would apply. */
+    private static Set<Fact> orAssumed(Participant listed, Set<Fact> found) {
+        return Set.of(Fact.NOT_RECOVERED).containsAll(found) && listed.subscription() != null
+                ? Set.of(Fact.ACKS_OPEN)
+                : found;
+    }
+}

@@ -1,0 +1,100 @@
+package io.ackrecovery.pulsar.hanging.evidence;
+
+import io.ackrecovery.admin.hanging.Participant;
+import io.ackrecovery.log.LogKind;
+import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.bookkeeper.Positions;
+import io.ackrecovery.log.survey.StoredLogs;
+import io.ackrecovery.pulsar.hanging.access.LoadedBuffer;
+import io.ackrecovery.pulsar.hanging.access.LoadedParticipant;
+import io.ackrecovery.pulsar.hanging.access.ParticipantLocks;
+import io.ackrecovery.pulsar.hanging.access.UnloadedLogs;
+import io.ackrecovery.pulsar.logs.TxnIds;
+import io.ackrecovery.store.hanging.Decision;
+import io.ackrecovery.store.hanging.Fact;
+import io.ackrecovery.store.hanging.Trace;
+import io.ackrecovery.store.hanging.Traces;
+import io.ackrecovery.store.record.TxnId;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.bookkeeper.mledger.ManagedLedger;
+import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.common.naming.TopicName;
+
+/**
+ * Searches a loaded log for an end of a transaction. A message or acknowledgement that arrives after that end opens the
+ * transaction again, and the marker is then the only record of the decision. Reads from the bookies, because the entry
+ * cache belongs to the consumers.
+ */
+record MarkerSearch(UnloadedLogs unloaded, ParticipantLocks locks, LoadedParticipant holder, TxnID transaction) {
+
+    private static final long MAX_BYTES = 64L << 20;
+
+    /** A marker is usually close to the late record, so these entries are read first. */
+    private static final int NEAREST = 100;
+
+    /**
+     * What the searched entries record.
+     *
+     * @param isPartial whether entries were left out, because of a limit or a loss
+     */
+    record Result(Participant log, Set<Fact> facts, boolean isPartial) {}
+
+    private record Markers(Set<Decision> found, boolean isPartial) {}
+
+    /** Fails if an entry that is not lost cannot be read. */
+    CompletableFuture<Result> run(int maxEntries) {
+        AtomicBoolean answered = new AtomicBoolean();
+        return unloaded.calls()
+                .make(() -> holder.log()
+                        .thenComposeAsync(
+                                log -> search(log, maxEntries, answered),
+                                unloaded.calls().thread()))
+                .whenComplete((markers, failure) -> answered.set(true))
+                .thenCompose(markers -> result("was searched", markers));
+    }
+
+    /** What the holder knows without a read. */
+    CompletableFuture<Result> omit() {
+        return result("was not searched", new Markers(Set.of(), true));
+    }
+
+    private CompletableFuture<Markers> search(ManagedLedger log, int maxEntries, AtomicBoolean answered) {
+        String name = holder instanceof LoadedBuffer ? LogKind.bufferOf(log.getName()) : log.getName();
+        LogPosition last = Positions.fromManagedLedger(holder.searchFrom(transaction, log));
+        long bytesPerEntry = log.getTotalSize() / Math.max(1, log.getNumberOfEntries());
+        long limit = Math.min(maxEntries, Math.max(1, MAX_BYTES / Math.max(1, bytesPerEntry)));
+        return unloaded.openLike(TopicName.get(holder.topic().getName()), log.getConfig())
+                .thenCompose(logs -> read(logs, name, last, Math.min(NEAREST, limit), answered)
+                        .thenCompose(nearest -> nearest.isPartial()
+                                        && limit > NEAREST
+                                        && !nearest.found().contains(Decision.COMMIT)
+                                ? read(logs, name, last, limit, answered)
+                                : CompletableFuture.completedFuture(nearest)));
+    }
+
+    private CompletableFuture<Markers> read(
+            StoredLogs logs, String log, LogPosition last, long count, AtomicBoolean answered) {
+        TxnId id = TxnIds.fromPulsar(transaction);
+        Traces traces = new Traces(LogKind.of(log), Set.of(id));
+        AtomicLong entries = new AtomicLong();
+        return logs.readUpTo(log, last, count, entry -> {
+                    traces.add(entry);
+                    entries.incrementAndGet();
+                    return !answered.get();
+                })
+                .thenApply(isComplete -> new Markers(traces.of(id).markers(), !isComplete || entries.get() >= count));
+    }
+
+    /** A holder that is stuck may know of an abort, so it counts as not examined. */
+    private CompletableFuture<Result> result(String state, Markers markers) {
+        return locks.call(holder, () -> CompletableFuture.completedFuture(holder.trace(transaction, markers.found())))
+                .thenApply(holder::facts)
+                .exceptionally(stuck -> Fact.union(
+                        holder.facts(new Trace(holder.open().contains(transaction), markers.found())),
+                        Set.of(Fact.NOT_RECOVERED)))
+                .thenApply(facts -> new Result(holder.describe(state), facts, markers.isPartial()));
+    }
+}
