@@ -112,7 +112,10 @@ public final class StockInternals {
         }
     }
 
-    /** As Pulsar 5's own provider does. Its entry cache would otherwise parse each entry as a message, and log the failure. */
+    /**
+     * As Pulsar 5's own provider does. Its entry cache would otherwise parse each entry as a message, and log the
+     * failure.
+     */
     public static void storesNoMessages(ManagedLedgerConfig log) {
         try {
             ManagedLedgerConfig.class

@@ -146,8 +146,8 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
     }
 
     /**
-     * The next load takes the counter from the last record. One that has waited for its topics has an older counter, with
-     * which the coordinator would assign numbers again, or undo a jump.
+     * The next load takes the counter from the last record. One that has waited for its topics has an older counter,
+     * with which the coordinator would assign numbers again, or undo a jump.
      */
     private synchronized CompletableFuture<Position> appendInOrder(TransactionMetadataEntry record) {
         highestAppended = Math.max(highestAppended, record.getMaxLocalTxnId());

@@ -38,8 +38,8 @@ public record CoordinatorQueries(PulsarService broker) {
     }
 
     /**
-     * Fails if the coordinator is not loaded. If the coordinator has the transaction, this is expensive: a web thread of its
-     * broker waits for all participants, and there is no answer if one of them is not loaded.
+     * Fails if the coordinator is not loaded. If the coordinator has the transaction, this is expensive: a web thread
+     * of its broker waits for all participants, and there is no answer if one of them is not loaded.
      *
      * @param ifAbsent receives statistics that are newer than the answer
      */

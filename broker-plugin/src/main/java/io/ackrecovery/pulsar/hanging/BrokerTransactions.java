@@ -144,7 +144,10 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
         return thread;
     }
 
-    /** Returns the previews that the constructor has received, with commands for transactions in doubt that follow the ruling. */
+    /**
+     * Returns the previews that the constructor has received, with commands for transactions in doubt that follow the
+     * ruling.
+     */
     public LossPreviews inDoubtCommands(LossBook losses, Duration answerTimeout) {
         return new InDoubtCommands(search, coordinators, searches, clock, losses, answerTimeout.dividedBy(2));
     }

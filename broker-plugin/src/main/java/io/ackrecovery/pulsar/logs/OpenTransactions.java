@@ -43,7 +43,10 @@ public final class OpenTransactions {
         return found;
     }
 
-    /** All of them, the oldest first. Takes the lock only if the map keeps changing, which shows that the lock is not stuck. */
+    /**
+     * All of them, the oldest first. Takes the lock only if the map keeps changing, which shows that the lock is not
+     * stuck.
+     */
     public static <K, V> Map<K, V> all(Map<K, V> changing, Object lock) {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             Map<K, V> found = new LinkedHashMap<>();

@@ -5,8 +5,8 @@ import java.util.Optional;
 
 /**
  * The counter from which a coordinator assigns transaction numbers. It rises by one for each transaction, by 2^32 for a
- * skip of lost records, and by a jump that passes ids from another Pulsar cluster. A jump is a multiple of 10^14, so the
- * lower 14 digits go on counting as if there had been none, and no jump has to be recorded.
+ * skip of lost records, and by a jump that passes ids from another Pulsar cluster. A jump is a multiple of 10^14, so
+ * the lower 14 digits go on counting as if there had been none, and no jump has to be recorded.
  *
  * @param last the number that was assigned last; -1 before the first
  */
@@ -46,8 +46,8 @@ public record TransactionCounter(long last) {
     /**
      * The counter after a jump to at least 10^14 beyond this number; empty if the numbers would run out.
      *
-     * @param arbitrary chooses the length. With a fixed one, two Pulsar clusters that have each jumped would land on each
-     *     other's ids
+     * @param arbitrary chooses the length. With a fixed one, two Pulsar clusters that have each jumped would land on
+     *     each other's ids
      */
     public Optional<TransactionCounter> beyond(long number, long arbitrary) {
         long jumps = (Math.max(number, last) - last) / JUMP + 2 + Math.floorMod(arbitrary, JUMP_LENGTHS);

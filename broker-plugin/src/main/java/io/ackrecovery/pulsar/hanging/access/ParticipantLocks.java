@@ -36,7 +36,9 @@ public final class ParticipantLocks implements AutoCloseable {
     private final Calls calls;
     private final ThreadPoolExecutor threads;
 
-    /** The threads that are waiting for a lock, at most one for each holder. Each completes when it has had the lock. */
+    /**
+     * The threads that are waiting for a lock, at most one for each holder. Each completes when it has had the lock.
+     */
     private final Map<LoadedParticipant, CompletableFuture<Void>> waiting = new ConcurrentHashMap<>();
 
     public ParticipantLocks(Calls calls, ThreadFactory factory) {
@@ -53,8 +55,9 @@ public final class ParticipantLocks implements AutoCloseable {
         return CompletableFuture.allOf(taken.values().toArray(CompletableFuture<?>[]::new))
                 .completeOnTimeout(null, PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
                 .handleAsync(
-                        (none, failure) -> taken.keySet().stream()
-                                .filter(holder -> !taken.get(holder).isDone() && waiting.containsKey(holder))
+                        (none, failure) -> taken.entrySet().stream()
+                                .filter(each -> !each.getValue().isDone() && waiting.containsKey(each.getKey()))
+                                .map(Map.Entry::getKey)
                                 .toList(),
                         calls.thread());
     }

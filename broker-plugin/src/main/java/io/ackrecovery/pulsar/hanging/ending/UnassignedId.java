@@ -72,8 +72,8 @@ record UnassignedId(Coordinators coordinators, TxnID id) {
     }
 
     /**
-     * Pulsar reads the counter from the last record of the log, so an empty transaction stores it, also after an earlier
-     * command has failed to. The write fails if another broker has taken over the coordinator.
+     * Pulsar reads the counter from the last record of the log, so an empty transaction stores it, also after an
+     * earlier command has failed to. The write fails if another broker has taken over the coordinator.
      */
     private CompletableFuture<Void> storeCounter(MLTransactionMetadataStore store) {
         Calls calls = coordinators.calls();

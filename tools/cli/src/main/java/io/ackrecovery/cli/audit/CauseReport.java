@@ -41,7 +41,9 @@ record CauseReport(String kind, String message, Long ledger, Long entry, String 
         return new CauseReport("Unknown", message, null, null, null);
     }
 
-    /** Empty unless data is lost or damaged. Does not depend on the remedy, which an earlier version may have written. */
+    /**
+     * Empty unless data is lost or damaged. Does not depend on the remedy, which an earlier version may have written.
+     */
     Optional<Problem> loss() {
         if (is(LedgerLost.class) || is(EntryLost.class)) {
             return Optional.of(Problem.LOST);
