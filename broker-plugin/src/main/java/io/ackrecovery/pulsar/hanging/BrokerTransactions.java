@@ -11,12 +11,34 @@ import io.ackrecovery.admin.hanging.TransactionRequest;
 import io.ackrecovery.admin.recoveries.Caller;
 import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.pulsar.brokers.BrokerDirectory;
+import io.ackrecovery.pulsar.brokers.WebLink;
 import io.ackrecovery.pulsar.compat.StockInternals;
+import io.ackrecovery.pulsar.hanging.access.Calls;
+import io.ackrecovery.pulsar.hanging.access.CoordinatorLoader;
+import io.ackrecovery.pulsar.hanging.access.Coordinators;
+import io.ackrecovery.pulsar.hanging.access.HangingSettings;
+import io.ackrecovery.pulsar.hanging.access.LoadedParticipant;
+import io.ackrecovery.pulsar.hanging.access.ParticipantLocks;
+import io.ackrecovery.pulsar.hanging.access.Participants;
+import io.ackrecovery.pulsar.hanging.access.Requests;
+import io.ackrecovery.pulsar.hanging.access.UnloadedLogs;
+import io.ackrecovery.pulsar.hanging.check.HangingCheck;
+import io.ackrecovery.pulsar.hanging.check.LongTransactions;
+import io.ackrecovery.pulsar.hanging.check.OnDemandCheck;
+import io.ackrecovery.pulsar.hanging.ending.Ending;
+import io.ackrecovery.pulsar.hanging.ending.InDoubtCommands;
+import io.ackrecovery.pulsar.hanging.evidence.Evidence;
+import io.ackrecovery.pulsar.hanging.evidence.EvidenceSearch;
+import io.ackrecovery.pulsar.hanging.evidence.Examination;
+import io.ackrecovery.pulsar.hanging.evidence.FullSearches;
+import io.ackrecovery.pulsar.hanging.evidence.StoredDecisions;
+import io.ackrecovery.pulsar.hanging.evidence.TransactionLookup;
 import io.ackrecovery.pulsar.logs.TxnIds;
 import io.ackrecovery.store.hanging.Decision;
 import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.hanging.Ruling;
 import io.ackrecovery.store.preview.LossBook;
+import io.ackrecovery.store.record.TxnId;
 import io.ackrecovery.supervisor.policy.Causes;
 import io.ackrecovery.supervisor.status.LossPreviews;
 import io.opentelemetry.api.metrics.Meter;
@@ -24,6 +46,7 @@ import io.opentelemetry.api.metrics.ObservableDoubleGauge;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -33,6 +56,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.jspecify.annotations.Nullable;
@@ -55,8 +79,8 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
     private final InstantSource clock;
     private final String apiBase;
     private final Predicate<Caller> usesTls;
-    private final ScheduledThreadPoolExecutor thread =
-            new ScheduledThreadPoolExecutor(1, BrokerTransactions::newThread, new ThreadPoolExecutor.DiscardPolicy());
+    private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(
+            1, task -> newThread(task, "ack-recovery-hanging"), new ThreadPoolExecutor.DiscardPolicy());
     private final Coordinators coordinators;
     private final EvidenceSearch search;
     private final FullSearches searches;
@@ -64,6 +88,12 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
     private final BrokerDirectory directory;
     private final List<ObservableDoubleGauge> gauges = new CopyOnWriteArrayList<>();
     private volatile HangingReport report = HangingReport.EMPTY;
+
+    /** When the last periodic check has succeeded, in milliseconds since 1970. */
+    private volatile long checkedAt;
+
+    /** What the last periodic check has found stuck. */
+    private List<String> stuck = List.of();
 
     /** The last check or look that was queued. Used on {@link #thread}, like {@link #queuedLook}. */
     private CompletableFuture<?> checking = CompletableFuture.completedFuture(null);
@@ -82,6 +112,7 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
             HangingSettings settings,
             InstantSource clock,
             LossPreviews doubts,
+            WebLink link,
             String apiBase,
             Predicate<Caller> usesTls) {
         this.broker = broker;
@@ -91,9 +122,10 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
         this.usesTls = usesTls;
         Calls calls = new Calls(thread, settings.timeout());
         UnloadedLogs unloaded = new UnloadedLogs(broker, calls);
-        coordinators = new Coordinators(broker, calls, new CoordinatorLoader(broker, calls, unloaded));
+        coordinators = new Coordinators(broker, calls, new CoordinatorLoader(broker, calls, unloaded, link));
         search = new EvidenceSearch(
                 calls,
+                new ParticipantLocks(calls, task -> newThread(task, "ack-recovery-topic-lock")),
                 new Participants(broker, calls, unloaded),
                 StoredDecisions.of(broker),
                 doubts,
@@ -104,17 +136,20 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
         directory = new BrokerDirectory(broker.getLocalMetadataStore());
     }
 
-    private static Thread newThread(Runnable task) {
-        Thread thread = new Thread(task, "ack-recovery-hanging");
+    private static Thread newThread(Runnable task, String name) {
+        Thread thread = new Thread(task, name);
         thread.setDaemon(true);
         // The broker creates its admin client on first use, with the class loader of that thread.
         thread.setContextClassLoader(PulsarService.class.getClassLoader());
         return thread;
     }
 
-    /** The previews of the constructor, whose commands follow the same rule as those of this class. */
-    public LossPreviews ruledDoubts(LossBook losses, Duration answerTimeout) {
-        return new RuledDoubts(search, coordinators, searches, clock, losses, answerTimeout.dividedBy(2));
+    /**
+     * Returns the previews that the constructor has received, with commands for transactions in doubt that follow the
+     * ruling.
+     */
+    public LossPreviews inDoubtCommands(LossBook losses, Duration answerTimeout) {
+        return new InDoubtCommands(search, coordinators, searches, clock, losses, answerTimeout.dividedBy(2));
     }
 
     /** Starts the periodic check and its metrics, unless it is off. */
@@ -125,7 +160,11 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
         } else if (!StockInternals.showsOpenTransactions()) {
             report = HangingReport.withoutCheck(UNSUPPORTED);
         } else {
-            meters.forEach(meter -> gauges.addAll(HangingMetrics.register(meter, this::report)));
+            checkedAt = clock.millis();
+            for (Meter meter : meters) {
+                gauges.addAll(HangingMetrics.register(meter, this::report));
+                gauges.add(HangingMetrics.registerDelay(meter, this::delay));
+            }
             schedule();
         }
     }
@@ -135,6 +174,7 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
                 () -> enqueue(this::run).whenComplete((found, failure) -> {
                     if (failure == null) {
                         report = found;
+                        checkedAt = clock.millis();
                     } else {
                         LOG.warn("Cannot check for hanging transactions: {}", Causes.text(failure));
                     }
@@ -152,9 +192,22 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
     }
 
     private CompletableFuture<HangingReport> run() {
-        return broker.getState() == PulsarService.State.Started
-                ? check.run(Holder.byTransaction(broker))
-                : CompletableFuture.completedFuture(report);
+        if (broker.getState() != PulsarService.State.Started) {
+            return CompletableFuture.completedFuture(report);
+        }
+        Map<TxnID, List<LoadedParticipant>> open = LoadedParticipant.byTransaction(broker);
+        return check.run(open).thenCombine(OnDemandCheck.stuck(search.locks(), open), (found, stuckNow) -> {
+            stuckNow.stream()
+                    .filter(each -> !stuck.contains(each))
+                    .forEach(each -> LOG.warn("Transactions cannot end: {}", each));
+            stuck = stuckNow;
+            return found;
+        });
+    }
+
+    private Duration delay() {
+        return Duration.ofMillis(
+                Math.max(0, clock.millis() - checkedAt - settings.interval().toMillis()));
     }
 
     @Override
@@ -183,7 +236,7 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
             if (queuedLook == null) {
                 queuedLook = enqueue(() -> {
                     queuedLook = null;
-                    return new Look(check, coordinators, search, clock).run(report.off());
+                    return new OnDemandCheck(check, coordinators, search, clock).run(report.off());
                 });
             }
             return queuedLook;
@@ -210,8 +263,14 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
 
     @Override
     public CompletionStage<SearchProgress> search(String transaction) {
-        TxnID id = Requests.transaction(transaction);
-        return command(() -> searches.progress(id, PROGRESS_INTERVAL));
+        return search(transaction, List.of());
+    }
+
+    @Override
+    public CompletionStage<SearchProgress> search(String transaction, List<String> incident) {
+        TxnId id = TransactionLookup.parse(transaction);
+        Set<TxnId> others = incident.stream().map(TransactionLookup::parse).collect(Collectors.toSet());
+        return command(() -> searches.progress(id, others, PROGRESS_INTERVAL));
     }
 
     @Override
@@ -274,15 +333,22 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
         if (allows.test(found.evidence()) || !allows.test(found.evidence().and(Set.of(Fact.SEARCHED_ALL)))) {
             return CompletableFuture.completedFuture(found);
         }
-        return searches.progress(found.transaction(), settings.timeout())
+        return searches.progress(TxnIds.fromPulsar(found.transaction()), Set.of(), settings.timeout())
                 .thenCompose(searched -> examine(found.transaction(), request.topics())
-                        .thenApply(again -> again.and(Requests.facts(searched.facts()))));
+                        .thenApply(again -> again.and(Requests.facts(searched))));
     }
 
     private CompletableFuture<EndPreview> end(Examination found, TransactionRequest request, Decision decision) {
         EndPreview before = describe(found);
-        return new Ending(found, request, decision, coordinators, search.participants(), search.decisions())
-                .run()
+        return new Ending(
+                        found,
+                        request,
+                        decision,
+                        coordinators,
+                        search.participants(),
+                        search.locks(),
+                        search.decisions())
+                .run(clock.millis())
                 .whenCompleteAsync((ended, failure) -> check.onEnded(found.transaction()), thread)
                 .thenApply(ended -> before);
     }
@@ -320,6 +386,7 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
     @Override
     public void close() {
         thread.shutdownNow();
+        search.locks().close();
         coordinators.loader().close();
         gauges.forEach(ObservableDoubleGauge::close);
     }

@@ -106,7 +106,7 @@ class MonitoringTest {
                 .map(found -> found.group(1).replaceFirst("_(bucket|sum|count)$", ""))
                 .collect(Collectors.toCollection(TreeSet::new));
         assertThat(families)
-                .hasSize(19)
+                .hasSize(20)
                 .allSatisfy(family -> assertThat(dashboard).contains(family));
     }
 
@@ -145,6 +145,7 @@ class MonitoringTest {
             ActiveMetric.register(text.meter(), () -> true);
             BuildInfo.CURRENT.register(text.meter());
             HangingMetrics.register(text.meter(), () -> HangingReport.EMPTY);
+            HangingMetrics.registerDelay(text.meter(), () -> Duration.ZERO);
             HeldBackMetric.register(text.meter(), () -> 0);
             ReadMetrics.register(text.meter(), () -> List.of(new ReadMetrics.Reads("bookie-1:3181", 100, 0)));
             metrics.phaseChanged("a", null, RecoveryPhase.OPENING);

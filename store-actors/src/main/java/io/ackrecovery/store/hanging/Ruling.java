@@ -21,6 +21,7 @@ import static io.ackrecovery.store.hanging.Fact.OPERATOR_ABORT;
 import static io.ackrecovery.store.hanging.Fact.OPERATOR_COMMIT;
 import static io.ackrecovery.store.hanging.Fact.RUNNING;
 import static io.ackrecovery.store.hanging.Fact.SEARCHED_ALL;
+import static io.ackrecovery.store.hanging.Fact.SEARCH_FAILED;
 import static io.ackrecovery.store.hanging.Fact.TERMINATED;
 import static io.ackrecovery.store.hanging.Fact.TIMED_OUT;
 
@@ -82,8 +83,16 @@ public final class Ruling {
 
     private static final String SEARCH =
             "; add --search to read all logs first, or --accept-loss to go on without that";
+    private static final String REPAIR =
+            "; the search could not read all logs: restore or repair those that it names, or"
+                    + " check them in the application and add --accept-loss";
     private static final String LOST = " Messages that wait in a terminated topic are LOST, and Pulsar may already have"
             + " acknowledged their inputs: send them again.";
+    private static final String UNASSIGNED =
+            "No coordinator of this Pulsar cluster has assigned its id, so no client can have"
+                    + " committed it here. Once one such id has ended, Pulsar may abort the others. Add --search only if the"
+                    + " coordinator's log was ever deleted. If the coordinator does not exist, do not add it while a topic retains"
+                    + " these messages.";
     private static final Basis ABORT_MARKER = Basis.of(ABORT, "a topic or subscription has recorded its abort");
     private static final String HIDDEN = "a topic has recorded its abort";
 
@@ -141,6 +150,9 @@ public final class Ruling {
         if (has(MESSAGES_ABORTED, ACKS_ABORTED)) {
             return ABORT_MARKER;
         }
+        if (is(NEVER_ASSIGNED) && !has(SEARCHED_ALL)) {
+            return Basis.undecided("no coordinator has assigned its id, and no operator has ended it");
+        }
         return Basis.undecided(
                 has(SEARCHED_ALL) ? "no remaining log records a decision" : "the search for a decision is incomplete");
     }
@@ -161,15 +173,19 @@ public final class Ruling {
 
     /** Why the transaction may have participants and markers that were not examined, as a sentence. */
     public Optional<String> unexamined() {
+        if (is(NEVER_ASSIGNED) && !has(SEARCHED_ALL)) {
+            return Optional.of(UNASSIGNED);
+        }
         if (!isIncomplete()) {
             return Optional.empty();
         }
         String cause = is(IN_DOUBT)
                 ? "Skipped records may have named more participants"
-                : is(NEVER_ASSIGNED)
-                        ? "No coordinator of this Pulsar cluster has assigned its id or knows its participants"
-                        : "Its coordinator has forgotten its participants";
-        return Optional.of(cause + ", and not all logs were searched; end-transaction --search reads them.");
+                : "Its coordinator has forgotten its participants";
+        return Optional.of(cause
+                + (has(SEARCH_FAILED)
+                        ? ", and the search could not read all logs."
+                        : ", and not all logs were searched; end-transaction --search reads them."));
     }
 
     /** Whether a command should search all logs. Records that lie after a marker need no search. */
@@ -245,19 +261,23 @@ public final class Ruling {
         boolean hides = is(IN_DOUBT) || has(MESSAGES_OPEN, MESSAGES_LATE, TERMINATED);
         return when(
                 hides && isIncomplete() && !has(OPERATOR_ABORT),
-                "it may have been committed in a log that was not searched" + SEARCH);
+                "it may have been committed in a log that was not searched" + remedy());
+    }
+
+    private String remedy() {
+        return has(SEARCH_FAILED) ? REPAIR : SEARCH;
     }
 
     private Optional<String> riskOfAcknowledging() {
         return when(
                 has(ACKS_OPEN) && isIncomplete(),
-                "its results may be aborted in a topic that was not searched" + SEARCH);
+                "its results may be aborted in a topic that was not searched" + remedy());
     }
 
     private Optional<String> riskOfGuessing() {
         return when(
                 outcome() == Outcome.UNDECIDED && has(NOT_RECOVERED) && isIncomplete(),
-                "what is not recovered may have the decision" + SEARCH);
+                "what is not recovered may have the decision" + remedy());
     }
 
     /** In doubt, a message is delivered again rather than lost. */
@@ -284,8 +304,9 @@ public final class Ruling {
         return has(MESSAGES_OPEN, MESSAGES_LATE, ACKS_OPEN, ACKS_LATE);
     }
 
+    /** Only an operator can have committed an id that was never assigned, and that decision is stored. */
     private boolean isIncomplete() {
-        return (isGone() || is(IN_DOUBT)) && !has(SEARCHED_ALL);
+        return (is(ERASED) || is(FORGOTTEN) || is(IN_DOUBT)) && !has(SEARCHED_ALL);
     }
 
     private boolean isGone() {

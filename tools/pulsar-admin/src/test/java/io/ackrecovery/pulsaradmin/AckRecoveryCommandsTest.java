@@ -90,6 +90,17 @@ class AckRecoveryCommandsTest {
     }
 
     @Test
+    void aSecondSkipInACoordinatorSaysWhatHasHappened() {
+        String topic = "persistent://pulsar/system/transaction_coordinator_assign-partition-0";
+        String list = "GET recoveries?scope=node&topic=" + Recoveries.encode(topic);
+        broker.on(list + "&phase=stopped", 200, page("null")).on(list, 200, page("null"));
+        assertFails("The coordinator is not loaded", "skip", Map.of("--topic", topic));
+
+        broker.on(list, 200, page("null", "{\"phase\": \"recovered\", \"gapCount\": 1}"));
+        assertFails("already skipped", "skip", Map.of("--topic", topic));
+    }
+
+    @Test
     void skipNeedsASingleRecovery() {
         scriptStopped("", recovery("orders", "billing", "stopped"), recovery("orders", "shipping", "stopped"));
 
@@ -136,6 +147,29 @@ class AckRecoveryCommandsTest {
         assertFails("No recovery matches", "list", Map.of("--topic", "typo", "--phase", "stopped"));
         assertFails("No recovery matches", "retry", Map.of("--topic", "typo"));
         assertFails("Cannot load topic persistent://public/default/typo", "skip", Map.of("--topic", "typo"));
+    }
+
+    @Test
+    void skipsAnUnavailableLedgerBetweenTwoAttempts() throws Exception {
+        String list = "GET recoveries?scope=node&topic=persistent%3A%2F%2Ft%2Fn%2Forders";
+        String retrying = recovery("orders", "billing", "backing_off");
+        Map<String, Object> options = Map.of("--topic", TOPIC, "--unavailable", true, "--yes", true);
+        broker.on(list, 200, page("null", retrying));
+        assertFails("does not say that a ledger stays unavailable", "skip", options);
+
+        broker.on(list, 200, page("null", retrying.replace("\"attempts\"", "\"skippable\": true, \"attempts\"")))
+                .on(
+                        "GET " + LOG + "/preview",
+                        200,
+                        "{\"preview\": \"p\", \"gap\": {\"where\": \"ledger 5\"}, \"notes\": [\"a warning\"]}")
+                .once("POST " + LOG + "/skip", 409, "{\"error\": \"an attempt is running\"}")
+                .on("POST " + LOG + "/skip", 202, "{}");
+
+        assertThat(run("skip", Map.of("--topic", TOPIC, "--unavailable", true)))
+                .contains("a warning", "Nothing was skipped");
+        assertThat(broker.commands()).isEmpty();
+        assertThat(run("skip", options)).containsOnlyOnce("a warning").contains("continues without this data");
+        assertThat(broker.commands()).hasSize(2);
     }
 
     @Test

@@ -7,10 +7,14 @@ import io.ackrecovery.cli.ExitCode;
 import io.ackrecovery.cli.ProgressLine;
 import io.ackrecovery.cli.audit.LogReport.Kind;
 import io.ackrecovery.cli.hanging.HangingReport;
+import io.ackrecovery.log.EntryLost;
 import io.ackrecovery.log.LedgerLost;
 import io.ackrecovery.log.LogGap;
+import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.MalformedEntry;
 import io.ackrecovery.log.survey.LogFilter;
+import io.ackrecovery.store.internal.Advice;
 import io.ackrecovery.supervisor.status.Gap;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -21,15 +25,19 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class AuditReportTest {
 
     private static LogReport log(String name, LogVerdict verdict, Long entries, Long millis) {
         CauseReport cause = verdict == LogVerdict.STOPS
-                ? CauseReport.of(new LedgerLost(
-                        "log x: cannot open ledger 7",
-                        new LogGap(new LogPosition(7, 0), new LogPosition(8, 0), 3),
-                        null))
+                ? CauseReport.of(
+                        new LedgerLost(
+                                "log x: cannot open ledger 7",
+                                new LogGap(new LogPosition(7, 0), new LogPosition(8, 0), 3),
+                                null),
+                        LogKind.PENDING_ACKS)
                 : null;
         return new LogReport(
                 name,
@@ -53,7 +61,8 @@ class AuditReportTest {
                 null,
                 null,
                 null,
-                null);
+                null,
+                List.of());
     }
 
     private static AuditReport report(LogReport... logs) {
@@ -81,6 +90,46 @@ class AuditReportTest {
         assertThat(report(log("c", LogVerdict.PARTIAL, 1L, 1L)).exitCode()).isEqualTo(ExitCode.UNHEALTHY);
         assertThat(report(log("d", LogVerdict.NOT_LOADED, null, null)).exitCode())
                 .isEqualTo(ExitCode.OK);
+    }
+
+    @Test
+    void onlyTheOptionForStockFailsForWhatAStockBrokerDoesWorse() {
+        AuditReport worse = report(loading(List.of("A stock broker hangs.")));
+
+        assertThat(worse.exitCodeWithHanging()).isEqualTo(ExitCode.OK);
+        assertThat(worse.exitCodeForStock()).isEqualTo(ExitCode.WORSE_ON_STOCK);
+        assertThat(table(worse, false)).contains("stock:    A stock broker hangs.", "Do not remove the plug-in yet");
+        assertThat(report(loading(List.of())).exitCodeForStock()).isEqualTo(ExitCode.OK);
+        assertThat(report(loading(null)).exitCodeForStock())
+                .as("a document of an earlier version")
+                .isEqualTo(ExitCode.UNREACHABLE);
+    }
+
+    private static LogReport loading(List<String> onStock) {
+        return new LogReport(
+                "a",
+                Kind.subscription,
+                "persistent://t/n/a",
+                "sub",
+                LogVerdict.LOADS,
+                null,
+                List.of(),
+                1L,
+                0,
+                0,
+                1,
+                1L,
+                null,
+                0,
+                null,
+                null,
+                List.of(),
+                null,
+                null,
+                null,
+                null,
+                null,
+                onStock);
     }
 
     @Test
@@ -116,6 +165,48 @@ class AuditReportTest {
                         "pulsar-admin ack-recovery skip",
                         "1 load, 0 partial, 1 would stop")
                 .contains("NOT every log would load.");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"subscription, PENDING_ACKS", "topic, TRANSACTION_BUFFER", "coordinator, COORDINATOR"})
+    void theWarningsOfASkipComeBeforeItsCommand(Kind kind, LogKind logKind) {
+        LogGap gap = new LogGap(new LogPosition(7, 0), new LogPosition(8, 0), 3);
+        for (Throwable loss : List.of(
+                new LedgerLost("lost", gap, null),
+                new EntryLost("lost", gap, null),
+                new MalformedEntry("malformed", gap, null, null))) {
+            AuditReport report = report(new LogReport(
+                    LogKind.logOfCoordinator(0),
+                    kind,
+                    kind == Kind.coordinator ? null : "persistent://t/n/orders",
+                    kind == Kind.subscription ? "sub" : null,
+                    LogVerdict.STOPS,
+                    CauseReport.of(loss, logKind),
+                    List.of(),
+                    1L,
+                    0,
+                    0,
+                    1,
+                    null,
+                    null,
+                    0,
+                    null,
+                    null,
+                    List.of(),
+                    null,
+                    null,
+                    null,
+                    null,
+                    null,
+                    List.of()));
+            LogReport log = report.logs().get(0);
+            String warnings = String.join(" ", Advice.beforeSkip(logKind, false));
+
+            assertThat(table(report, false))
+                    .containsSubsequence(warnings, log.skipCommand())
+                    .containsOnlyOnce(log.skipCommand());
+            assertThat(log.cause().remedy()).contains(warnings);
+        }
     }
 
     @Test
