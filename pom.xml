@@ -45,8 +45,8 @@
     <pulsar40.version>4.0.8</pulsar40.version>
     <pulsar50.version>5.0.1</pulsar50.version>
     <bookkeeper.version>4.17.3</bookkeeper.version>
-    <!-- Of Pulsar. Only the command line pins it: brokers in tests keep the version of their line. -->
-    <cli.netty.version>4.1.136.Final</cli.netty.version>
+    <rocksdb.version>7.10.2</rocksdb.version>
+    <shipped.grpc.version>1.75.0</shipped.grpc.version>
     <!-- Of Pulsar, whose Jetty serves the API in a broker. -->
     <jetty.version>12.1.11</jetty.version>
     <servlet.version>4.0.9</servlet.version>
@@ -64,6 +64,9 @@
     <archunit.version>1.4.2</archunit.version>
     <axe-core.version>4.10.2</axe-core.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
+
+    <!-- False in the modules whose class path is ours. The others have that of a broker or of pulsar-admin. -->
+    <mixed.versions.allowed>true</mixed.versions.allowed>
 
     <!-- Tests with the tag "long" only run in the profile long-tests, which also tries more seeds. -->
     <excluded.tests>long</excluded.tests>
@@ -533,6 +536,50 @@
                   <requireMavenVersion>
                     <version>[3.8.1,)</version>
                   </requireMavenVersion>
+                </rules>
+              </configuration>
+            </execution>
+            <execution>
+              <!-- The jars of each library work together only in one version. To correct a mix, name the odd artifact in
+                bookkeeper-io/pom.xml. -->
+              <id>one-version</id>
+              <goals>
+                <goal>enforce</goal>
+              </goals>
+              <configuration>
+                <skip>${mixed.versions.allowed}</skip>
+                <rules>
+                  <requireSameVersions>
+                    <dependencies>
+                      <dependency>com.fasterxml.jackson.core:*</dependency>
+                      <dependency>com.fasterxml.jackson.data*:*</dependency>
+                      <dependency>com.fasterxml.jackson.module:jackson-module-parameter-names</dependency>
+                    </dependencies>
+                  </requireSameVersions>
+                  <requireSameVersions><dependencies><dependency>com.google.protobuf:*</dependency></dependencies></requireSameVersions>
+                  <requireSameVersions><dependencies><dependency>io.grpc:*</dependency></dependencies></requireSameVersions>
+                  <requireSameVersions>
+                    <dependencies>
+                      <dependency>io.netty:netty-buffer</dependency>
+                      <dependency>io.netty:netty-co*</dependency>
+                      <dependency>io.netty:netty-handler*</dependency>
+                      <dependency>io.netty:netty-resolver*</dependency>
+                      <dependency>io.netty:netty-transport*</dependency>
+                    </dependencies>
+                  </requireSameVersions>
+                  <requireSameVersions><dependencies><dependency>io.netty:netty-tcnative*</dependency></dependencies></requireSameVersions>
+                  <requireSameVersions><dependencies><dependency>io.opentelemetry:opentelemetry-*</dependency></dependencies></requireSameVersions>
+                  <requireSameVersions><dependencies><dependency>io.prometheus:prometheus-metrics-*</dependency></dependencies></requireSameVersions>
+                  <requireSameVersions><dependencies><dependency>org.apache.bookkeeper*:*</dependency></dependencies></requireSameVersions>
+                  <requireSameVersions><dependencies><dependency>org.apache.pekko:*</dependency></dependencies></requireSameVersions>
+                  <requireSameVersions><dependencies><dependency>org.apache.pulsar:*</dependency></dependencies></requireSameVersions>
+                  <requireSameVersions>
+                    <dependencies>
+                      <dependency>org.eclipse.jetty:*</dependency>
+                      <dependency>org.eclipse.jetty.ee8:*</dependency>
+                    </dependencies>
+                  </requireSameVersions>
+                  <requireSameVersions><dependencies><dependency>org.slf4j:*</dependency></dependencies></requireSameVersions>
                 </rules>
               </configuration>
             </execution>

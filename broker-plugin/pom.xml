@@ -36,24 +36,34 @@
       <artifactId>slf4j-api</artifactId>
       <scope>provided</scope>
     </dependency>
+    <!-- The broker provides what these two need of Pulsar, BookKeeper and their libraries. -->
     <dependency>
       <groupId>io.ackrecovery</groupId>
       <artifactId>ack-recovery-store-actors</artifactId>
       <exclusions>
-        <!-- Provided by the broker. -->
         <exclusion>
-          <groupId>org.apache.pulsar</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>org.apache.bookkeeper</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>com.google.protobuf</groupId>
+          <groupId>*</groupId>
           <artifactId>*</artifactId>
         </exclusion>
       </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.ackrecovery</groupId>
+      <artifactId>ack-recovery-bookkeeper-io</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.ackrecovery</groupId>
+      <artifactId>ack-recovery-metadata</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.ackrecovery</groupId>
+      <artifactId>ack-recovery-supervisor</artifactId>
     </dependency>
     <dependency>
       <groupId>io.ackrecovery</groupId>

@@ -13,6 +13,10 @@
   <name>Ack Recovery: store-actors</name>
   <description>The actors that replay pending-ack logs, the record format, and previews of skips.</description>
 
+  <properties>
+    <mixed.versions.allowed>false</mixed.versions.allowed>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.ackrecovery</groupId>

@@ -13,6 +13,10 @@
   <name>Ack Recovery: supervisor</name>
   <description>Supervises any number of recoveries: verdict by exception class, backoff, permits, outage breaker; alone or in a cluster. Pekko only.</description>
 
+  <properties>
+    <mixed.versions.allowed>false</mixed.versions.allowed>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.apache.pekko</groupId>

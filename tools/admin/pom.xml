@@ -14,6 +14,10 @@
   <name>Ack Recovery: admin</name>
   <description>The admin API, the dashboard and metrics.</description>
 
+  <properties>
+    <mixed.versions.allowed>false</mixed.versions.allowed>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>

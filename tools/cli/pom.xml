@@ -14,17 +14,33 @@
   <name>Ack Recovery: cli</name>
   <description>The operator's command line.</description>
 
+  <properties>
+    <mixed.versions.allowed>false</mixed.versions.allowed>
+  </properties>
+
   <dependencyManagement>
     <dependencies>
       <dependency>
-        <groupId>io.netty</groupId>
-        <artifactId>netty-bom</artifactId>
-        <version>${cli.netty.version}</version>
+        <!-- The versions that Pulsar ships. Not in the parent POM: brokers in tests keep the versions of their line. -->
+        <groupId>org.apache.pulsar</groupId>
+        <artifactId>pulsar</artifactId>
+        <version>${pulsar.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
       <dependency>
-        <!-- The version in the plug-in, so that one list covers the whole archive. -->
+        <groupId>org.rocksdb</groupId>
+        <artifactId>rocksdbjni</artifactId>
+        <version>${rocksdb.version}</version>
+      </dependency>
+      <dependency>
+        <!-- Pulsar keeps this part of gRPC at 1.60. -->
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-util</artifactId>
+        <version>${shipped.grpc.version}</version>
+      </dependency>
+      <dependency>
+        <!-- Pekko's version, which is later than BookKeeper's. -->
         <groupId>org.reactivestreams</groupId>
         <artifactId>reactive-streams</artifactId>
         <version>1.0.4</version>

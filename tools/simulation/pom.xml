@@ -14,6 +14,10 @@
   <name>Ack Recovery: simulation</name>
   <description>Simulates recoveries under virtual time and checks the invariants of the architecture.</description>
 
+  <properties>
+    <mixed.versions.allowed>false</mixed.versions.allowed>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.ackrecovery</groupId>

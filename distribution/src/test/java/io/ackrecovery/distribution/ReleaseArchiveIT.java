@@ -23,6 +23,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.yaml.snakeyaml.Yaml;
 
 /** Unpacks the archive in an empty folder and uses it as an operator does. */
@@ -161,6 +163,25 @@ class ReleaseArchiveIT {
                         .map(version -> version.group(1))
                         .distinct())
                 .hasSize(1);
+    }
+
+    /** BookKeeper asks for earlier versions, some of which have security advisories. */
+    @ParameterizedTest
+    @CsvSource({
+        "bc-fips, bouncycastle.bc-fips.version",
+        "commons-lang3, commons-lang3.version",
+        "commons-collections4, commons.collections4.version",
+        "grpc-util, grpc.version"
+    })
+    void librariesHaveTheVersionsOfPulsar(String library, String property) throws IOException {
+        String version = Pattern.compile("<" + property + ">(.*)</")
+                .matcher(Files.readString(Path.of(System.getProperty("pulsar.pom"))))
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group(1);
+
+        assertThat(home.resolve("lib/" + library + "-" + version + ".jar")).exists();
     }
 
     @Test
