@@ -34,4 +34,12 @@
       </includes>
     </dependencySet>
   </dependencySets>
+  <fileSets>
+    <fileSet>
+      <directory>${project.basedir}/src/main/cliextensions</directory>
+      <outputDirectory>pulsar/cliextensions</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+  </fileSets>
 </component>

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
@@ -62,16 +63,31 @@ record ExtensionCheck(
         return names.stream().map(String::strip).anyMatch(OURS::equals);
     }
 
+    /** The setting with our name after the present ones. */
+    String lineWithOurs() {
+        return key + "=" + Stream.concat(names.stream(), Stream.of(OURS)).collect(Collectors.joining(","));
+    }
+
+    List<File> ourArchives() {
+        return archives()
+                .filter(archive -> declaredName(archive).equals(Optional.of(OURS)))
+                .toList();
+    }
+
+    private Stream<File> archives() {
+        return Stream.ofNullable(folder)
+                .map(path -> new File(path).getAbsoluteFile().listFiles((parent, name) -> name.endsWith(".nar")))
+                .flatMap(Stream::ofNullable)
+                .flatMap(Stream::of);
+    }
+
     /** Each reason why Pulsar would not start, with its remedy. */
     List<String> problems() {
         if (folder == null) {
             return List.of();
         }
-        File[] archives = new File(folder).getAbsoluteFile().listFiles((parent, name) -> name.endsWith(".nar"));
-        List<String> installed = Stream.ofNullable(archives)
-                .flatMap(Stream::of)
-                .flatMap(archive -> declaredName(archive).stream())
-                .toList();
+        List<String> installed =
+                archives().flatMap(archive -> declaredName(archive).stream()).toList();
         return names.stream()
                 .filter(name -> !installed.contains(name) || isRepeated(name))
                 .limit(MAX_PROBLEMS)

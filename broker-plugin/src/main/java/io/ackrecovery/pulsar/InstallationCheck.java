@@ -11,6 +11,7 @@ import java.io.PrintStream;
 import java.io.StringReader;
 import java.lang.reflect.InvocationTargetException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
@@ -32,26 +33,38 @@ final class InstallationCheck {
 
     private static final String FEATURES = "io.ackrecovery.pulsar.runtime.ActiveFeatures";
     private static final String CLIENT_CONF = "conf/client.conf";
+    private static final String TOOLS_CONF = "conf/pulsar_tools_env.sh";
+    private static final String TOOLS_SCRIPT = "ack-recovery-tools.sh";
+    private static final String SERVLET_FOLDER = "additionalServletDirectory=./brokerAdditionalServlet";
     private static final int MAX_FILE_BYTES = 1024 * 1024;
 
     /** That of UTF-8, as Pulsar reads it. */
     private static final String BYTE_ORDER_MARK = "\u00ef\u00bb\u00bf";
 
     private final ServiceConfiguration conf;
+    private final FolderCheck folders;
     private final PrintStream out;
 
     /** Keeps the plug-in's classes, which would otherwise be unpacked for each check. */
     private final ClassLoader plugin = PluginClasses.loader();
 
-    private InstallationCheck(ServiceConfiguration conf, PrintStream out) {
+    private InstallationCheck(ServiceConfiguration conf, FolderCheck folders, PrintStream out) {
         this.conf = conf;
+        this.folders = folders;
         this.out = out;
     }
 
     /** Takes the path of broker.conf. Relative paths in it start at the working directory. */
     public static void main(String[] arguments) {
         PrintStream out = new PrintStream(System.out, true, StandardCharsets.UTF_8);
-        load(arguments[0], out).ifPresent(conf -> new InstallationCheck(conf, out).run());
+        String file = arguments[0];
+        FolderCheck folders = new FolderCheck(file, (status, message) -> print(out, status, message));
+        load(file, out).ifPresent(conf -> {
+            print(out, "ok", "Read " + Path.of(file).normalize() + " as user " + FolderCheck.USER);
+            if (folders.checkTemporaryFolder()) {
+                new InstallationCheck(conf, folders, out).run();
+            }
+        });
         print(out, "end", "");
         System.exit(0);
     }
@@ -72,6 +85,12 @@ final class InstallationCheck {
     }
 
     private static Properties read(String file) throws IOException {
+        Properties properties = new Properties();
+        properties.load(new StringReader(text(file)));
+        return properties;
+    }
+
+    private static String text(String file) throws IOException {
         try (InputStream in = new FileInputStream(file)) {
             String text = new String(in.readNBytes(MAX_FILE_BYTES), StandardCharsets.ISO_8859_1);
             if (in.read() >= 0) {
@@ -80,9 +99,7 @@ final class InstallationCheck {
             if (text.indexOf(0) >= 0) {
                 throw new IOException("Pulsar cannot read UTF-16 or binary files; save it as ASCII or ISO 8859-1");
             }
-            Properties properties = new Properties();
-            properties.load(new StringReader(text));
-            return properties;
+            return text;
         }
     }
 
@@ -170,13 +187,15 @@ final class InstallationCheck {
         if (!problems.isEmpty()) {
             problems.forEach(problem -> print(out, "error", "Pulsar would not start, because " + problem));
         } else if (!servlets.listsOurs()) {
-            print(out, "off", "No admin API or dashboard: add ack-recovery to additionalServlets");
+            String folder = servlets.folder() == null ? " and " + SERVLET_FOLDER : "";
+            print(out, "off", "No admin API or dashboard: set " + servlets.lineWithOurs() + folder);
         } else if (!Provider.SUBSCRIPTIONS.isOurs(conf)) {
             print(out, "error", "The admin API needs the plug-in as " + Provider.SUBSCRIPTIONS.key());
         } else if (servlets.folder() == null) {
-            print(out, "error", "The broker lacks the servlet archive: set additionalServletDirectory to its folder");
+            print(out, "error", "The broker lacks the servlet archive: set " + SERVLET_FOLDER);
         } else {
             print(out, "ok", "The admin API is installed");
+            folders.checkArchiveFolder(conf.getProperties(), servlets.ourArchives());
         }
     }
 
@@ -189,14 +208,46 @@ final class InstallationCheck {
                 problems.forEach(problem -> print(out, "warning", "pulsar-admin would not start, because " + problem));
             } else if (commands.listsOurs()) {
                 print(out, "ok", "pulsar-admin ack-recovery is installed");
+                checkToolsScript(commands);
             } else {
                 print(
                         out,
                         "off",
-                        "No pulsar-admin ack-recovery: add ack-recovery to " + commands.key() + " in " + CLIENT_CONF);
+                        "No pulsar-admin ack-recovery: set " + commands.lineWithOurs() + " in " + CLIENT_CONF);
             }
         } catch (IOException | IllegalArgumentException unreadable) {
             print(out, "warning", "Cannot load " + CLIENT_CONF + ": " + unreadable.getMessage());
+        }
+    }
+
+    private void checkToolsScript(ExtensionCheck commands) {
+        File script = new File(commands.folder(), TOOLS_SCRIPT);
+        String problem = "pulsar-admin works only for its first user: ";
+        List<String> lines = toolsConf();
+        if (lines.stream().anyMatch(line -> line.contains("-Dnar.extraction.tmpdir="))) {
+            return;
+        }
+        if (lines.stream().noneMatch(line -> line.contains(TOOLS_SCRIPT))) {
+            String path = (script.isAbsolute() ? "" : "$PULSAR_HOME/") + script;
+            print(out, "warning", problem + "add to " + TOOLS_CONF + " the line: source \"" + path + "\"");
+        }
+        if (!script.canRead()) {
+            print(
+                    out,
+                    "warning",
+                    problem + "copy " + TOOLS_SCRIPT + " of the release to " + script + ", readable for all");
+        }
+    }
+
+    /** The lines that are no comments. Pulsar's tools run without that file too. */
+    private static List<String> toolsConf() {
+        try {
+            return text(TOOLS_CONF)
+                    .lines()
+                    .filter(line -> !line.strip().startsWith("#"))
+                    .toList();
+        } catch (IOException unreadable) {
+            return List.of();
         }
     }
 

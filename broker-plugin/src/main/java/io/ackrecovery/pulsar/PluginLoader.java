@@ -50,7 +50,10 @@ final class PluginLoader extends ClassLoader {
             NestedJars jars = NestedJars.of(domain.getCodeSource().getLocation());
             return new PluginLoader(jars, PluginLoader.class.getClassLoader(), domain);
         } catch (IOException broken) {
-            throw new UncheckedIOException("Ack Recovery cannot read the plug-in's jar", broken);
+            throw new UncheckedIOException(
+                    "Ack Recovery cannot read the plug-in's jar, or cannot unpack it into "
+                            + System.getProperty("java.io.tmpdir"),
+                    broken);
         }
     }
 

@@ -77,6 +77,7 @@ class ReleaseArchiveIT {
                         "bin/ack-recovery",
                         PLUGIN,
                         "pulsar/brokerAdditionalServlet/ack-recovery.nar",
+                        "pulsar/cliextensions/ack-recovery-tools.sh",
                         "pulsar/cliextensions/ack-recovery-pulsar-admin.nar");
         assertThat(Files.mismatch(brokerHome.resolve(PLUGIN), home.resolve(PLUGIN)))
                 .isNegative();

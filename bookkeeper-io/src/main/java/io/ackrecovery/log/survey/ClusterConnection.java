@@ -81,8 +81,13 @@ final class ClusterConnection {
             opened.push(() -> FileUtils.deleteDirectory(copy.toFile()));
             RocksDbCopy.create(address.rocksDb().get(), copy);
             return ClusterAddress.rocksDbUrl(copy);
-        } catch (LogException | IOException e) {
+        } catch (LogException e) {
             throw new CompletionException(e);
+        } catch (IOException e) {
+            throw new CompletionException(new LogRefused(
+                    "cannot copy the RocksDB metadata to the temporary folder " + System.getProperty("java.io.tmpdir")
+                            + ": name a writable one with the JVM option -Djava.io.tmpdir=FOLDER",
+                    e));
         }
     }
 

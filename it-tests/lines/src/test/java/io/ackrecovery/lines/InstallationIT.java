@@ -48,7 +48,8 @@ class InstallationIT {
                 PROVIDER,
                 "transactionBufferProviderClassName=io.ackrecovery.pulsar.ActorTransactionBufferProvider",
                 "additionalServletDirectory=./brokerAdditionalServlet",
-                "additionalServlets=ack-recovery");
+                "additionalServlets=ack-recovery",
+                "narExtractionDirectory=./unpacked");
 
         assertThat(check(0))
                 .contains(
@@ -164,6 +165,7 @@ class InstallationIT {
     private void install(String metadataUrl, String... lines) throws Exception {
         BrokerHome.install(home, metadataUrl, port, FreePort.take(), List.of(lines));
         addPulsarJars(home.resolve("lib"));
+        Files.createDirectory(home.resolve("unpacked"));
     }
 
     static void addPulsarJars(Path lib) throws IOException {

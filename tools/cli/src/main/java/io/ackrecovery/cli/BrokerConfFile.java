@@ -76,6 +76,12 @@ final class BrokerConfFile {
         if (!standalone || !(conf.getProperty(URL, "") + conf.getProperty("zookeeperServers", "")).isBlank()) {
             return;
         }
+        // Pulsar prefers this folder too. Its port is an option of the standalone, and another Pulsar may have 2181.
+        if (Files.isDirectory(home(file).resolve("data/standalone/zookeeper"))) {
+            throw CommandFailed.usage(
+                    OPTION + " " + file + ": this standalone Pulsar uses ZooKeeper; while it runs, name"
+                            + " its address, by default with --metadata-url zk:127.0.0.1:2181");
+        }
         Path metadata = home(file).resolve("data/metadata");
         if (!Files.isDirectory(metadata)) {
             throw CommandFailed.usage(OPTION + " " + file + ": the metadata of this standalone Pulsar is not in "

@@ -1,6 +1,7 @@
 package io.ackrecovery.cli;
 
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,8 +20,17 @@ public record TemporaryFolder(Path path) implements AutoCloseable {
         return new TemporaryFolder(Path.of(System.getProperty("java.io.tmpdir"), prefix + UUID.randomUUID()));
     }
 
+    /** @throws CommandFailed if this user cannot write to the parent */
     public Path create() throws IOException {
-        return Files.createDirectory(path);
+        try {
+            return Files.createDirectory(path);
+        } catch (FileSystemException e) {
+            throw new CommandFailed(
+                    ExitCode.USAGE,
+                    "cannot write to the temporary folder " + path.getParent()
+                            + "; name another one with ACK_RECOVERY_JAVA_OPTS=-Djava.io.tmpdir=FOLDER",
+                    e);
+        }
     }
 
     @Override

@@ -79,6 +79,15 @@ class BrokerConfFileTest {
     }
 
     @Test
+    void asksForTheAddressOfAStandaloneOnZooKeeper() throws IOException {
+        Files.createDirectories(folder.resolve("data/standalone/zookeeper"));
+
+        assertThatThrownBy(() -> read("clusterName=standalone"))
+                .hasMessageContaining("--metadata-url zk:")
+                .hasMessageNotContaining("rocksdb");
+    }
+
+    @Test
     void doesNotWarnAboutSettingsThatOnlyABrokerNeeds() throws IOException {
         read("""
                 metadataStoreUrl=a

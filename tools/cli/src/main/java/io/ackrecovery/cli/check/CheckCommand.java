@@ -22,6 +22,7 @@ import picocli.CommandLine.Spec;
             "Checks before a restart whether the plug-in fits a Pulsar installation and its broker.conf.",
             "",
             "Makes the checks of a starting broker with the jars in PULSAR_HOME/lib. Connects to nothing.",
+            "Run it as the broker's user: it tests whether that user can write to the broker's folders.",
             ""
         },
         exitCodeListHeading = "%nExit codes:%n",
@@ -35,7 +36,10 @@ public final class CheckCommand implements Callable<Integer> {
     @Parameters(paramLabel = "PULSAR_HOME", description = "The folder with Pulsar's lib and conf.")
     private Path home;
 
-    @Option(names = "--broker-conf", paramLabel = "FILE", description = "Default: PULSAR_HOME/conf/broker.conf.")
+    @Option(
+            names = "--broker-conf",
+            paramLabel = "FILE",
+            description = "Default: PULSAR_HOME/conf/broker.conf, or standalone.conf if only that names the plug-in.")
     private Optional<Path> brokerConf = Optional.empty();
 
     @Option(names = "--java-home", paramLabel = "FOLDER", description = "The broker's Java. Default: this command's.")
@@ -48,7 +52,7 @@ public final class CheckCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         Installation installation = new Installation(
                 home,
-                brokerConf.orElse(home.resolve("conf/broker.conf")),
+                brokerConf.orElseGet(() -> Installation.defaultConf(home)),
                 javaHome.toAbsolutePath().resolve("bin/java"));
         CheckReport report = CheckReport.of(installation.check());
         PrintWriter out = spec.commandLine().getOut();

@@ -3,6 +3,7 @@ package io.ackrecovery.cli.check;
 import io.ackrecovery.cli.CommandFailed;
 import io.ackrecovery.cli.check.CheckReport.Finding;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +24,26 @@ record Installation(Path home, Path brokerConf, Path java) {
     private static final int MAX_CONF_BYTES = 1024 * 1024;
     private static final int MAX_OUTPUT_BYTES = 1024 * 1024;
 
+    /** The broker archive's script chooses in the same way. */
+    static Path defaultConf(Path home) {
+        Path broker = home.resolve("conf/broker.conf");
+        Path standalone = home.resolve("conf/standalone.conf");
+        return !namesPlugin(broker) && namesPlugin(standalone) ? standalone : broker;
+    }
+
+    private static boolean namesPlugin(Path conf) {
+        if (!Files.isRegularFile(conf)) {
+            return false;
+        }
+        try (InputStream in = Files.newInputStream(conf)) {
+            return new String(in.readNBytes(MAX_CONF_BYTES), StandardCharsets.ISO_8859_1)
+                    .lines()
+                    .anyMatch(line -> line.split("[#!]", 2)[0].contains("io.ackrecovery."));
+        } catch (IOException unreadable) {
+            return false;
+        }
+    }
+
     List<Finding> check() throws IOException {
         Path lib = home.resolve("lib");
         if (!Files.isDirectory(lib)) {
@@ -36,11 +57,16 @@ record Installation(Path home, Path brokerConf, Path java) {
                     brokerConf + " is larger than the limit of 1 MiB: name the broker's file with --broker-conf");
         }
         try (Stream<Path> jars = Files.list(lib)) {
-            long plugins = jars.filter(jar -> jar.getFileName().toString().matches("ack-recovery.*\\.jar"))
-                    .count();
-            return plugins == 1
+            List<Path> plugins = jars.filter(jar -> jar.getFileName().toString().matches("ack-recovery.*\\.jar"))
+                    .toList();
+            if (plugins.size() != 1) {
+                return List.of(
+                        Finding.ofError(lib + " has " + plugins.size() + " jars of the plug-in: install exactly one"));
+            }
+            return Files.isReadable(plugins.get(0))
                     ? read(run())
-                    : List.of(Finding.ofError(lib + " has " + plugins + " jars of the plug-in: install exactly one"));
+                    : List.of(Finding.ofError(
+                            "This user cannot read " + plugins.get(0) + ": make the plug-in's files readable for all"));
         }
     }
 

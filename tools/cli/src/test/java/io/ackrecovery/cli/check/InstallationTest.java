@@ -31,6 +31,20 @@ class InstallationTest {
     }
 
     @Test
+    void readsTheFileThatNamesThePlugin() throws IOException {
+        String provider = "transactionBufferProviderClassName=io.ackrecovery.pulsar.ActorTransactionBufferProvider";
+        Path broker = Files.createDirectory(home.resolve("conf")).resolve("broker.conf");
+        Files.writeString(broker, "# " + provider);
+        assertThat(Installation.defaultConf(home)).isEqualTo(broker);
+
+        Path standalone = Files.writeString(home.resolve("conf/standalone.conf"), "a=b\r\n" + provider);
+        assertThat(Installation.defaultConf(home)).isEqualTo(standalone);
+
+        Files.writeString(broker, provider);
+        assertThat(Installation.defaultConf(home)).isEqualTo(broker);
+    }
+
+    @Test
     void refusesAHugeFile() throws IOException {
         Files.createDirectory(home.resolve("lib"));
         Path conf = Files.write(home.resolve("broker.conf"), new byte[1024 * 1024 + 1]);
