@@ -1,21 +1,27 @@
 # Values for the chart apache/pulsar: the plug-in for the brokers, and the tools for the toolset pod.
 # Read docs/kubernetes.md first. Without --version, Helm upgrades all of Pulsar.
 #   helm upgrade RELEASE apache/pulsar --version CHART_VERSION --reset-values -f own-values.yaml -f pulsar-values.yaml
-# Helm replaces lists: if your own values have initContainers, extraVolumes or extraVolumeMounts for the broker or the
-# toolset, repeat their entries here.
+# Helm replaces lists and texts: if your own values have initContainers, extraVolumes, extraVolumeMounts, extraEnvs or
+# additionalCommand for the broker or the toolset, repeat their contents here.
+#
+# All of this is part of a pod, so a pod has the settings only together with the files. Move nothing to configData:
+# old pods read that too, and cannot start with these providers.
 broker:
-  restartPodsOnConfigMapChange: true
   initContainers:
-    - &install-plugin
-      name: ack-recovery
-      # Put the name of your image here. The toolset uses it too.
-      image: &image ack-recovery:${project.version}
-      command:
+    - name: ack-recovery
+      # Put the name of your plug-in image here.
+      image: ack-recovery-plugin:${project.version}
+      command: &install-plugin
         - sh
         - -ec
         - |
           cp pulsar/lib/ack-recovery-broker-plugin-*.jar /ack-recovery-files/plugin.jar
           cp pulsar/brokerAdditionalServlet/ack-recovery.nar /ack-recovery-files/servlet.nar
+          mkdir -p -m 777 /ack-recovery-files/unpacked
+      # Equal requests and limits keep a pod in the class Guaranteed.
+      resources: &resources
+        requests: {cpu: 100m, memory: 256Mi}
+        limits: {cpu: 100m, memory: 256Mi}
       volumeMounts: &files
         - {name: ack-recovery, mountPath: /ack-recovery-files}
   extraVolumes:
@@ -32,19 +38,34 @@ broker:
       mountPath: /pulsar/brokerAdditionalServlet/ack-recovery.nar
       subPath: servlet.nar
       readOnly: true
-  configData:
-    # Without the prefix, Pulsar's image ignores a setting that its broker.conf lacks.
-    PULSAR_PREFIX_transactionPendingAckStoreProviderClassName: io.ackrecovery.pulsar.ActorPendingAckStoreProvider
-    PULSAR_PREFIX_transactionMetadataStoreProviderClassName: io.ackrecovery.pulsar.ActorTransactionMetadataStoreProvider
-    PULSAR_PREFIX_transactionBufferProviderClassName: io.ackrecovery.pulsar.ActorTransactionBufferProvider
-    PULSAR_PREFIX_additionalServletDirectory: ./brokerAdditionalServlet
-    PULSAR_PREFIX_additionalServlets: ack-recovery
+    - &unpacked
+      name: ack-recovery
+      mountPath: /pulsar/unpacked
+      subPath: unpacked
+  # Without the prefix, Pulsar's image ignores a setting that its broker.conf lacks.
+  extraEnvs:
+    - name: PULSAR_PREFIX_transactionPendingAckStoreProviderClassName
+      value: io.ackrecovery.pulsar.ActorPendingAckStoreProvider
+    - name: PULSAR_PREFIX_transactionMetadataStoreProviderClassName
+      value: io.ackrecovery.pulsar.ActorTransactionMetadataStoreProvider
+    - name: PULSAR_PREFIX_transactionBufferProviderClassName
+      value: io.ackrecovery.pulsar.ActorTransactionBufferProvider
+    - name: PULSAR_PREFIX_additionalServletDirectory
+      value: ./brokerAdditionalServlet
+    - name: PULSAR_PREFIX_additionalServlets
+      value: ack-recovery
+    - name: PULSAR_PREFIX_narExtractionDirectory
+      value: ./unpacked
 
 toolset:
-  restartPodsOnConfigMapChange: true
   initContainers:
     # "ack-recovery check" needs the plug-in and the servlet.
-    - *install-plugin
+    - name: ack-recovery
+      # Put the name of your full image here.
+      image: &image ack-recovery:${project.version}
+      command: *install-plugin
+      resources: *resources
+      volumeMounts: *files
     - name: ack-recovery-tools
       image: *image
       command:
@@ -52,21 +73,30 @@ toolset:
         - -ec
         - |
           cp pulsar/cliextensions/ack-recovery-pulsar-admin.nar /ack-recovery-files/commands.nar
+          cp pulsar/cliextensions/ack-recovery-tools.sh /ack-recovery-files/commands.sh
           mkdir -p /ack-recovery-files/tools
           cp -R bin conf lib /ack-recovery-files/tools
+      resources: *resources
       volumeMounts: *files
   extraVolumes:
     - *volume
   extraVolumeMounts:
     - *plugin
     - *servlet
+    - *unpacked
     - name: ack-recovery
       mountPath: /pulsar/cliextensions/ack-recovery-pulsar-admin.nar
       subPath: commands.nar
       readOnly: true
     - name: ack-recovery
+      mountPath: /pulsar/cliextensions/ack-recovery-tools.sh
+      subPath: commands.sh
+      readOnly: true
+    - name: ack-recovery
       mountPath: /pulsar/ack-recovery
       subPath: tools
       readOnly: true
-  configData:
-    PULSAR_PREFIX_customCommandFactories: ack-recovery
+  # The toolset has no extraEnvs. The chart takes only one line here.
+  additionalCommand: >-
+    printf '\n%s\n' customCommandFactories=ack-recovery >> conf/client.conf;
+    printf '\n%s\n' 'source "$PULSAR_HOME/cliextensions/ack-recovery-tools.sh"' >> conf/pulsar_tools_env.sh;

@@ -289,7 +289,11 @@ class ReleaseArchiveIT {
         for (JsonNode pod : List.of(values.required("broker"), values.required("toolset"))) {
             Path volume = Files.createTempDirectory(folder, "volume");
             for (JsonNode container : pod.get("initContainers")) {
-                assertThat(container.get("image").asText()).isEqualTo("ack-recovery:" + version);
+                assertThat(container.get("image").asText())
+                        .isIn("ack-recovery:" + version, "ack-recovery-plugin:" + version);
+                assertThat(container.at("/resources/limits"))
+                        .isNotEmpty()
+                        .isEqualTo(container.at("/resources/requests"));
                 String mountPath = container.at("/volumeMounts/0/mountPath").asText();
                 List<String> command = new ArrayList<>();
                 container
@@ -301,7 +305,9 @@ class ReleaseArchiveIT {
                 assertThat(volume.resolve(mount.get("subPath").asText())).exists();
                 assertThat(mount.toString()).doesNotContain(version);
             });
-            assertThat(pod.path("restartPodsOnConfigMapChange").asBoolean()).isTrue();
+            assertThat(pod.has("configData"))
+                    .as("pods without the files read the ConfigMap too")
+                    .isFalse();
         }
     }
 

@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.client.api.AuthenticationFactory;
 import org.apache.pulsar.client.api.PulsarClient;
@@ -232,10 +233,11 @@ class BrokerStartIT {
 
     /** The variables that the Helm chart sets with the values of the release. */
     private static Map<String, String> valuesForTheHelmChart() throws IOException {
-        Map<String, Map<String, Map<String, String>>> values = new Yaml()
+        Map<String, Map<String, List<Map<String, String>>>> values = new Yaml()
                 .load(Files.readString(
                         Path.of("../..", "distribution", "src", "main", "deploy", "pulsar-values.yaml")));
-        return values.get("broker").get("configData");
+        return values.get("broker").get("extraEnvs").stream()
+                .collect(Collectors.toMap(variable -> variable.get("name"), variable -> variable.get("value")));
     }
 
     /** Installs the plug-in and adds lines to broker.conf. */

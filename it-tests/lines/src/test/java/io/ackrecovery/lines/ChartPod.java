@@ -55,12 +55,13 @@ record ChartPod(Path root, JsonNode values) {
     }
 
     /** The chart starts Pulsar's script for this from a shell, which does not pass on every variable's name. */
-    void applyConfigData(String file) throws Exception {
+    void applyEnvironment(String file) throws Exception {
         ProcessBuilder shell = new ProcessBuilder("sh", "-c", "env | sed -n 's/^" + PREFIX + "//p'");
-        values.get("configData")
-                .properties()
-                .forEach(setting -> shell.environment()
-                        .put(setting.getKey(), setting.getValue().textValue()));
+        values.required("extraEnvs")
+                .forEach(variable -> shell.environment()
+                        .put(
+                                variable.get("name").asText(),
+                                variable.get("value").textValue()));
         Files.writeString(home().resolve(file), run(shell, 0), StandardOpenOption.APPEND);
     }
 

@@ -45,7 +45,11 @@ class HelmValuesIT {
         JsonNode values = new ObjectMapper()
                 .valueToTree(new Yaml()
                         .load(Files.readString(PROJECT.resolve("distribution/src/main/deploy/pulsar-values.yaml"))));
-        values.withObject("/broker/configData").put("PULSAR_PREFIX_ackRecoverySupervisorMaxPermits", "7");
+        values.required("broker")
+                .withArrayProperty("extraEnvs")
+                .addObject()
+                .put("name", "PULSAR_PREFIX_ackRecoverySupervisorMaxPermits")
+                .put("value", "7");
         ChartPod brokerPod = new ChartPod(folder.resolve("broker"), values.required("broker"));
         ChartPod toolset = new ChartPod(folder.resolve("toolset"), values.required("toolset"));
 
@@ -101,8 +105,8 @@ class HelmValuesIT {
             pod.initialize(image);
             pod.mount();
         }
-        broker.applyConfigData("conf/broker.conf");
-        toolset.applyConfigData("conf/client.conf");
+        broker.applyEnvironment("conf/broker.conf");
+        toolset.exec(toolset.values().required("additionalCommand").asText(), 0);
         copy(broker.home().resolve("conf/broker.conf"), toolset.home().resolve("broker.conf"));
     }
 
@@ -116,6 +120,9 @@ class HelmValuesIT {
         copy(
                 ADMIN.resolve("ack-recovery-pulsar-admin.nar"),
                 image.resolve("pulsar/cliextensions/ack-recovery-pulsar-admin.nar"));
+        copy(
+                PROJECT.resolve("distribution/src/main/cliextensions/ack-recovery-tools.sh"),
+                image.resolve("pulsar/cliextensions/ack-recovery-tools.sh"));
         copy(PROJECT.resolve("bin/ack-recovery"), image.resolve("bin/ack-recovery"));
         copy(PROJECT.resolve("distribution/src/main/conf/ack-recovery.conf"), image.resolve("conf/ack-recovery.conf"));
         for (Path jar : files(Path.of(System.getProperty("ackrecovery.cli.lib")))) {
