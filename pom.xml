@@ -45,7 +45,11 @@
     <pulsar40.version>4.0.8</pulsar40.version>
     <pulsar50.version>5.0.1</pulsar50.version>
     <bookkeeper.version>4.17.3</bookkeeper.version>
+    <!-- Of BookKeeper, for the libraries. -->
     <rocksdb.version>7.10.2</rocksdb.version>
+    <!-- Of the latest line: the command line reads the metadata of each line's standalone. -->
+    <cli.rocksdb.version>9.9.3</cli.rocksdb.version>
+    <!-- Of Pulsar. -->
     <shipped.grpc.version>1.75.0</shipped.grpc.version>
     <!-- Of Pulsar, whose Jetty serves the API in a broker. -->
     <jetty.version>12.1.11</jetty.version>

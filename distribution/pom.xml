@@ -34,7 +34,7 @@
       <dependency>
         <groupId>org.rocksdb</groupId>
         <artifactId>rocksdbjni</artifactId>
-        <version>${rocksdb.version}</version>
+        <version>${cli.rocksdb.version}</version>
       </dependency>
       <dependency>
         <!-- Pulsar keeps this part of gRPC at 1.60. -->

@@ -23,6 +23,17 @@
     <module>integration</module>
   </modules>
 
+  <dependencyManagement>
+    <dependencies>
+      <dependency>
+        <!-- Brokers and bookies keep their version. The tests in "lines" run the command line with its own. -->
+        <groupId>org.rocksdb</groupId>
+        <artifactId>rocksdbjni</artifactId>
+        <version>${rocksdb.version}</version>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
+
   <dependencies>
     <dependency>
       <groupId>io.ackrecovery</groupId>

@@ -31,7 +31,7 @@
       <dependency>
         <groupId>org.rocksdb</groupId>
         <artifactId>rocksdbjni</artifactId>
-        <version>${rocksdb.version}</version>
+        <version>${cli.rocksdb.version}</version>
       </dependency>
       <dependency>
         <!-- Pulsar keeps this part of gRPC at 1.60. -->
@@ -75,6 +75,11 @@
           <artifactId>lz4-java</artifactId>
         </exclusion>
       </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.rocksdb</groupId>
+      <artifactId>rocksdbjni</artifactId>
+      <scope>runtime</scope>
     </dependency>
     <!-- The server of the admin API, the same as in a broker. -->
     <dependency>

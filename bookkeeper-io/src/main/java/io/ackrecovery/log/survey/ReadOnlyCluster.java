@@ -41,7 +41,6 @@ import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.bookkeeper.common.util.OrderedExecutor;
 import org.apache.bookkeeper.discover.RegistrationClient;
 import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
-import org.apache.bookkeeper.mledger.impl.MetaStoreImpl;
 import org.apache.bookkeeper.net.BookieId;
 import org.apache.bookkeeper.versioning.Versioned;
 import org.apache.pulsar.metadata.api.extended.MetadataStoreExtended;
@@ -84,7 +83,7 @@ public final class ReadOnlyCluster implements AutoCloseable {
                 .name("ack-recovery-metadata")
                 .numThreads(1)
                 .build();
-        stored = new StoredMetadata(new MetaStoreImpl(store, executor), client, config);
+        stored = new StoredMetadata(new CompressedCursors(store, executor), client, config);
         snapshots = new BufferSnapshots(stored, format, topic -> LogDirectory.isPartitioned(store, topic));
     }
 

@@ -41,6 +41,13 @@ final class RocksDbCopy {
             }
             entries.status();
         } catch (RocksDBException e) {
+            if (String.valueOf(e.getMessage()).contains("unsupported format_version")) {
+                throw new LogRefused(
+                        "the RocksDB metadata in " + source
+                                + " needs a later rocksdbjni: put the one from Pulsar's lib folder"
+                                + " on the class path instead of this program's",
+                        e);
+            }
             throw new LogUnavailable("cannot copy the RocksDB metadata in " + source + ": " + e.getMessage(), e);
         }
     }

@@ -68,6 +68,9 @@ final class ConfigurationPage {
             `inspect --file` and 128 MiB for `audit --merge`. A token is the first line that is not blank. It overrides
             the settings file, and `--set` overrides both.
 
+            Within these sizes, `--config` takes 5,000 settings in up to 100 files, `--file` a million entries of which
+            50,000 may be malformed, and `--merge` about two million objects and as many values in lists.
+
             ## General
             """;
 

@@ -10,6 +10,7 @@ final class HoconText {
 
     private static final int MAX_NESTING = 100;
     private static final Set<String> SEPARATORS = Set.of("=", ":");
+    private static final Set<String> COUNTED = Set.of("=", ":", "{", "${");
 
     private static final String COMMENT = "(?:#|//)[^\\n]*+";
     private static final String TRIPLE_QUOTED = "\"{3}.*?(?:\"{3,}+|\\z)";
@@ -43,6 +44,11 @@ final class HoconText {
                         .formatted(source, line, MAX_NESTING));
             }
         }
+    }
+
+    /** The number of settings, sections and substitutions. */
+    long settings() {
+        return tokens.stream().map(MatchResult::group).filter(COUNTED::contains).count();
     }
 
     /** Returns the text with {@code ""} for each omitted value. Line numbers stay the same. */

@@ -22,35 +22,63 @@ final class SettingsFile implements ConfigIncluder, ConfigIncluderFile {
     private static final Logger LOG = LoggerFactory.getLogger(SettingsFile.class);
     private static final int MAX_BYTES = TextFile.MIB;
     private static final int MAX_DEPTH = 20;
+    private static final int MAX_FILES = 100;
+
+    /** In all files together. The parser's time grows with the square of this number. */
+    private static final int MAX_SETTINGS = 5_000;
+
     private static final List<String> EXTENSIONS = List.of("", ".conf", ".json", ".properties");
 
     private final Path file;
     private final int depth;
+    private final Totals totals;
 
-    private SettingsFile(Path file, int depth) {
+    private SettingsFile(Path file, int depth, Totals totals) {
         this.file = file;
         this.depth = depth;
+        this.totals = totals;
+    }
+
+    private static final class Totals {
+        private int files;
+        private long settings;
+
+        void add(Path file, long itsSettings) {
+            files++;
+            settings += itsSettings;
+            if (files > MAX_FILES || settings > MAX_SETTINGS) {
+                throw CommandFailed.usage(
+                        "--config %s: exceeds the limit of %d settings in %d files; keep only those that differ from the defaults"
+                                .formatted(file, MAX_SETTINGS, MAX_FILES));
+            }
+        }
     }
 
     /** @throws ConfigException naming file and line, if the syntax is wrong */
     static Config parse(Path file) {
-        return parse(file, 0);
+        return parse(file, 0, new Totals());
     }
 
-    private static Config parse(Path file, int depth) {
+    private static Config parse(Path file, int depth, Totals totals) {
         if (depth > MAX_DEPTH) {
             throw CommandFailed.usage("--config " + file + ": includes form a cycle, or are deeper than " + MAX_DEPTH);
         }
         ConfigParseOptions options = ConfigParseOptions.defaults()
                 .setSyntaxFromFilename(file.toString())
                 .setOriginDescription("--config " + file)
-                .setIncluder(new SettingsFile(file, depth));
+                .setIncluder(new SettingsFile(file, depth, totals));
         String text = TextFile.read("--config", file, MAX_BYTES);
         if (options.getSyntax() == ConfigSyntax.PROPERTIES) {
+            totals.add(
+                    file,
+                    text.lines()
+                            .filter(line -> !line.isBlank() && !line.strip().startsWith("#"))
+                            .count());
             return ConfigFactory.parseString(text, options);
         }
         HoconText hocon = new HoconText(text);
         hocon.refuseDeepNesting("--config " + file);
+        totals.add(file, hocon.settings());
         return ConfigFactory.parseString(
                 options.getSyntax() == ConfigSyntax.JSON ? text : hocon.withEmptyValues(), options);
     }
@@ -73,7 +101,7 @@ final class SettingsFile implements ConfigIncluder, ConfigIncluderFile {
         return EXTENSIONS.stream()
                 .map(extension -> Path.of(included + extension))
                 .filter(Files::isRegularFile)
-                .map(found -> parse(found, depth + 1))
+                .map(found -> parse(found, depth + 1, totals))
                 .reduce(Config::withFallback)
                 .orElseGet(() -> missing(context, included))
                 .root();

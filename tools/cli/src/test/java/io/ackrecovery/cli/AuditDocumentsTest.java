@@ -102,6 +102,15 @@ class AuditDocumentsTest {
                 "more than 2097152 objects");
     }
 
+    @Test
+    void refusesMillionsOfNumbersBeforeItBuildsThem() throws IOException {
+        log.put("goneLedgers", "numbers");
+
+        assertRefused(
+                merge(document.toString().replace("\"numbers\"", "[" + "1,".repeat(3_000_000) + "1]")),
+                "more than 2097152 values");
+    }
+
     /** An eighth of the limit in an eighth of the heap. One letter outside ISO 8859-1 doubles the size of a String. */
     @Test
     @Tag("long")

@@ -11,6 +11,7 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,6 +25,20 @@ class SettingsFileTest {
 
     @TempDir
     private Path folder;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"many.conf", "many.properties"})
+    void refusesMoreSettingsThanTheLimitAlsoInIncludes(String name) throws IOException {
+        Path many = Files.write(
+                folder.resolve(name),
+                IntStream.range(0, 3_000)
+                        .mapToObj(key -> "pekko.k" + key + "=1")
+                        .toList());
+        Path twice = Files.writeString(folder.resolve("twice.conf"), ("include \"" + name + "\"\n").repeat(2));
+
+        assertThat(load(many).getInt("pekko.k2999")).isEqualTo(1);
+        assertThatThrownBy(() -> load(twice)).hasMessageContainingAll(name, "limit of 5000 settings");
+    }
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE"})

@@ -34,6 +34,9 @@ record AuditFile(Path file) {
     /** Likewise for a string with its key. The shortest one needs about 50 bytes in memory. */
     private static final int MAX_STRINGS = MAX_BYTES / 16;
 
+    /** Values in lists, which have no key. A log has few, such as its missing ledgers. */
+    private static final int MAX_ELEMENTS = MAX_OBJECTS;
+
     private static final long MAX_SECONDS = Duration.ofDays(365).toSeconds();
     private static final double MILLIS = 1_000;
     private static final JsonMapper MAPPER = JsonMapper.builder()
@@ -72,12 +75,18 @@ record AuditFile(Path file) {
         try (JsonParser parser = MAPPER.createParser(text)) {
             int objects = 0;
             int strings = 0;
+            int elements = 0;
             while (parser.nextToken() != null) {
                 if (parser.isExpectedStartObjectToken() && ++objects > MAX_OBJECTS) {
                     throw malformed("it has more than " + MAX_OBJECTS + " objects");
                 }
                 if (parser.hasToken(JsonToken.VALUE_STRING) && ++strings > MAX_STRINGS) {
                     throw malformed("it has more than " + MAX_STRINGS + " strings");
+                }
+                if (parser.currentToken().isScalarValue()
+                        && parser.getParsingContext().inArray()
+                        && ++elements > MAX_ELEMENTS) {
+                    throw malformed("its lists have more than " + MAX_ELEMENTS + " values");
                 }
             }
         } catch (IOException e) {

@@ -15,6 +15,9 @@ import java.util.List;
 /** Inspects entries from an exported file. Missing entries are not reported, because the file does not list them. */
 record FileInspection(Path file, RecordWindow window, boolean withRecords) {
 
+    /** A ledger of Pulsar's default size. Each loss keeps its exceptions. */
+    private static final int MAX_MALFORMED = 50_000;
+
     InspectReport run() {
         try {
             return inspect();
@@ -31,6 +34,10 @@ record FileInspection(Path file, RecordWindow window, boolean withRecords) {
                 window.apply(
                         List.of(new PendingAckEntry(entry.position(), PendingAckRecordFormat.decode(entry.payload()))));
             } catch (MalformedRecord malformed) {
+                if (losses.size() == MAX_MALFORMED) {
+                    throw CommandFailed.usage("--file " + file + ": more than " + MAX_MALFORMED
+                            + " entries are not pending-ack records; export the ledgers of a pending-ack log");
+                }
                 losses.add(Loss.of(malformed(entry, malformed)));
             }
         }

@@ -71,8 +71,8 @@ public final class InspectCommand implements Callable<Integer> {
     @Option(
             names = "--file",
             paramLabel = "FILE",
-            description = "Read entries from this file: lines of LEDGER:ENTRY HEX, or the output of 'bookkeeper shell"
-                    + " readledger -m -ef hex'.")
+            description = "Read entries from this file: lines of LEDGER:ENTRY HEX, or the output of '"
+                    + RawEntries.SHELL_COMMAND + "'.")
     private Path file;
 
     @Option(names = "--records", description = "List the records in each entry.")

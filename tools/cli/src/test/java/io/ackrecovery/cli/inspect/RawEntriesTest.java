@@ -13,6 +13,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.bookkeeper.util.HexDumpEntryFormatter;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,6 +56,40 @@ class RawEntriesTest {
                 .containsExactly(new LogPosition(12, 3), new LogPosition(12, 4));
         assertThat(entries.get(0).payload()).isEqualTo(first);
         assertThat(entries.get(1).payload()).isEqualTo(second);
+    }
+
+    @Test
+    void ignoresTheOtherLogLinesOfEitherBookKeeper() throws Exception {
+        byte[] payload = "Lid=1, Eid=2".getBytes(UTF_8);
+        String text = "09:00:00.123 INFO ZooKeeper - Client environment:os.name=Linux\n"
+                + "INFO ReadLedgerCommand - Entry {entryId=0, entrySize=12, ledgerId=11}\n"
+                + "WARN PendingReadOp - Read failed {entryId=1, ledgerId=11}\n\tat a.Stack(Trace.java)\n"
+                + dumped(payload) + "INFO ZooKeeper - Session closed\n";
+
+        assertThat(read(text)).singleElement().satisfies(entry -> {
+            assertThat(entry.position()).isEqualTo(new LogPosition(11, 0));
+            assertThat(entry.payload()).isEqualTo(payload);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "printed as text\n", "00000000 0A 0B ..\n"})
+    void refusesAnExportThatLacksBytes(String printed) {
+        assertThatThrownBy(() -> read("--------- Lid=12, Eid=0, EntrySize=36 ---------\n" + printed))
+                .hasMessageContainingAll("entry 12:0 in line 1", "-entryformat hex");
+    }
+
+    @Test
+    void refusesMoreEntriesOrMalformedOnesThanTheLimits() throws Exception {
+        assertThatThrownBy(() -> read(lines(1_000_001))).hasMessageContaining("limit of 1000000 entries");
+
+        Path file = Files.writeString(folder.resolve("malformed"), lines(50_001));
+        assertThatThrownBy(new FileInspection(file, new RecordWindow(LogPosition.EARLIEST, 1), false)::run)
+                .hasMessageContaining("more than 50000 entries are not pending-ack records");
+    }
+
+    private static String lines(int count) {
+        return IntStream.range(0, count).mapToObj(entry -> "1:" + entry).collect(Collectors.joining("\n"));
     }
 
     /** Uses the formatter of the BookKeeper shell, which prints to standard output. */
