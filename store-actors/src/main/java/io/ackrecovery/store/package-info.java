@@ -7,8 +7,8 @@
  * PendingAckHandler}, {@code CoordinatorTransactions} and {@code BufferTransactions}.
  *
  * <p>For another kind, implement a handler, and pass a {@link io.ackrecovery.store.LogRecovery} that returns it to
- * {@code RecoveryService.recover}. {@code ManagedLedgerLogs} chooses the cursor by {@link io.ackrecovery.log.LogKind},
- * so a log with another cursor needs its own {@code PendingAckLogs}. {@code PendingAckFailurePolicy} fits every kind.
+ * {@code RecoveryService.recover}. {@code ManagedLedgerLogs} adds the cursor of a {@link io.ackrecovery.log.LogKind},
+ * so open a managed ledger of your own with {@code ApplicationLogs}. {@code PendingAckFailurePolicy} fits every kind.
  *
  * <p><b>Packages.</b> {@code replay} has the actor, with one class for each phase: {@code AwaitingPermit}, {@code Opening}, {@code
  * StoringApprovals}, {@code GatheringEvidence}, {@code Recovering}, {@code ConfirmingOwnership}, {@code Recovered}, {@code Closing},

@@ -83,6 +83,12 @@ public final class ReadOnlyLogs implements PendingAckLogs {
                 FailureContext.of(name, "open"));
     }
 
+    /** Fails with the exceptions of the libraries. */
+    CompletableFuture<PendingAckLog> openAfter(
+            String name, Supplier<CompletableFuture<StoredCursor>> cursor, Set<Long> abandoned) {
+        return open(name, opener, new LastLedgerCheck(stored).check(name, abandoned), cursor, abandoned);
+    }
+
     /** A broker does not notice that the last ledger of a topic is missing, so there is no check. */
     private CompletableFuture<PendingAckLog> openTopic(String topic, Set<Long> abandoned) {
         return open(

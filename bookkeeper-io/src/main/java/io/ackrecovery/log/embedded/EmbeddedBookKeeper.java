@@ -3,6 +3,7 @@ package io.ackrecovery.log.embedded;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.bookkeeper.MetadataConnection;
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.log.internal.PulsarClasses;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -108,11 +109,13 @@ public final class EmbeddedBookKeeper implements AutoCloseable {
          *     use, or a bookie does not start
          * @throws IllegalArgumentException if the metadata belongs to bookies whose data is not in the data directory;
          *     nothing is written in this case
+         * @throws IllegalStateException if a shaded Pulsar client comes first on the class path
          */
         public EmbeddedBookKeeper start() throws LogUnavailable {
             require(bookies >= 1 && bookies <= 16, "bookies must be 1 to 16, not " + bookies);
             require(connectTimeout.toMillis() >= 100, "connectTimeout must be at least 100 ms, not " + connectTimeout);
             require(readTimeout.toSeconds() >= 1, "readTimeout must be at least 1 s, not " + readTimeout);
+            PulsarClasses.requireUnshaded();
             DataDirectory data = directory == null ? DataDirectory.temporary() : DataDirectory.persistent(directory);
             MetadataStoreExtended store = null;
             try {

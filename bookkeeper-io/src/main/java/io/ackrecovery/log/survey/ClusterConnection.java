@@ -9,6 +9,7 @@ import io.ackrecovery.log.bookkeeper.FailureClassifier;
 import io.ackrecovery.log.bookkeeper.FailureContext;
 import io.ackrecovery.log.bookkeeper.MetadataConnection;
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.log.internal.PulsarClasses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -73,6 +74,7 @@ final class ClusterConnection {
 
     /** Copies a RocksDB store first, since only one process can open it. */
     private String metadataUrl() {
+        PulsarClasses.requireUnshaded();
         if (address.rocksDb().isEmpty()) {
             return address.metadataUrl();
         }

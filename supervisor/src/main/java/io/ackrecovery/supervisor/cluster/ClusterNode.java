@@ -46,6 +46,7 @@ public final class ClusterNode {
      * @param config for the cluster's actor system: overrides and the {@code reference.conf} of all modules
      * @param ticker the same as the supervisor's
      * @param random used during this call only
+     * @throws IllegalStateException naming an optional dependency that is missing
      */
     public static ClusterNode start(
             ActorSystem<?> host,
@@ -55,6 +56,7 @@ public final class ClusterNode {
             Config config,
             Ticker ticker,
             RandomGenerator random) {
+        ClusterLibraries.require(ClusterNode.class.getClassLoader());
         String name = HexFormat.of().toHexDigits(random.nextLong());
         NodeLeases nodeLeases = new NodeLeases(name, settings.governor(), ticker);
         // One per actor system, since they run on different threads.

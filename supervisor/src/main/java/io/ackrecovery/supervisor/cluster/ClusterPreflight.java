@@ -18,8 +18,10 @@ public final class ClusterPreflight {
      * Opens the key stores and the port, and closes them again. Blocks.
      *
      * @throws IllegalArgumentException naming the key, its value and the problem
+     * @throws IllegalStateException naming an optional dependency that is missing
      */
     public static void check(ClusterSettings settings) {
+        ClusterLibraries.require(ClusterPreflight.class.getClassLoader());
         ClusterTls tls = settings.tls();
         if (tls.isOn()) {
             open("ack-recovery.cluster.tls.key-store", tls.keyStore(), tls.password());
