@@ -102,6 +102,7 @@
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-util</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>
     <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-api</artifactId></dependency>
+    <dependency><groupId>io.perfmark</groupId><artifactId>perfmark-api</artifactId></dependency>
     <dependency><groupId>org.apache.commons</groupId><artifactId>commons-collections4</artifactId></dependency>
     <dependency><groupId>org.apache.commons</groupId><artifactId>commons-configuration2</artifactId></dependency>
     <dependency><groupId>org.apache.commons</groupId><artifactId>commons-lang3</artifactId></dependency>

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -33,6 +34,8 @@ class ReleaseScriptIT {
         Files.createDirectories(repository.resolve("bin"));
         Files.createDirectories(repository.resolve("module"));
         Files.copy(ROOT.resolve("bin/release"), repository.resolve("bin/release"));
+        Files.copy(ROOT.resolve("bin/stage"), repository.resolve("bin/stage"), StandardCopyOption.COPY_ATTRIBUTES);
+        Files.writeString(repository.resolve(".gitignore"), "target/\n");
         Files.writeString(repository.resolve("pom.xml"), POM);
         Files.writeString(repository.resolve("module/pom.xml"), POM);
         Files.writeString(repository.resolve("CHANGELOG.md"), "# Changelog\n\n## Unreleased\n\n- New.\n");
@@ -58,6 +61,16 @@ class ReleaseScriptIT {
         assertThat(git("show", "HEAD:module/pom.xml")).contains("<version>1.3.1-SNAPSHOT</version>");
         assertThat(git("show", "HEAD:CHANGELOG.md")).startsWith("# Changelog\n\n## Unreleased\n\n## 1.3.0, ");
         assertThat(git("status", "--porcelain")).isEmpty();
+    }
+
+    @Test
+    void packsTheStagedLibraries() throws Exception {
+        String archive = "target/ack-recovery-1.3.0-maven.tar.gz";
+
+        Ran release = release("case $* in *deploy*) touch target/repository/staged; esac", "1.3.0");
+
+        assertThat(release.output()).contains(archive);
+        assertThat(Ran.in(repository, "tar", "-tzf", archive).output()).contains("repository/staged");
     }
 
     @Test
