@@ -161,7 +161,7 @@
                   <fileset dir=".." includes="README.md CHANGELOG.md CONTRIBUTING.md SECURITY.md LICENSE NOTICE docs/**"/>
                 </copy>
                 <!-- The archive has no sources, so a link to one becomes its text. -->
-                <replaceregexp match="\[([^\]]+)\]\([^):]*\b(src|it-tests)/[^)]*\)" replace="\1" flags="g" encoding="UTF-8">
+                <replaceregexp match="\[([^\]]+)\]\([^):]*\b(src|it-tests|examples)/[^)]*\)" replace="\1" flags="g" encoding="UTF-8">
                   <fileset dir="${project.build.directory}/manual" includes="**/*.md"/>
                 </replaceregexp>
                 <unzip src="${io.ackrecovery:ack-recovery-broker-plugin:jar}" dest="${project.build.directory}/plugin">

@@ -18,10 +18,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Compiles the Java blocks of each page of the manual, as the imports and members of one class. */
+/**
+ * Compares the manual's excerpts of {@code examples/} with their files. Compiles the other Java blocks of each page, as
+ * the imports and members of one class.
+ */
 class ExamplesTest {
 
     private static final Pattern BLOCK = Pattern.compile("(?s)```java\n(.*?)```");
+    private static final Pattern EXCERPT =
+            Pattern.compile("(?s)From \\[[^]]*]\\(\\.\\./(examples/[^)]*)\\):\n\n```\\w+\n(.*?)```");
 
     @TempDir
     private Path folder;
@@ -34,7 +39,18 @@ class ExamplesTest {
     @ParameterizedTest
     @MethodSource("pagesWithExamples")
     void examplesCompileAndUseNothingDeprecated(String page) throws IOException {
-        assertThat(complaints(Project.read(page))).isEmpty();
+        assertThat(complaints(EXCERPT.matcher(Project.read(page)).replaceAll("")))
+                .isEmpty();
+    }
+
+    @Test
+    void excerptsAreInTheirFiles() {
+        assertThat(EXCERPT.matcher(Project.read("docs/embedding.md")).results())
+                .hasSizeGreaterThan(6)
+                .allSatisfy(excerpt -> assertThat(
+                                Project.read(excerpt.group(1)).lines().map(String::strip))
+                        .containsSequence(
+                                excerpt.group(2).lines().map(String::strip).toList()));
     }
 
     @Test
