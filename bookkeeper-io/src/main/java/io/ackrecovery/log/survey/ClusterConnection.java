@@ -9,6 +9,7 @@ import io.ackrecovery.log.bookkeeper.FailureClassifier;
 import io.ackrecovery.log.bookkeeper.FailureContext;
 import io.ackrecovery.log.bookkeeper.MetadataConnection;
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.log.internal.PulsarClasses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -73,6 +74,7 @@ final class ClusterConnection {
 
     /** Copies a RocksDB store first, since only one process can open it. */
     private String metadataUrl() {
+        PulsarClasses.requireUnshaded();
         if (address.rocksDb().isEmpty()) {
             return address.metadataUrl();
         }
@@ -81,8 +83,13 @@ final class ClusterConnection {
             opened.push(() -> FileUtils.deleteDirectory(copy.toFile()));
             RocksDbCopy.create(address.rocksDb().get(), copy);
             return ClusterAddress.rocksDbUrl(copy);
-        } catch (LogException | IOException e) {
+        } catch (LogException e) {
             throw new CompletionException(e);
+        } catch (IOException e) {
+            throw new CompletionException(new LogRefused(
+                    "cannot copy the RocksDB metadata to the temporary folder " + System.getProperty("java.io.tmpdir")
+                            + ": name a writable one with the JVM option -Djava.io.tmpdir=FOLDER",
+                    e));
         }
     }
 
