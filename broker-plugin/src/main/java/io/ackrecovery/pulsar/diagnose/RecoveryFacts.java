@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param topic for a coordinator, the partition that assigns it
  * @param since milliseconds since 1970
  * @param entries the backlog that waits for it
+ * @param waitingFor the bookie for which its current read has waited noticeably
  */
 record RecoveryFacts(
         String log,
@@ -22,6 +23,7 @@ record RecoveryFacts(
         long applied,
         long expected,
         @Nullable Long timeLeftInMillis,
+        @Nullable String waitingFor,
         @Nullable Failure failure) {
 
     /**

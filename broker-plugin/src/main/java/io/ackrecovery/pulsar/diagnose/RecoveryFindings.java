@@ -61,7 +61,10 @@ record RecoveryFindings(Observations seen, long now) {
                                 + (recovery.applied() == 0
                                         ? " waits for the first entries of its log."
                                         : " has replayed " + recovery.applied() + " of " + recovery.expected()
-                                                + " entries."))
+                                                + " entries.")
+                                + (recovery.waitingFor() == null
+                                        ? ""
+                                        : " Its read waits for " + recovery.waitingFor() + "."))
                 .ends(
                         left == null ? "when the log is replayed" : "in about " + Draft.span(left),
                         left == null ? null : now + left)

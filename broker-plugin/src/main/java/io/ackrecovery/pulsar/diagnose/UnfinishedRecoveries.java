@@ -86,6 +86,7 @@ public final class UnfinishedRecoveries implements RecoveryObserver {
                         status.progress().applied(),
                         status.progress().expected(),
                         status.timeLeft() == null ? null : status.timeLeft().toMillis(),
+                        status.waitingFor(),
                         begun.failure() == null ? null : describe(Causes.unwrap(begun.failure()), status)));
     }
 

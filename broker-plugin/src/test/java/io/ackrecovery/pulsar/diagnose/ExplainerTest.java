@@ -405,6 +405,7 @@ class ExplainerTest {
                 1,
                 2,
                 null,
+                null,
                 problem == null
                         ? null
                         : new Failure(

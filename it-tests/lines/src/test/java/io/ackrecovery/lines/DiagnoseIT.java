@@ -278,7 +278,7 @@ class DiagnoseIT {
         second.tap().gate(id -> id == ledger ? read : open, id -> open);
         try {
             reload(topic);
-            await(topic, "recovering");
+            await(topic, "recovering", "Its read waits for ");
             read.completeExceptionally(new IOException("unavailable"));
             await(topic, "storage_unavailable", "(registered)");
         } finally {
