@@ -18,19 +18,32 @@
     <archive>${project.build.directory}/ack-recovery-${project.version}.tar.gz</archive>
     <broker.archive>${project.build.directory}/ack-recovery-${project.version}-broker.tar.gz</broker.archive>
     <legal.directory>${project.build.directory}/legal</legal.directory>
+    <mixed.versions.allowed>false</mixed.versions.allowed>
   </properties>
 
   <dependencyManagement>
     <dependencies>
       <dependency>
-        <groupId>io.netty</groupId>
-        <artifactId>netty-bom</artifactId>
-        <version>${cli.netty.version}</version>
+        <!-- The versions that Pulsar ships. Not in the parent POM: brokers in tests keep the versions of their line. -->
+        <groupId>org.apache.pulsar</groupId>
+        <artifactId>pulsar</artifactId>
+        <version>${pulsar.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
       <dependency>
-        <!-- The version in the plug-in, so that one list covers the whole archive. -->
+        <groupId>org.rocksdb</groupId>
+        <artifactId>rocksdbjni</artifactId>
+        <version>${cli.rocksdb.version}</version>
+      </dependency>
+      <dependency>
+        <!-- Pulsar keeps this part of gRPC at 1.60. -->
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-util</artifactId>
+        <version>${shipped.grpc.version}</version>
+      </dependency>
+      <dependency>
+        <!-- Pekko's version, which is later than BookKeeper's. -->
         <groupId>org.reactivestreams</groupId>
         <artifactId>reactive-streams</artifactId>
         <version>1.0.4</version>
@@ -148,7 +161,7 @@
                   <fileset dir=".." includes="README.md CHANGELOG.md CONTRIBUTING.md SECURITY.md LICENSE NOTICE docs/**"/>
                 </copy>
                 <!-- The archive has no sources, so a link to one becomes its text. -->
-                <replaceregexp match="\[([^\]]+)\]\([^):]*\b(src|it-tests)/[^)]*\)" replace="\1" flags="g" encoding="UTF-8">
+                <replaceregexp match="\[([^\]]+)\]\([^):]*\b(src|it-tests|examples)/[^)]*\)" replace="\1" flags="g" encoding="UTF-8">
                   <fileset dir="${project.build.directory}/manual" includes="**/*.md"/>
                 </replaceregexp>
                 <unzip src="${io.ackrecovery:ack-recovery-broker-plugin:jar}" dest="${project.build.directory}/plugin">
@@ -193,6 +206,7 @@
         <configuration>
           <systemPropertyVariables>
             <archive>${archive}</archive>
+            <pulsar.pom>${settings.localRepository}/org/apache/pulsar/pulsar/${pulsar.version}/pulsar-${pulsar.version}.pom</pulsar.pom>
           </systemPropertyVariables>
         </configuration>
       </plugin>

@@ -23,6 +23,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.yaml.snakeyaml.Yaml;
 
 /** Unpacks the archive in an empty folder and uses it as an operator does. */
@@ -75,6 +77,7 @@ class ReleaseArchiveIT {
                         "bin/ack-recovery",
                         PLUGIN,
                         "pulsar/brokerAdditionalServlet/ack-recovery.nar",
+                        "pulsar/cliextensions/ack-recovery-tools.sh",
                         "pulsar/cliextensions/ack-recovery-pulsar-admin.nar");
         assertThat(Files.mismatch(brokerHome.resolve(PLUGIN), home.resolve(PLUGIN)))
                 .isNegative();
@@ -161,6 +164,25 @@ class ReleaseArchiveIT {
                         .map(version -> version.group(1))
                         .distinct())
                 .hasSize(1);
+    }
+
+    /** BookKeeper asks for earlier versions, some of which have security advisories. */
+    @ParameterizedTest
+    @CsvSource({
+        "bc-fips, bouncycastle.bc-fips.version",
+        "commons-lang3, commons-lang3.version",
+        "commons-collections4, commons.collections4.version",
+        "grpc-util, grpc.version"
+    })
+    void librariesHaveTheVersionsOfPulsar(String library, String property) throws IOException {
+        String version = Pattern.compile("<" + property + ">(.*)</")
+                .matcher(Files.readString(Path.of(System.getProperty("pulsar.pom"))))
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group(1);
+
+        assertThat(home.resolve("lib/" + library + "-" + version + ".jar")).exists();
     }
 
     @Test
@@ -267,7 +289,11 @@ class ReleaseArchiveIT {
         for (JsonNode pod : List.of(values.required("broker"), values.required("toolset"))) {
             Path volume = Files.createTempDirectory(folder, "volume");
             for (JsonNode container : pod.get("initContainers")) {
-                assertThat(container.get("image").asText()).isEqualTo("ack-recovery:" + version);
+                assertThat(container.get("image").asText())
+                        .isIn("ack-recovery:" + version, "ack-recovery-plugin:" + version);
+                assertThat(container.at("/resources/limits"))
+                        .isNotEmpty()
+                        .isEqualTo(container.at("/resources/requests"));
                 String mountPath = container.at("/volumeMounts/0/mountPath").asText();
                 List<String> command = new ArrayList<>();
                 container
@@ -279,7 +305,9 @@ class ReleaseArchiveIT {
                 assertThat(volume.resolve(mount.get("subPath").asText())).exists();
                 assertThat(mount.toString()).doesNotContain(version);
             });
-            assertThat(pod.path("restartPodsOnConfigMapChange").asBoolean()).isTrue();
+            assertThat(pod.has("configData"))
+                    .as("pods without the files read the ConfigMap too")
+                    .isFalse();
         }
     }
 
