@@ -176,6 +176,12 @@ public final class ReadOnlyCluster implements AutoCloseable {
                 new FailureContext("cannot list the bookies of the logs", null, null));
     }
 
+    /** The ledgers of a log, in their order. Reads only the metadata store, so it also answers without bookies. */
+    public CompletionStage<List<LedgerFacts>> ledgers(String log) {
+        return Stages.classified(
+                Stages.call(() -> new Surveyor(stored).ledgers(log)), FailureContext.of(log, "list its ledgers"));
+    }
+
     /** The log with this name; empty if there is none. */
     public CompletionStage<Optional<FoundLog>> find(String log) {
         return Stages.classified(

@@ -31,15 +31,18 @@ record Surveyor(StoredMetadata stored) {
         CompletableFuture<StoredCursor> cursor = LogKind.of(log) == LogKind.TRANSACTION_BUFFER
                 ? CompletableFuture.completedFuture(StoredCursor.NONE)
                 : stored.cursor(log, LogKind.of(log).cursor());
-        return stored.ledgers(LogKind.managedLedgerOf(log))
-                .thenCompose(ledgers -> Stages.forEach(ledgers, MAX_PARALLEL, this::facts))
+        return ledgers(log)
                 .thenCompose(ledgers -> cursor.thenCombine(
                         acknowledged, (found, topicPosition) -> new LogSurvey(ledgers, found, topicPosition)));
     }
 
-    CompletableFuture<Set<String>> bookies(String log) {
+    CompletableFuture<List<LedgerFacts>> ledgers(String log) {
         return stored.ledgers(LogKind.managedLedgerOf(log))
-                .thenCompose(ledgers -> Stages.forEach(ledgers, MAX_PARALLEL, this::facts))
+                .thenCompose(ledgers -> Stages.forEach(ledgers, MAX_PARALLEL, this::facts));
+    }
+
+    CompletableFuture<Set<String>> bookies(String log) {
+        return ledgers(log)
                 .thenApply(ledgers -> ledgers.stream()
                         .flatMap(ledger -> ledger.ensembles().values().stream())
                         .flatMap(List::stream)

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -125,12 +126,11 @@ record Audit(
         int maxConcurrent = options.parallelism() + AHEAD;
         Semaphore slots = new Semaphore(maxConcurrent);
         for (FoundLog log : found) {
-            if (undecided.containsKey(log.name())) {
-                reports.put(log.name(), examination.unreadable(log, undecided.get(log.name())));
-                continue;
-            }
             acquire(slots, 1, reports, found.size());
-            examination.examine(log).whenComplete((report, failure) -> {
+            CompletionStage<LogReport> examined = undecided.containsKey(log.name())
+                    ? examination.unreadable(log, undecided.get(log.name()))
+                    : examination.examine(log);
+            examined.whenComplete((report, failure) -> {
                 if (report != null) {
                     reports.put(report.log(), report);
                 }

@@ -5,6 +5,7 @@ import io.ackrecovery.cli.TerminalText;
 import io.ackrecovery.cli.audit.LogReport.Kind;
 import io.ackrecovery.cli.hanging.HangingTable;
 import io.ackrecovery.log.LogUnavailable;
+import io.ackrecovery.log.survey.LogFilter;
 import io.ackrecovery.store.internal.Advice;
 import io.ackrecovery.supervisor.status.Gap;
 import java.io.PrintWriter;
@@ -196,9 +197,21 @@ final class AuditTable {
         report.scope().notExamined().forEach(what -> out.println("Not examined: " + TerminalText.of(what)));
         if (!report.scope().bookies().isEmpty()) {
             long atRisk = report.logs().stream().filter(AuditTable::isAtRisk).count();
-            String line = TerminalText.of(
-                    "Logs at risk without " + String.join(", ", report.scope().bookies()) + ": " + atRisk);
-            out.println(atRisk == 0 ? line : paint.bad(line));
+            long notKnown = report.logs().stream()
+                    .filter(log -> log.dependentLedgers() == null)
+                    .count();
+            String line = TerminalText.of("Logs at risk without "
+                    + String.join(", ", report.scope().bookies()) + ": " + atRisk
+                    + (notKnown == 0 ? "" : "; NOT KNOWN for " + notKnown + ", whose ledgers cannot be listed"));
+            out.println(atRisk + notKnown == 0 ? line : paint.bad(line));
+        }
+        if (report.scope()
+                        .equals(AuditScope.of(
+                                LogFilter.ALL, Set.copyOf(report.scope().bookies())))
+                && report.shard().equals(Shard.ALL)
+                && report.logs().stream().noneMatch(log -> log.kind() == Kind.coordinator)) {
+            out.println(paint.waiting("No coordinator has a log: no client has used transactions yet, or"
+                    + " initialize-transaction-coordinator-metadata was never run."));
         }
     }
 

@@ -77,7 +77,7 @@ final class LogExamination {
                         ? replay(log, survey)
                         : CompletableFuture.completedFuture(
                                 notReplayed(log, LogVerdict.NOT_LOADED, null, survey, null)))
-                .exceptionally(failure -> unreadable(log, Causes.unwrap(failure)));
+                .exceptionallyCompose(failure -> unreadable(log, Causes.unwrap(failure)));
     }
 
     private CompletionStage<LogReport> replay(FoundLog log, LogSurvey survey) {
@@ -244,16 +244,36 @@ final class LogExamination {
                 onStock(log, risks));
     }
 
-    /** Report of a log whose metadata could not be read. */
-    LogReport unreadable(FoundLog log, Throwable failure) {
+    /**
+     * Report of a log whose cursor, snapshot or metadata could not be read. Its ledgers may still be known, and show
+     * whether it depends on a bookie. The stage never fails.
+     */
+    CompletionStage<LogReport> unreadable(FoundLog log, Throwable failure) {
         suspects.addUnread(log);
-        LogSurvey nothing = new LogSurvey(List.of(), StoredCursor.NONE, LogPosition.EARLIEST);
-        return notReplayed(log, LogVerdict.UNKNOWN, CauseReport.of(failure, log.kind()), nothing, null);
+        CauseReport cause = CauseReport.of(failure, log.kind());
+        CompletionStage<List<LedgerFacts>> listed =
+                bookies.isEmpty() ? CompletableFuture.completedStage(List.of()) : cluster.ledgers(log.name());
+        return listed.handle((ledgers, unlisted) -> {
+            LogSurvey survey =
+                    new LogSurvey(unlisted == null ? ledgers : List.of(), StoredCursor.NONE, LogPosition.EARLIEST);
+            return notReplayed(
+                    log, LogVerdict.UNKNOWN, cause, survey, null, unlisted == null ? dependent(survey) : null);
+        });
     }
 
     /** Report of a log that was not replayed. */
     private LogReport notReplayed(
             FoundLog log, LogVerdict verdict, CauseReport cause, LogSurvey survey, SnapshotReport snapshot) {
+        return notReplayed(log, verdict, cause, survey, snapshot, dependent(survey));
+    }
+
+    private LogReport notReplayed(
+            FoundLog log,
+            LogVerdict verdict,
+            CauseReport cause,
+            LogSurvey survey,
+            SnapshotReport snapshot,
+            List<Long> dependent) {
         GoneLedgers gone = new GoneLedgers(log.kind(), survey);
         return new LogReport(
                 log.name(),
@@ -276,7 +296,7 @@ final class LogExamination {
                 Kind.of(log) == Kind.orphan
                         ? PulsarAdminCommand.deleteLog(log.name()).orElse(null)
                         : null,
-                dependent(survey),
+                dependent,
                 null,
                 verdict == LogVerdict.LOADS ? gone.whyItLoads() : null,
                 snapshot,

@@ -21,7 +21,8 @@ import java.util.Optional;
  * @param estimatedReplayMillis estimated from the average replay rate; null if no rate was measured
  * @param goneLedgers ledgers that the log lists but that no longer exist
  * @param deleteCommand command that deletes an orphan; null for other logs
- * @param dependentLedgers ledgers that would lose entries without the given bookies; null if none were given
+ * @param dependentLedgers ledgers that would lose entries without the given bookies; null if none were given, or
+ *     the ledgers are not known
  * @param skipCommand command that skips the loss at which the log stops; null for other logs
  * @param goneNote why the log loads despite {@code goneLedgers}; otherwise null
  * @param snapshot null unless this is a topic whose snapshot is missing or may be lost
