@@ -2,9 +2,11 @@ package io.ackrecovery.pulsar.diagnose;
 
 import io.ackrecovery.admin.AdminContext;
 import io.ackrecovery.admin.brokers.Brokers;
+import io.ackrecovery.admin.diagnose.ClusterDiagnosis;
 import io.ackrecovery.admin.diagnose.Diagnoses;
 import io.ackrecovery.admin.diagnose.Diagnosis;
 import io.ackrecovery.admin.diagnose.HeldBackMetric;
+import io.ackrecovery.admin.hanging.HangingReport;
 import io.ackrecovery.admin.recoveries.Caller;
 import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.log.TopicNames;
@@ -39,6 +41,7 @@ public final class BrokerDiagnoses implements Diagnoses, AutoCloseable {
     private final Duration timeout;
     private final InstantSource clock;
     private final LocalFacts local;
+    private final LocalSummary summary;
     private final List<ObservableDoubleGauge> gauges;
     private final SnapshotScans scans = new SnapshotScans();
     private final Semaphore running = new Semaphore(MAX_RUNNING);
@@ -57,8 +60,10 @@ public final class BrokerDiagnoses implements Diagnoses, AutoCloseable {
     public BrokerDiagnoses(
             PulsarService broker,
             HangingSettings settings,
+            DiagnoseSettings own,
             AdminContext node,
             UnfinishedRecoveries unfinished,
+            Supplier<HangingReport> lastCheck,
             InstantSource clock,
             List<Meter> meters) {
         this.broker = broker;
@@ -66,6 +71,7 @@ public final class BrokerDiagnoses implements Diagnoses, AutoCloseable {
         timeout = settings.timeout();
         local = new LocalFacts(
                 broker, node, unfinished, new TransactionLookup(broker, settings, node.previews(), thread));
+        summary = new LocalSummary(broker, node, unfinished, lastCheck, own, thread);
         HoldTimes times = new HoldTimes();
         gauges = meters.stream()
                 .map(meter ->
@@ -83,16 +89,33 @@ public final class BrokerDiagnoses implements Diagnoses, AutoCloseable {
     @Override
     public CompletionStage<Diagnosis> diagnose(
             String topic, @Nullable String subscription, Brokers brokers, Caller caller) {
-        Investigation investigation = new Investigation(
-                new BrokerSources(broker, local.transactions(), scans, brokers, caller, thread, timeout),
-                fullName(topic),
-                subscription);
+        BrokerSources sources = sources(brokers, caller);
+        Investigation investigation = new Investigation(sources, fullName(topic), subscription);
         if (!running.tryAcquire()) {
             throw new Refusal(503, "this broker is running " + MAX_RUNNING + " diagnoses; try again later");
         }
-        return run(investigation::run)
-                .whenComplete((seen, failure) -> running.release())
-                .thenApply(seen -> new Explainer(seen, clock.millis()).explain());
+        return run(() -> investigation
+                        .run()
+                        .thenCombine(
+                                sources.cluster(true),
+                                (seen, cluster) -> new Explainer(seen, clock.millis()).explain(cluster)))
+                .whenComplete((diagnosis, failure) -> running.release());
+    }
+
+    /** Reads no ledger, and takes no permit, so that open dashboards cannot block the diagnosis of a topic. */
+    @Override
+    public CompletionStage<ClusterDiagnosis> diagnoseCluster(Brokers brokers, Caller caller) {
+        return run(() -> sources(brokers, caller).cluster(false))
+                .thenApply(cluster -> new ClusterExplainer(cluster, clock.millis()).explain());
+    }
+
+    @Override
+    public CompletionStage<?> brokerFacts(boolean onlyCoordinators) {
+        return run(() -> summary.collect(onlyCoordinators, clock.millis()));
+    }
+
+    private BrokerSources sources(Brokers brokers, Caller caller) {
+        return new BrokerSources(broker, local.transactions(), scans, brokers, caller, thread, timeout);
     }
 
     @Override

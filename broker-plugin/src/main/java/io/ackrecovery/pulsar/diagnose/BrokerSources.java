@@ -1,6 +1,7 @@
 package io.ackrecovery.pulsar.diagnose;
 
 import io.ackrecovery.admin.brokers.Brokers;
+import io.ackrecovery.admin.brokers.Gathered;
 import io.ackrecovery.admin.diagnose.DiagnosisRequests;
 import io.ackrecovery.admin.hanging.Participant;
 import io.ackrecovery.admin.recoveries.Caller;
@@ -28,7 +29,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import org.apache.bookkeeper.discover.RegistrationClient;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.common.naming.TopicName;
 import org.jspecify.annotations.Nullable;
@@ -121,21 +121,21 @@ record BrokerSources(
 
     @Override
     public CompletableFuture<List<String>> bookiesDown() {
-        return fromMetadata(() -> {
-            RegistrationClient bookies =
-                    broker.getBookKeeperClient().getMetadataClientDriver().getRegistrationClient();
-            return bookies.getAllBookies()
-                    .thenCompose(all -> bookies.getWritableBookies()
-                            .thenCombine(
-                                    bookies.getReadOnlyBookies(),
-                                    (writable, readOnly) -> all.getValue().stream()
-                                            .filter(bookie -> !writable.getValue()
-                                                            .contains(bookie)
-                                                    && !readOnly.getValue().contains(bookie))
-                                            .map(Object::toString)
-                                            .sorted()
-                                            .toList()));
-        });
+        return fromMetadata(() -> BookieFacts.of(broker)).thenApply(BookieFacts::down);
+    }
+
+    /** Asks all brokers and the metadata store at the same time. Never fails. */
+    CompletableFuture<ClusterFacts> cluster(boolean onlyCoordinators) {
+        CompletionStage<Gathered> answers =
+                brokers.askAll(count -> DiagnosisRequests.aboutBroker(onlyCoordinators, caller));
+        CompletableFuture<Optional<BookieFacts>> bookies = orEmpty(fromMetadata(() -> BookieFacts.of(broker)));
+        return orEmpty(partitions(Investigation.COORDINATORS).thenApply(List::size))
+                .thenCompose(coordinators -> bookies.thenCombineAsync(
+                        answers, (listed, gathered) -> ClusterFacts.of(gathered, listed, coordinators), thread));
+    }
+
+    private static <T> CompletableFuture<Optional<T>> orEmpty(CompletableFuture<T> facts) {
+        return facts.thenApply(Optional::of).exceptionally(failure -> Optional.empty());
     }
 
     @Override

@@ -22,5 +22,13 @@ enum Cause {
     NO_PERMITS,
     NOT_DISPATCHED,
     NO_CONSUMER,
-    SNAPSHOT_DAMAGED
+    SNAPSHOT_DAMAGED,
+
+    // Only about the Pulsar cluster, whose findings have the order of ClusterFindings.
+    BROKERS_MISSING,
+    BOOKIES_DOWN,
+    TOO_FEW_BOOKIES,
+    COORDINATORS_NOT_INITIALISED,
+    COORDINATOR_STOPPED,
+    COORDINATOR_RECOVERING
 }

@@ -33,6 +33,7 @@ final class Draft {
     private @Nullable Long entries;
     private @Nullable Boolean endsByItself;
     private @Nullable Long endsAt;
+    private @Nullable Integer inCluster;
     private String end = "It is not known whether this ends by itself.";
 
     Draft(Cause cause, String summary) {
@@ -46,6 +47,12 @@ final class Draft {
         if (waiting != null) {
             entries = Objects.requireNonNullElse(entries, 0L) + waiting;
         }
+        return this;
+    }
+
+    /** Makes it a finding about the Pulsar cluster, which so many things share. */
+    Draft inCluster(int count) {
+        inCluster = count;
         return this;
     }
 
@@ -134,7 +141,7 @@ final class Draft {
         List<String> lines = new ArrayList<>();
         String prefix = asked + "-partition-";
         List<String> partitions = topics.stream()
-                .filter(topic -> topic.startsWith(prefix))
+                .filter(topic -> inCluster == null && topic.startsWith(prefix))
                 .map(topic -> topic.substring(prefix.length()))
                 .toList();
         if (!partitions.isEmpty()) {
@@ -148,7 +155,9 @@ final class Draft {
         if (!extent.isEmpty()) {
             lines.add(extent.strip());
         }
-        lines.add(end);
+        if (inCluster == null || endsByItself != null) {
+            lines.add(end);
+        }
         return new Diagnosis.Finding(
                 TermNames.of(cause),
                 List.copyOf(topics),
@@ -160,7 +169,9 @@ final class Draft {
                 entries,
                 endsByItself,
                 endsAt == null ? null : time(endsAt),
-                newSteps(printed));
+                newSteps(printed),
+                inCluster == null ? "topic" : "cluster",
+                inCluster == null ? topics.size() : inCluster);
     }
 
     /** A command that is pasted a second time fails, or does harm. */

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,13 +25,16 @@ record Explainer(Observations seen, long now) {
 
     private static final int MAX_LISTED = 20;
 
-    Diagnosis explain() {
+    /** Ends with what is wrong in the Pulsar cluster, so that no topic looks healthy during an outage. */
+    Diagnosis explain(ClusterFacts cluster) {
         List<Draft> drafts = new ArrayList<>();
         List<String> omitted = new ArrayList<>(seen.omitted());
         seen.partitions().forEach(partition -> drafts.addAll(inPartition(partition, omitted)));
-        if (drafts.stream()
+        omitted.addAll(cluster.omitted());
+        boolean lacksConsumers = drafts.stream()
                 .anyMatch(found -> Set.of(Cause.NO_CONSUMER, Cause.NO_SUBSCRIPTION, Cause.NOT_LOADED)
-                        .contains(found.cause))) {
+                        .contains(found.cause));
+        if (lacksConsumers) {
             drafts.addAll(recoveries().otherCoordinators());
         }
         seen.transactions()
@@ -51,6 +55,14 @@ record Explainer(Observations seen, long now) {
                 .toList()) {
             findings.add(draft.finish(seen.topic(), now, printed));
         }
+        Set<String> explained = seen.coordinators().stream()
+                .filter(each -> lacksConsumers
+                        || seen.transactions().stream().anyMatch(open -> RecoveryFindings.isCoordinatorOf(open, each)))
+                .map(RecoveryFacts::log)
+                .collect(Collectors.toSet());
+        new ClusterFindings(cluster)
+                .shared(coordinator -> !explained.contains(coordinator.log()))
+                .forEach(draft -> findings.add(draft.finish(seen.topic(), now, printed)));
         return new Diagnosis(
                 seen.topic(), seen.subscription(), Draft.time(now), findings, new Coverage(seen).checked(), incomplete);
     }

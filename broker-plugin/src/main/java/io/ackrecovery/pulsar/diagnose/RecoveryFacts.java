@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A recovery that has not succeeded yet. Brokers exchange this as JSON.
  *
- * @param topic for a coordinator, the partition that assigns it
+ * @param topic for a coordinator, the partition that assigns it; empty if it is not known
  * @param since milliseconds since 1970
  * @param entries the backlog that waits for it
  */

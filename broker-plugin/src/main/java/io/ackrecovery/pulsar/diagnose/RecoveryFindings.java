@@ -28,14 +28,16 @@ record RecoveryFindings(Observations seen, long now) {
                 .equals(LogKind.logOfCoordinator(transaction.known().id().mostBits()));
     }
 
+    static String coordinatorOf(RecoveryFacts recovery) {
+        return recovery.log().substring(recovery.log().lastIndexOf('_') + 1);
+    }
+
     Draft recovery(RecoveryFacts recovery) {
         String subject = "The recovery of "
                 + switch (LogKind.of(recovery.log())) {
                     case PENDING_ACKS -> "subscription " + recovery.subscription();
                     case TRANSACTION_BUFFER -> "the topic's transactions";
-                    case COORDINATOR ->
-                        "transaction coordinator "
-                                + recovery.log().substring(recovery.log().lastIndexOf('_') + 1);
+                    case COORDINATOR -> "transaction coordinator " + coordinatorOf(recovery);
                 };
         Failure failure = recovery.failure();
         Draft draft = failure == null
@@ -109,10 +111,11 @@ record RecoveryFindings(Observations seen, long now) {
                 .steps(advice(recovery, failure));
     }
 
-    private static Advice advice(RecoveryFacts recovery, Failure failure) {
+    static Advice advice(RecoveryFacts recovery, Failure failure) {
         return Advice.of(
                 failure.problem(),
-                Advice.Log.of(recovery.log(), recovery.topic(), recovery.subscription()),
+                Advice.Log.of(
+                        recovery.log(), recovery.topic().isEmpty() ? null : recovery.topic(), recovery.subscription()),
                 new Advice.Known(recovery.phase() != RecoveryPhase.STOPPED, failure.skippable(), failure.ledger()));
     }
 

@@ -1,6 +1,7 @@
 package io.ackrecovery.pulsar.diagnose;
 
 import io.ackrecovery.store.hanging.AdminCommands;
+import java.util.Comparator;
 import java.util.List;
 
 /** The findings about a topic that is not served, and about its owner. */
@@ -48,13 +49,18 @@ record TopicFindings(Observations seen) {
         };
     }
 
+    static String storedOn(List<String> storing, List<String> down) {
+        return "Bookies with this data: "
+                + Draft.list(storing.stream()
+                        .sorted(Comparator.comparing(bookie -> !down.contains(bookie)))
+                        .map(bookie -> bookie + (down.contains(bookie) ? " (down)" : " (registered)"))
+                        .toList())
+                + ".";
+    }
+
     Draft withBookies(Draft draft, List<String> storing) {
         if (!storing.isEmpty()) {
-            draft.detail("Bookies with this data: "
-                    + Draft.list(storing.stream()
-                            .map(bookie -> bookie + (seen.bookiesDown().contains(bookie) ? " (down)" : " (registered)"))
-                            .toList())
-                    + ".");
+            draft.detail(storedOn(storing, seen.bookiesDown()));
         } else if (!seen.bookiesDown().isEmpty()) {
             draft.detail("Bookies that are down: " + Draft.list(seen.bookiesDown()) + ".");
         }

@@ -72,6 +72,14 @@ public final class UnfinishedRecoveries implements RecoveryObserver {
         return unfinished.keySet().stream();
     }
 
+    /** The time is in milliseconds since 1970. */
+    Stream<String> failedOrBegunBefore(long time) {
+        return unfinished.entrySet().stream()
+                .filter(each ->
+                        each.getValue().failure() != null || each.getValue().at() < time)
+                .map(Map.Entry::getKey);
+    }
+
     /** Empty if the recovery has ended meanwhile. */
     Optional<RecoveryFacts> describe(RecoveryStatus status, SubscriptionNames.Name name, @Nullable Long entries) {
         return Optional.ofNullable(unfinished.get(status.id()))

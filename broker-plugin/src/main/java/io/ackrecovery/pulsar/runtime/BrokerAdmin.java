@@ -95,8 +95,15 @@ record BrokerAdmin(RecoveryFeed feed, RecoveryHistory history, LossBook losses, 
         system.getWhenTerminated().thenRun(hanging::close);
 
         system.getWhenTerminated().thenRun(link::close);
-        BrokerDiagnoses diagnoses =
-                new BrokerDiagnoses(broker, settings.hanging(), operations, unfinished, clock, meters);
+        BrokerDiagnoses diagnoses = new BrokerDiagnoses(
+                broker,
+                settings.hanging(),
+                settings.diagnose(),
+                operations,
+                unfinished,
+                hanging::report,
+                clock,
+                meters);
         system.getWhenTerminated().thenRun(diagnoses::close);
         return new AdminServlet(
                 settings.admin(),

@@ -9,6 +9,7 @@ import io.ackrecovery.pulsar.checkpoint.CheckpointSettings;
 import io.ackrecovery.pulsar.cluster.DiscoverySettings;
 import io.ackrecovery.pulsar.compat.Compatibility;
 import io.ackrecovery.pulsar.compat.Feature;
+import io.ackrecovery.pulsar.diagnose.DiagnoseSettings;
 import io.ackrecovery.pulsar.guard.Guard;
 import io.ackrecovery.pulsar.guard.GuardSettings;
 import io.ackrecovery.pulsar.hanging.access.HangingSettings;
@@ -45,6 +46,7 @@ public record BrokerSettings(
         DiscoverySettings discovery,
         CheckpointSettings checkpoints,
         HangingSettings hanging,
+        DiagnoseSettings diagnose,
         GatherSettings gather,
         Duration watchInterval,
         Duration bookieProbeInterval,
@@ -137,6 +139,7 @@ public record BrokerSettings(
                 plugin.discovery,
                 mayCheckpoint ? checkpoints : checkpoints.disabled(),
                 SettingsBinder.read(config, HangingSettings.class),
+                SettingsBinder.read(config, DiagnoseSettings.class),
                 SettingsBinder.read(config, GatherSettings.class),
                 plugin.watchInterval,
                 plugin.bookieProbeInterval,

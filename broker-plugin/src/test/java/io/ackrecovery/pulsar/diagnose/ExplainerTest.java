@@ -25,8 +25,11 @@ import io.ackrecovery.store.record.TxnId;
 import io.ackrecovery.supervisor.status.RecoveryPhase;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
@@ -57,6 +60,33 @@ class ExplainerTest {
         assertThat(diagnosis.incomplete()).isEmpty();
         assertThat(diagnosis.checked().toString()).contains("loaded on a:1", "1 of 1 consumers", "Not checked");
         assertThat(cluster.requests).containsExactly("a:1", "a:1");
+    }
+
+    @Test
+    void endsWithWhatIsWrongInThePulsarCluster() {
+        RecoveryFacts stopped = recovery(
+                LogKind.logOfCoordinator(0), FakeSources.COORDINATOR, null, RecoveryPhase.STOPPED, Problem.LOST);
+        cluster.coordinators.add(stopped);
+        cluster.around = new ClusterFacts(
+                List.of(new BrokerFacts(List.of(stopped), List.of(), 1, BrokerFacts.Transactions.NONE)),
+                new TreeMap<>(Map.of("b:1", "broker b:1 does not have the plug-in")),
+                Optional.of(new BookieFacts(1, List.of(), List.of("bk2:3181", "bk3:3181"), 2)),
+                Optional.of(2));
+
+        loaded(TOPIC, IDLE);
+        assertThat(cluster.diagnose().findings())
+                .extracting(Finding::cause)
+                .containsExactly("brokers_missing", "bookies_down", "too_few_bookies", "coordinator_stopped");
+        assertThat(cluster.diagnose().incomplete())
+                .as("another broker does not fail a script")
+                .isEmpty();
+
+        loaded(TOPIC, waiting(NONE, ""));
+        assertThat(cluster.diagnose().findings())
+                .as("the coordinator is explained once")
+                .extracting(Finding::cause)
+                .containsExactly(
+                        "recovery_stopped", "no_consumer", "brokers_missing", "bookies_down", "too_few_bookies");
     }
 
     @Test
@@ -145,7 +175,7 @@ class ExplainerTest {
                 Problem.UNAVAILABLE));
         Finding found = only("coordinator_unavailable");
         assertThat(found.summary() + found.details())
-                .containsSubsequence("(0,17)", "coordinator 0", "ledger 44", "bk1:3181 (registered), bk2:3181 (down)");
+                .containsSubsequence("(0,17)", "coordinator 0", "ledger 44", "bk2:3181 (down), bk1:3181 (registered)");
         assertThat(commands(found)).singleElement().asString().endsWith("--bookie 'bk2:3181'");
         assertThat(found.steps().toString()).contains("Adapt the path");
         assertThat(found.endsByItself()).isTrue();

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /** A Pulsar cluster with two coordinators, whose facts a test sets. Answers at once. */
@@ -38,6 +39,8 @@ final class FakeSources implements Sources {
     CompletableFuture<Set<Fact>> recorded = completedFuture(Set.of());
     CompletableFuture<Optional<SnapshotDamage>> snapshots = completedFuture(Optional.empty());
     Runnable betweenLooks = () -> {};
+    ClusterFacts around = new ClusterFacts(
+            List.of(), new TreeMap<>(), Optional.of(new BookieFacts(2, List.of(), List.of(), 2)), Optional.of(2));
 
     void put(TopicFacts facts) {
         topics.put(facts.topic(), facts);
@@ -47,7 +50,7 @@ final class FakeSources implements Sources {
     }
 
     Diagnosis diagnose() {
-        return new Explainer(new Investigation(this, TOPIC, null).run().join(), NOW).explain();
+        return new Explainer(new Investigation(this, TOPIC, null).run().join(), NOW).explain(around);
     }
 
     @Override

@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pulsar.broker.ServiceConfiguration;
 
-/** Measures how long a real broker takes to list the recoveries of simulated ones, over HTTP on the loopback address. */
+/** Measures how long a real broker takes to list and diagnose simulated ones, over HTTP on the loopback address. */
 final class GatherBenchmark {
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -32,12 +32,14 @@ final class GatherBenchmark {
     private final RunningBroker broker;
     private final int stores;
     private final ObjectNode emptyPage;
+    private final ObjectNode healthyFacts;
     private final AtomicInteger requests = new AtomicInteger();
 
     private GatherBenchmark(RunningBroker broker, int stores) throws Exception {
         this.broker = broker;
         this.stores = stores;
         emptyPage = (ObjectNode) get("recoveries?namespace=t/n");
+        healthyFacts = (ObjectNode) get("diagnosis/broker");
     }
 
     static void run(Options options) throws Exception {
@@ -70,7 +72,10 @@ final class GatherBenchmark {
             Map<String, Rounds.Side> sides = new LinkedHashMap<>();
             sides.put("stopped ms", () -> list("&phase=stopped", count * STOPPED, 0));
             sides.put("all ms", () -> list("", count * stores, 0));
+            sides.put("diagnose ms", () -> diagnose(count * STOPPED));
             Map<String, Double> figures = rounds.medians(sides);
+            figures.put("diagnosis bytes", (double)
+                    get("diagnosis/cluster").toString().length());
             others.add(SimulatedBrokers.HANGS);
             requests.set(0);
             figures.put("all, one hangs ms", list("", count * stores, 1));
@@ -99,6 +104,16 @@ final class GatherBenchmark {
         return (System.nanoTime() - start) / 1e6;
     }
 
+    private double diagnose(int stopped) throws Exception {
+        long start = System.nanoTime();
+        JsonNode diagnosis = get("diagnosis/cluster");
+        if (diagnosis.at("/findings/0/count").asInt() != stopped
+                || !diagnosis.path("incomplete").isEmpty()) {
+            throw new IllegalStateException("expected " + stopped + " stopped recoveries: " + diagnosis);
+        }
+        return (System.nanoTime() - start) / 1e6;
+    }
+
     private JsonNode get(String path) throws Exception {
         HttpRequest request = HttpRequest.newBuilder(URI.create(broker.api() + "/api/v1/" + path))
                 .build();
@@ -106,8 +121,41 @@ final class GatherBenchmark {
                 HTTP.send(request, HttpResponse.BodyHandlers.ofByteArray()).body());
     }
 
+    /** What a broker says of its stopped recoveries: their number and three examples. */
+    private ObjectNode facts(int port) {
+        ObjectNode facts = healthyFacts.deepCopy().put("recoveries", stores);
+        ObjectNode group = facts.putArray("groups")
+                .addObject()
+                .put("stopped", true)
+                .put("problem", "LOST")
+                .put("count", STOPPED)
+                .put("since", 0);
+        group.putArray("bookies");
+        for (int number = 0; number < 3; number++) {
+            String topic = "orders-" + number + "-" + port;
+            group.withArrayProperty("examples")
+                    .addObject()
+                    .put("log", "t/n/persistent/" + topic + "-billing__transaction_pending_ack")
+                    .put("topic", "persistent://t/n/" + topic)
+                    .put("subscription", "billing")
+                    .put("phase", "STOPPED")
+                    .putObject("failure")
+                    .put("problem", "LOST")
+                    .put("text", "LedgerLost: cannot open ledger 49: No such ledger exists on Metadata Server")
+                    .put("ledger", 49)
+                    .put("skippable", true)
+                    .putArray("bookies");
+        }
+        return facts;
+    }
+
     private void answer(HttpExchange exchange) throws IOException {
         requests.incrementAndGet();
+        if (exchange.getRequestURI().getQuery().contains("x-path=diagnosis")) {
+            SimulatedBrokers.answer(
+                    exchange, 200, facts(exchange.getLocalAddress().getPort()).toString());
+            return;
+        }
         Map<String, String> parameters = Stream.of(
                         exchange.getRequestURI().getQuery().split("&"))
                 .map(pair -> pair.split("=", 2))

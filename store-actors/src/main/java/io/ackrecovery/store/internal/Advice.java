@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The only table of what an operator should do about a log or a transaction. The command line, previews and {@code
- * diagnose} present it, and print the text of a step before its command.
+ * The only table of what an operator should do about a log, a transaction or the Pulsar cluster. The command line,
+ * previews and {@code diagnose} present it, and print the text of a step before its command.
  *
  * @param steps in the order in which to consider them
  */
@@ -31,6 +31,7 @@ public record Advice(List<Step> steps) {
     public static final String BEFORE_DELETE = "Before you delete a log, check that nothing uses it:"
             + " 'pulsar-admin topics subscriptions TOPIC' must not list its subscription.";
 
+    private static final String TOOL = "pulsar-admin ack-recovery ";
     private static final String PREVIEW = "Omit --yes for a preview.";
     private static final String RECONNECT = "All clients of the topic reconnect.";
 
@@ -199,6 +200,58 @@ public record Advice(List<Step> steps) {
     public static List<String> beforeSkipOfSnapshot() {
         return List.of("Nothing is lost, but consumers wait until the topic is read, even if the snapshot returns."
                 + " A lost ledger anywhere in the topic stops this recovery.");
+    }
+
+    /** Follows the steps for one of several recoveries with the same problem. */
+    public static Step forTheOthers(boolean isRetrying) {
+        return isRetrying
+                ? new Step("List all recoveries with their causes.", List.of(), TOOL + "list")
+                : new Step(
+                        "Those steps are for the first example; diagnose again for the next. After a repair of all,"
+                                + " retry them at once.",
+                        List.of("All clients of their topics reconnect."),
+                        TOOL + "retry --all-stopped --all-brokers");
+    }
+
+    /** For a finding about the Pulsar cluster that only the facts of a topic can decide. */
+    public static Step toDiagnose(String topic) {
+        return new Step(
+                "Diagnose each of these topics, which prints the next step. This changes nothing.",
+                List.of(),
+                AdminCommands.onTopic("ack-recovery diagnose", topic));
+    }
+
+    public static Step toFindHanging() {
+        return new Step(
+                "List the hanging transactions, with the commands that end them. This changes nothing.",
+                List.of(),
+                TOOL + "find-hanging");
+    }
+
+    public static Step forSilentCoordinators() {
+        return Step.of("Their topics may be held back. Resolve the findings above first. If this remains, see"
+                + " docs/operations.md#ackrecoveryhangingnotknown");
+    }
+
+    public static Step forMissingBrokers() {
+        return Step.of("If a broker is down, restart it, or wait: others take its topics when its metadata session has"
+                + " expired. Otherwise correct what its line above says.");
+    }
+
+    public static Advice forBookiesDown() {
+        return new Advice(List.of(
+                Step.of("Start them. Recoveries and consumers then continue by themselves."),
+                Step.of("If one is gone for good, list the logs that depend on it with 'audit --bookie ID', then"
+                        + " decommission it, which deletes its cookie.")));
+    }
+
+    public static Step forTooFewBookies() {
+        return Step.of("Start or add bookies. A bookie is read-only if its disk is full: free some space.");
+    }
+
+    public static Step toInitialiseCoordinators() {
+        return Step.of("Run 'bin/pulsar initialize-transaction-coordinator-metadata' once, with the clusterName as"
+                + " --cluster and the URL of the configuration store as --configuration-store.");
     }
 
     /** For a transaction that its client can still commit. */

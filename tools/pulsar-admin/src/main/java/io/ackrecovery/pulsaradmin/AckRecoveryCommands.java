@@ -94,10 +94,12 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
         return List.of(
                 new Command(
                         "diagnose",
-                        "Says why the consumers of a topic get nothing, and what to do. Changes nothing",
+                        "Says what is wrong in the Pulsar cluster, or why the consumers of a topic get nothing, and what"
+                                + " to do. Changes nothing",
                         List.of(
                                 Diagnose.topic(),
                                 option("Only this subscription", SUBSCRIPTION, "-s"),
+                                flag("Exit with 1 if there is a finding", Diagnose.FAIL_ON_FINDINGS),
                                 flag("Print JSON", JSON)),
                         out,
                         (options, recoveries, output) -> new Diagnose(recoveries.api(), output).run(options)),

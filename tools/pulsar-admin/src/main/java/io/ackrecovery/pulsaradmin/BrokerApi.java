@@ -147,7 +147,7 @@ final class BrokerApi {
     /** During an upgrade, a proxy passes some requests to brokers that are stock or cannot forward them. */
     private JsonNode send(RequestBuilder request, String path) throws Exception {
         boolean asksOthers =
-                path.startsWith("brokers/") || path.startsWith("diagnosis?") || path.contains("?scope=brokers");
+                path.startsWith("brokers/") || path.startsWith("diagnosis") || path.contains("?scope=brokers");
         for (int attempt = 1; ; attempt++) {
             try {
                 return sendOnce(request, path);

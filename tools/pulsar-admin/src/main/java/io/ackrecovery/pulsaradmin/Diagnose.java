@@ -11,6 +11,8 @@ import org.apache.pulsar.admin.cli.extensions.ParameterType;
 /** The command {@code diagnose}: prints what the broker has found out. */
 record Diagnose(BrokerApi api, Output out) {
 
+    static final String FAIL_ON_FINDINGS = "--fail-on-findings";
+
     private static final int WIDTH = 110;
 
     private static final String TOPIC = "TOPIC";
@@ -18,37 +20,50 @@ record Diagnose(BrokerApi api, Output out) {
     static ParameterDescriptor topic() {
         return ParameterDescriptor.builder()
                 .names(List.of(TOPIC))
-                .description("A topic, partitioned topic or partition")
+                .description("A topic, partitioned topic or partition; without it, the whole Pulsar cluster")
                 .type(ParameterType.STRING)
                 .mainParameter(true)
-                .required(true)
                 .build();
     }
 
-    /** Fails after its output if something was not examined. */
+    /** Fails after its output if something was not examined or, on request, found. */
     void run(Map<String, Object> options) throws Exception {
-        JsonNode diagnosis = ask(
-                Objects.toString(options.get(TOPIC), ""),
-                Objects.toString(options.get(RecoveryFilter.SUBSCRIPTION), ""));
+        Object topic = options.get(TOPIC);
+        String subscription = Objects.toString(options.get(RecoveryFilter.SUBSCRIPTION), "");
+        if (topic == null && !subscription.isEmpty()) {
+            throw AckRecoveryCommands.refusal("Specify the topic of the subscription");
+        }
+        JsonNode diagnosis = api.get(
+                topic == null
+                        ? "diagnosis/cluster"
+                        : "diagnosis?topic=" + Recoveries.encode(topic.toString()) + "&subscription="
+                                + Recoveries.encode(subscription));
         out.document(diagnosis);
-        out.note(diagnosis.path("topic").asText() + " at "
+        out.note(diagnosis.path("topic").asText("Pulsar cluster") + " at "
                 + diagnosis.path("checkedAt").asText());
-        diagnosis.path("findings").forEach(this::print);
-        if (diagnosis.path("findings").isEmpty()) {
+        JsonNode findings = diagnosis.path("findings");
+        if (findings.isEmpty()) {
             out.note("");
-            out.note("Found nothing that holds back its consumers.");
+            out.note(topic == null ? "Found nothing wrong." : "Found nothing that holds back its consumers.");
             diagnosis.path("checked").forEach(line -> wrap("  ", line.asText()));
         }
-        List<String> incomplete = new ArrayList<>();
-        diagnosis.path("incomplete").forEach(line -> incomplete.add(line.asText()));
-        if (!incomplete.isEmpty()) {
-            throw AckRecoveryCommands.refusal(incomplete.toArray(String[]::new));
+        boolean needsHeading = topic != null;
+        for (JsonNode finding : findings) {
+            if (needsHeading && finding.path("scope").asText().equals("cluster")) {
+                needsHeading = false;
+                out.note("");
+                out.note("The Pulsar cluster is NOT healthy, which can affect this topic and its clients:");
+            }
+            print(finding);
         }
-    }
-
-    private JsonNode ask(String topic, String subscription) throws Exception {
-        return api.get(
-                "diagnosis?topic=" + Recoveries.encode(topic) + "&subscription=" + Recoveries.encode(subscription));
+        List<String> failures = new ArrayList<>();
+        diagnosis.path("incomplete").forEach(line -> failures.add(line.asText()));
+        if (Boolean.TRUE.equals(options.get(FAIL_ON_FINDINGS)) && !findings.isEmpty()) {
+            failures.add("Findings: " + findings.size());
+        }
+        if (!failures.isEmpty()) {
+            throw AckRecoveryCommands.refusal(failures.toArray(String[]::new));
+        }
     }
 
     private void print(JsonNode finding) {

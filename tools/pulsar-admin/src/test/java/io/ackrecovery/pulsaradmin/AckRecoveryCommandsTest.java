@@ -474,6 +474,19 @@ class AckRecoveryCommandsTest {
                 .contains("has ended");
     }
 
+    @Test
+    void aDiagnosisWithoutATopicIsAProbeOnRequest() throws Exception {
+        broker.once("GET diagnosis/cluster", 404, "{\"error\": \"no such path\"}")
+                .once("GET diagnosis/cluster", 200, "{\"findings\": [], \"checked\": [\"Examined 2 brokers.\"]}")
+                .on("GET diagnosis/cluster", 200, "{\"findings\": [{\"summary\": \"1 bookie is down.\"}]}");
+
+        assertThat(run("diagnose", Map.of("--fail-on-findings", true)))
+                .contains("Found nothing wrong.", "Examined 2 brokers.");
+        assertThat(run("diagnose", Map.of())).contains("1 bookie is down.").doesNotContain("Found nothing");
+        assertFails("Findings: 1", "diagnose", Map.of("--fail-on-findings", true));
+        assertFails("Specify the topic", "diagnose", Map.of("--subscription", "s"));
+    }
+
     private void scriptHanging(String id, String fact) {
         String ruling = """
                 {"decision": "commit", "needsSearch": true, "abort": {"refusal": "the recorded decision is commit"}}

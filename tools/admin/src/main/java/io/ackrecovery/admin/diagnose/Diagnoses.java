@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** The diagnoses of one broker. No method blocks or changes anything; each may throw or fail with a {@link Refusal}. */
 public interface Diagnoses {
 
-    /** Asks the owners of the topic and of its coordinators for the facts of the other two methods. */
+    /** Asks the owners of the topic and of its coordinators for the facts of the next two methods. */
     CompletionStage<Diagnosis> diagnose(String topic, @Nullable String subscription, Brokers brokers, Caller caller);
 
     /** What this broker has of a topic or its partitions, in a format for brokers only. */
@@ -18,4 +18,18 @@ public interface Diagnoses {
 
     /** The same for the coordinators of this broker. */
     CompletionStage<?> coordinatorFacts(List<String> transactions);
+
+    /** Asks all brokers for {@link #brokerFacts}. */
+    default CompletionStage<ClusterDiagnosis> diagnoseCluster(Brokers brokers, Caller caller) {
+        throw unsupported();
+    }
+
+    /** A summary of what is wrong in this broker, in a format for brokers only. */
+    default CompletionStage<?> brokerFacts(boolean onlyCoordinators) {
+        throw unsupported();
+    }
+
+    private static Refusal unsupported() {
+        return new Refusal(404, "this broker does not serve this path");
+    }
 }

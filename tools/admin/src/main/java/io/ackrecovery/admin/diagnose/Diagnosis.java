@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Why the consumers of a topic get nothing, as JSON; openapi.json explains the fields.
  *
- * @param findings the most urgent first
+ * @param findings those of the topic, the most urgent first, then those of the Pulsar cluster
  * @param incomplete what should have been examined and was not, as sentences
  */
 public record Diagnosis(
@@ -18,11 +18,13 @@ public record Diagnosis(
         List<String> incomplete) {
 
     /**
-     * One reason, which several partitions can share.
+     * One reason, which several partitions, logs, brokers or bookies can share.
      *
      * @param details sentences that follow the chain of causes, and repeat the fields after it for people
      * @param entries an upper bound
      * @param endsByItself null if that is not known
+     * @param scope "topic" or "cluster"
+     * @param count of the things that share it
      */
     public record Finding(
             String cause,
@@ -35,7 +37,39 @@ public record Diagnosis(
             @Nullable Long entries,
             @Nullable Boolean endsByItself,
             @Nullable String endsAt,
-            List<Step> steps) {}
+            List<Step> steps,
+            String scope,
+            int count) {
+
+        /** A finding about the partitions of a topic. */
+        public Finding(
+                String cause,
+                List<String> topics,
+                @Nullable String subscription,
+                @Nullable String transaction,
+                String summary,
+                List<String> details,
+                @Nullable String since,
+                @Nullable Long entries,
+                @Nullable Boolean endsByItself,
+                @Nullable String endsAt,
+                List<Step> steps) {
+            this(
+                    cause,
+                    topics,
+                    subscription,
+                    transaction,
+                    summary,
+                    details,
+                    since,
+                    entries,
+                    endsByItself,
+                    endsAt,
+                    steps,
+                    "topic",
+                    topics.size());
+        }
+    }
 
     /**
      * What an operator can do. The steps of a finding can be alternatives.

@@ -20,6 +20,8 @@ public record DiagnosisRequests(Optional<Diagnoses> diagnoses, Optional<Brokers>
     private static final String TOPIC = "topic";
     private static final String SUBSCRIPTION = "subscription";
     private static final String TRANSACTIONS = "transactions";
+    private static final String ONLY = "only";
+    private static final String COORDINATORS = "coordinators";
 
     /** The request for {@link #topicFacts}. */
     public static Request aboutTopic(String topic, @Nullable String subscription, Caller caller) {
@@ -39,10 +41,37 @@ public record DiagnosisRequests(Optional<Diagnoses> diagnoses, Optional<Brokers>
                 caller);
     }
 
-    public CompletionStage<Answer> diagnose(Request request) {
+    /** The request for {@link #brokerFacts}. */
+    public static Request aboutBroker(boolean onlyCoordinators, Caller caller) {
+        return Brokers.request(
+                "GET",
+                List.of("diagnosis", "broker"),
+                onlyCoordinators ? Map.of(ONLY, COORDINATORS) : Map.of(),
+                caller);
+    }
+
+    public CompletionStage<Answer> diagnoseCluster(Request request) {
+        refuseIfAddressed(request);
+        request.allowParameters(List.of());
+        return here().diagnoseCluster(brokers.orElseThrow(), request.caller()).thenApply(Answer::ok);
+    }
+
+    public CompletionStage<Answer> brokerFacts(Request request) {
+        request.allowParameters(List.of(ONLY));
+        if (!List.of("", COORDINATORS).contains(request.parameter(ONLY))) {
+            throw new Refusal(400, "only must be coordinators");
+        }
+        return here().brokerFacts(request.parameter(ONLY).equals(COORDINATORS)).thenApply(Answer::ok);
+    }
+
+    private static void refuseIfAddressed(Request request) {
         if (request.caller() instanceof Addressed) {
             throw new Refusal(400, "a diagnosis finds the owners itself; name no broker in its path");
         }
+    }
+
+    public CompletionStage<Answer> diagnose(Request request) {
+        refuseIfAddressed(request);
         return here().diagnose(topic(request), subscription(request), brokers.orElseThrow(), request.caller())
                 .thenApply(Answer::ok);
     }

@@ -33,6 +33,7 @@ final class Routes {
     private static final String TRANSACTIONS = "api/v1/transactions/";
     private static final String LOOK = "api/v1/hanging/now";
     private static final String DIAGNOSIS = "api/v1/diagnosis";
+    private static final String CLUSTER_DIAGNOSIS = DIAGNOSIS + "/cluster";
 
     private static final Answer NO_METRICS =
             Answer.error(404, "this node does not serve metrics; use the metrics exporter of the broker");
@@ -112,6 +113,8 @@ final class Routes {
         routes.add(command(TRANSACTIONS + "{id}/abort", (request, id) -> hanging.end(request, id, false)));
         DiagnosisRequests diagnosis = new DiagnosisRequests(diagnoses, brokers);
         routes.add(read(DIAGNOSIS, (request, none) -> diagnosis.diagnose(request)));
+        routes.add(read(CLUSTER_DIAGNOSIS, (request, none) -> diagnosis.diagnoseCluster(request)));
+        routes.add(read(DIAGNOSIS + "/broker", (request, none) -> diagnosis.brokerFacts(request)));
         routes.add(read(DIAGNOSIS + "/topic", (request, none) -> diagnosis.topicFacts(request)));
         routes.add(read(DIAGNOSIS + "/coordinators", (request, none) -> diagnosis.coordinatorFacts(request)));
         return List.copyOf(routes);
@@ -120,13 +123,14 @@ final class Routes {
     /** Whether the answer waits for other brokers. */
     static boolean asksBrokers(Request request) {
         return request.parameter("scope").equals("brokers")
-                || String.join("/", request.path()).equals(DIAGNOSIS);
+                || List.of(DIAGNOSIS, CLUSTER_DIAGNOSIS).contains(String.join("/", request.path()));
     }
 
     static boolean examinesTransactions(String path) {
         return path.startsWith(TRANSACTIONS)
                 || path.equals(LOOK)
                 || path.equals(DIAGNOSIS)
+                || path.equals(CLUSTER_DIAGNOSIS)
                 || path.endsWith("/commit")
                 || path.endsWith("/abort");
     }

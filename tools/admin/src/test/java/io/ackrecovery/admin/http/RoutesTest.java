@@ -11,6 +11,7 @@ import io.ackrecovery.admin.Settings;
 import io.ackrecovery.admin.SubscriptionNames;
 import io.ackrecovery.admin.TestNode;
 import io.ackrecovery.admin.TestRequests;
+import io.ackrecovery.admin.diagnose.ClusterDiagnosis;
 import io.ackrecovery.admin.diagnose.Diagnosis;
 import io.ackrecovery.admin.recoveries.Answer;
 import io.ackrecovery.admin.recoveries.HangingRequests;
@@ -80,6 +81,7 @@ class RoutesTest {
     @Test
     void describesADiagnosis() {
         Description.assertHasFieldsOf("Diagnosis", Diagnosis.class);
+        Description.assertHasFieldsOf("ClusterDiagnosis", ClusterDiagnosis.class);
         Description.assertHasFieldsOf("Finding", Diagnosis.Finding.class);
         Description.assertHasFieldsOf("Step", Diagnosis.Step.class);
     }

@@ -3,7 +3,7 @@
 import {Details} from "./details.js";
 import {Feed} from "./feed.js";
 import {fullName, number, PHASES, plural, span} from "./format.js";
-import {offerDiagnosis} from "./diagnose.js";
+import {offerDiagnosis, watchHealth} from "./diagnose.js";
 import {watchHanging} from "./hanging.js";
 import {showHistoryOnClick} from "./history.js";
 import {Nodes} from "./nodes.js";
@@ -67,6 +67,7 @@ const nodes = new Nodes(byId("nodes"), () => feed.headers(), () => {
   draw();
   feed.restart();
 });
+const refreshHealth = watchHealth(access);
 const phaseButtons = new Map();
 let outageSince = null;
 let drawing = false;
@@ -162,6 +163,7 @@ function announce(text) {
 function useToken(token) {
   access.token = token;
   feed.use(token);
+  refreshHealth();
   byId("forget").hidden = token === null;
 }
 

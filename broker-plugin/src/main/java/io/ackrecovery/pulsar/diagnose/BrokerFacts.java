@@ -1,0 +1,45 @@
+package io.ackrecovery.pulsar.diagnose;
+
+import io.ackrecovery.admin.hanging.HangingReport;
+import java.util.List;
+
+/**
+ * What is wrong in one broker. Healthy logs and transactions are only counted. Brokers exchange this as JSON.
+ *
+ * @param coordinators the recoveries of coordinators that have failed or are slow
+ * @param groups the same for topics and subscriptions
+ * @param recoveries the number of all recoveries, also of the finished ones
+ */
+record BrokerFacts(
+        List<RecoveryFacts> coordinators, List<RecoveryGroup> groups, int recoveries, Transactions transactions) {
+
+    /**
+     * The transactions that hold back topics.
+     *
+     * @param isChecked whether the periodic check for hanging transactions is on and has a result
+     * @param old those that the coordinators of this broker have had open for long
+     */
+    record Transactions(
+            int readyCoordinators,
+            boolean isChecked,
+            Sample hanging,
+            Sample old,
+            List<HangingReport.NotKnown> notKnown) {
+
+        static final Transactions NONE = new Transactions(0, false, Sample.NONE, Sample.NONE, List.of());
+    }
+
+    /** The oldest of some transactions. It has their ids, because several brokers can report the same one. */
+    record Sample(List<Held> oldest, boolean hasMore) {
+
+        static final int MAX = 100;
+        static final Sample NONE = new Sample(List.of(), false);
+    }
+
+    /**
+     * A transaction with one of its topics.
+     *
+     * @param since milliseconds since 1970
+     */
+    record Held(String transaction, String topic, long since) {}
+}

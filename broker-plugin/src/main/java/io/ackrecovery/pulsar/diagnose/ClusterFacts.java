@@ -1,0 +1,54 @@
+package io.ackrecovery.pulsar.diagnose;
+
+import io.ackrecovery.admin.brokers.Gathered;
+import io.ackrecovery.admin.recoveries.Json;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * All that was collected about the Pulsar cluster.
+ *
+ * @param brokers the answers
+ * @param missing see {@link Gathered#missing}
+ * @param bookies empty if the metadata store has not answered, like {@code coordinators}
+ * @param coordinators how many are configured
+ */
+record ClusterFacts(
+        List<BrokerFacts> brokers,
+        SortedMap<String, String> missing,
+        Optional<BookieFacts> bookies,
+        Optional<Integer> coordinators) {
+
+    static ClusterFacts of(Gathered gathered, Optional<BookieFacts> bookies, Optional<Integer> coordinators) {
+        List<BrokerFacts> brokers = new ArrayList<>();
+        SortedMap<String, String> missing = new TreeMap<>(gathered.missing());
+        gathered.answers()
+                .forEach((broker, answer) -> Json.read(answer.toString(), BrokerFacts.class)
+                        .filter(facts -> answer.hasNonNull("transactions"))
+                        .ifPresentOrElse(
+                                brokers::add,
+                                () -> missing.put(
+                                        broker,
+                                        "broker " + broker + " answers in another format; finish the upgrade")));
+        return new ClusterFacts(brokers, missing, bookies, coordinators);
+    }
+
+    List<String> bookiesDown() {
+        return bookies.map(BookieFacts::down).orElse(List.of());
+    }
+
+    /** What the metadata store has not told, as clauses. */
+    List<String> omitted() {
+        List<String> omitted = new ArrayList<>();
+        if (bookies.isEmpty()) {
+            omitted.add("the bookies, which the metadata store does not list");
+        }
+        if (coordinators.isEmpty()) {
+            omitted.add("the coordinators, which the metadata store does not list");
+        }
+        return omitted;
+    }
+}
