@@ -43,8 +43,7 @@ record ConsumerFindings(Observations seen) {
                             Cause.UNACKED_LIMIT,
                             subject + " has reached the limit of unacknowledged messages per "
                                     + (consumers.allAtLimit() ? "subscription or broker." : "consumer."))
-                    .detail("Its consumers have not acknowledged "
-                            + Draft.count(consumers.unacknowledged(), "message.", "messages."))
+                    .unacknowledged(consumers.unacknowledged())
                     .ends("when the consumers acknowledge those messages", null)
                     .step(
                             "Find the consumers with many unackedMessages, and check their application. If it needs so many, raise maxUnackedMessagesPer"

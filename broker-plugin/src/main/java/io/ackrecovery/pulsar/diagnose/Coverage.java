@@ -39,29 +39,28 @@ record Coverage(Observations seen) {
         Map<String, List<Subscription>> byName = loaded.stream()
                 .flatMap(each -> each.subscriptions().stream())
                 .collect(Collectors.groupingBy(Subscription::name, TreeMap::new, Collectors.toList()));
-        byName.values().stream()
-                .limit(MAX_LISTED)
-                .forEach(parts -> lines.add(
-                        "Subscription %s: %s of %s consumers can take messages. Backlog: up to %s, of which %s can be read next."
-                                .formatted(
-                                        parts.get(0).name(),
-                                        parts.stream()
-                                                .mapToInt(
-                                                        each -> each.consumers().ready())
-                                                .sum(),
-                                        parts.stream()
-                                                .mapToInt(
-                                                        each -> each.consumers().connected())
-                                                .sum(),
-                                        parts.stream()
-                                                .mapToLong(Subscription::backlog)
-                                                .sum(),
-                                        parts.stream()
-                                                .mapToLong(Subscription::unread)
-                                                .sum())));
+        byName.values().stream().limit(MAX_LISTED).map(Coverage::delivery).forEach(lines::add);
         lines.add(
                 "Not checked: producers, delayed messages, entry filters, and single keys of Key_Shared subscriptions.");
         return lines;
+    }
+
+    /** Omits the backlog, which also counts markers, and messages that were delivered or acknowledged. */
+    private static String delivery(List<Subscription> partitions) {
+        long unread = partitions.stream().mapToLong(Subscription::unread).sum();
+        return "Subscription %s: %s of %s consumers can take messages. %s"
+                .formatted(
+                        partitions.get(0).name(),
+                        partitions.stream()
+                                .mapToInt(each -> each.consumers().ready())
+                                .sum(),
+                        partitions.stream()
+                                .mapToInt(each -> each.consumers().connected())
+                                .sum(),
+                        unread == 0
+                                ? "It has read all that can be delivered."
+                                : "Still to be read: up to "
+                                        + Draft.count(unread, "message or batch.", "messages or batches."));
     }
 
     List<String> incomplete(List<String> omitted) {

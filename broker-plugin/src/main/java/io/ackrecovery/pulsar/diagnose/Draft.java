@@ -34,6 +34,7 @@ final class Draft {
     private @Nullable Boolean endsByItself;
     private @Nullable Long endsAt;
     private @Nullable Integer inCluster;
+    private @Nullable Long unacknowledged;
     private String end = "It is not known whether this ends by itself.";
 
     Draft(Cause cause, String summary) {
@@ -73,6 +74,12 @@ final class Draft {
 
     Draft detail(String sentence) {
         details.add(sentence);
+        return this;
+    }
+
+    /** No detail, because partitions with equal details would merge without adding up. */
+    Draft unacknowledged(long messages) {
+        unacknowledged = Objects.requireNonNullElse(unacknowledged, 0L) + messages;
         return this;
     }
 
@@ -130,6 +137,9 @@ final class Draft {
 
     Draft merge(Draft same) {
         topics.addAll(same.topics);
+        if (same.unacknowledged != null) {
+            unacknowledged(same.unacknowledged);
+        }
         if (since == null || (same.since != null && same.since < since)) {
             since = same.since;
         }
@@ -148,6 +158,9 @@ final class Draft {
             lines.add((partitions.size() == 1 ? "In partition " : "In partitions ") + list(partitions) + ".");
         }
         lines.addAll(details);
+        if (unacknowledged != null) {
+            lines.add("Its consumers have not acknowledged " + count(unacknowledged, "message.", "messages."));
+        }
         String extent = (since == null ? "" : "Since " + time(since) + ", for " + span(now - since) + ". ")
                 + (entries == null
                         ? ""

@@ -90,6 +90,21 @@ class ExplainerTest {
     }
 
     @Test
+    void partitionsAddUpTheirUnacknowledgedMessages() {
+        for (int index = 0; index < 3; index++) {
+            loaded(TOPIC + "-partition-" + index, waiting(new Consumers(1, 0, 1, false, 10, 0), ""));
+        }
+        assertThat(only("unacked_limit").details()).contains("Its consumers have not acknowledged 30 messages.");
+    }
+
+    @Test
+    void aSubscriptionThatHasReadEverythingDoesNotLookStuck() {
+        loaded(TOPIC, new Subscription("s", true, READY, 30, 0, "", null, false));
+        assertThat(cluster.diagnose().checked())
+                .contains("Subscription s: 1 of 1 consumers can take messages. It has read all that can be delivered.");
+    }
+
+    @Test
     void aRunningTransactionHasItsTimesAndAWarningBeforeItsAbort() {
         open(Fact.RUNNING);
         Finding found = only("transaction_running");

@@ -128,6 +128,7 @@ class HealthIT {
             stopRecovery(second, SECOND + "payments");
             Pause.until(() -> browser.text("#health").contains("1 recovery has stopped"));
             browser.click("#health [data-key=recovery_stopped] summary");
+            Pause.until(() -> browser.text("#scroll").contains("coordinator 0"));
             browser.screenshot(Path.of("target/screenshots/health.png"));
             shell.paste(browser.text("#health li:nth-child(2) code"));
 

@@ -33,6 +33,11 @@ export function topicName({id, topic}) {
   return topic?.replace("persistent://", "") ?? (id.endsWith(SUFFIX) ? id.slice(0, -SUFFIX.length) : id).replace("/persistent/", "/");
 }
 
+/** For a narrow column, which would cut off the number of a coordinator. */
+export function shortTopicName(recovery) {
+  return recovery.kind === "transaction_coordinator" ? `coordinator ${recovery.id.replace(/.*_/, "")}` : topicName(recovery);
+}
+
 const KINDS = {transaction_coordinator: "transaction coordinator", transaction_buffer: "transaction buffer"};
 
 /** The subscription, or what else of the topic is recovered. */

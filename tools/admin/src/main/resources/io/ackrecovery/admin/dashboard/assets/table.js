@@ -1,6 +1,6 @@
 // The table of recoveries. It only creates the rows that are visible.
 
-import {number, phase, progressText, share, shortCause, shortSubscriptionName, span, subscriptionName, timeLeft, topicName} from "./format.js";
+import {number, phase, progressText, share, shortCause, shortSubscriptionName, shortTopicName, span, subscriptionName, timeLeft} from "./format.js";
 
 const OVERSCAN = 6;
 
@@ -170,7 +170,7 @@ function fill(row, recovery, index, height, now) {
     cells.badge.dataset.mark = mark;
     set(cells.badge, label);
   }
-  set(cells.topic, topicName(recovery));
+  set(cells.topic, shortTopicName(recovery));
   cells.topic.title = recovery.id;
   set(cells.subscription, shortSubscriptionName(recovery));
   cells.subscription.title = subscriptionName(recovery);
