@@ -56,6 +56,8 @@ broker:
       value: ack-recovery
     - name: PULSAR_PREFIX_narExtractionDirectory
       value: ./unpacked
+    - name: PULSAR_PREFIX_ackRecoveryAccessReads
+      value: authorized
 
 toolset:
   initContainers:

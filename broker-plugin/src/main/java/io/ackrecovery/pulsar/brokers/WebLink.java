@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.ServiceConfiguration;
@@ -29,6 +30,7 @@ public final class WebLink implements BrokerLink, AutoCloseable {
     private final PulsarService broker;
     private final GatherSettings settings;
     private final String apiBase;
+    private final BooleanSupplier authorizesReads;
     private final BrokerDirectory directory;
     private final WebClient client;
 
@@ -36,10 +38,11 @@ public final class WebLink implements BrokerLink, AutoCloseable {
     private final Map<String, String> urls = new ConcurrentHashMap<>();
 
     /** Starts no thread and opens no connection before the first request to another broker. */
-    public WebLink(PulsarService broker, GatherSettings settings, String apiBase) {
+    public WebLink(PulsarService broker, GatherSettings settings, String apiBase, BooleanSupplier authorizesReads) {
         this.broker = broker;
         this.settings = settings;
         this.apiBase = apiBase;
+        this.authorizesReads = authorizesReads;
         directory = new BrokerDirectory(broker.getLocalMetadataStore());
         client = new WebClient(() -> StockInternals.adminBuilder(broker), settings);
     }
@@ -61,6 +64,11 @@ public final class WebLink implements BrokerLink, AutoCloseable {
             return Checks.NONE;
         }
         return conf.isAuthorizationEnabled() ? Checks.AUTHORIZATION : Checks.AUTHENTICATION;
+    }
+
+    @Override
+    public boolean authorizesReads() {
+        return authorizesReads.getAsBoolean();
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.ackrecovery.admin.diagnose.Diagnoses;
 import io.ackrecovery.admin.diagnose.Diagnosis;
 import io.ackrecovery.admin.diagnose.HeldBackMetric;
 import io.ackrecovery.admin.hanging.HangingReport;
+import io.ackrecovery.admin.internal.OnBehalfOf;
 import io.ackrecovery.admin.recoveries.Caller;
 import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.log.TopicNames;
@@ -96,9 +97,13 @@ public final class BrokerDiagnoses implements Diagnoses, AutoCloseable {
         }
         return run(() -> investigation
                         .run()
-                        .thenCombine(
+                        .thenCompose(seen -> caller instanceof OnBehalfOf tenant
+                                ? TenantView.of(seen, tenant.client()::mayReadTopic)
+                                : CompletableFuture.completedFuture(seen))
+                        .thenCombineAsync(
                                 sources.cluster(true),
-                                (seen, cluster) -> new Explainer(seen, clock.millis()).explain(cluster)))
+                                (seen, cluster) -> new Explainer(seen, clock.millis()).explain(cluster),
+                                thread))
                 .whenComplete((diagnosis, failure) -> running.release());
     }
 

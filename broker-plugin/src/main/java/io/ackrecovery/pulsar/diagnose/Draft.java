@@ -130,6 +130,15 @@ final class Draft {
         return this;
     }
 
+    /** Keeps only the summary, for a finding about what all tenants share. */
+    Draft forTenant() {
+        Draft reduced = new Draft(cause, summary).since(since).step(Advice.toAskAnOperator());
+        reduced.inCluster = inCluster;
+        reduced.endsByItself = endsByItself;
+        reduced.end = end;
+        return reduced;
+    }
+
     /** The same for findings that differ only in their partition. */
     List<Object> key() {
         return List.of(summary, details, steps);

@@ -61,8 +61,9 @@ record Explainer(Observations seen, long now) {
                 .map(RecoveryFacts::log)
                 .collect(Collectors.toSet());
         new ClusterFindings(cluster)
-                .shared(coordinator -> !explained.contains(coordinator.log()))
-                .forEach(draft -> findings.add(draft.finish(seen.topic(), now, printed)));
+                .shared(coordinator -> !explained.contains(coordinator.log())).stream()
+                        .map(draft -> seen.isForTenant() ? draft.forTenant() : draft)
+                        .forEach(draft -> findings.add(draft.finish(seen.topic(), now, printed)));
         return new Diagnosis(
                 seen.topic(), seen.subscription(), Draft.time(now), findings, new Coverage(seen).checked(), incomplete);
     }

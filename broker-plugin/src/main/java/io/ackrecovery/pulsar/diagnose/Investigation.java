@@ -118,7 +118,8 @@ final class Investigation {
                                 recoveries,
                                 down,
                                 damage,
-                                omitted.stream().sorted().toList())));
+                                omitted.stream().sorted().toList(),
+                                false)));
     }
 
     /** A topic that is loaded no longer waits for its snapshot, so its diagnosis is complete without this. */
@@ -184,7 +185,8 @@ final class Investigation {
                 .orElseGet(() ->
                         new Known(id, reply == null ? Set.of(Fact.NEVER_ASSIGNED) : Set.of(), null, null, List.of()));
         if (known.facts().isEmpty() || known.facts().contains(Fact.RUNNING)) {
-            return CompletableFuture.completedFuture(new Transaction(known, coordinator, Set.of(), holds, List.of()));
+            return CompletableFuture.completedFuture(
+                    new Transaction(known, coordinator, Set.of(), holds, List.of(), false));
         }
         List<Participant> holders = holds.stream()
                 .map(hold -> new Participant(hold.topic(), hold.subscription(), "holds it", false, hold.terminated()))
@@ -197,7 +199,7 @@ final class Investigation {
         return orOmitted(sources.recorded(id, logs), Set.of(), "the decision of transaction " + id)
                 .thenCombine(
                         awaited(known),
-                        (recorded, awaited) -> new Transaction(known, coordinator, recorded, holds, awaited));
+                        (recorded, awaited) -> new Transaction(known, coordinator, recorded, holds, awaited, false));
     }
 
     private CompletableFuture<List<TopicFacts>> awaited(Known transaction) {

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param coordinators the unfinished recoveries of the coordinators that were asked
  * @param bookiesDown the bookies that have a cookie and are not registered
  * @param omitted what a limit or a failure has left out, as clauses
+ * @param isForTenant whether the caller may read only some topics, see {@link TenantView}
  */
 record Observations(
         String topic,
@@ -27,7 +28,8 @@ record Observations(
         List<RecoveryFacts> coordinators,
         List<String> bookiesDown,
         Optional<SnapshotDamage> snapshots,
-        List<String> omitted) {
+        List<String> omitted,
+        boolean isForTenant) {
 
     /**
      * A transaction that holds back messages.
@@ -35,11 +37,13 @@ record Observations(
      * @param known has no facts if the coordinator gave no answer
      * @param recorded the facts of the logs and of the stored decision
      * @param participants the topics that its coordinator waits for, if it is ending
+     * @param hasHiddenTopics whether topics were left out, because the caller may not read them
      */
     record Transaction(
             TransactionLookup.Known known,
             Owner coordinator,
             Set<Fact> recorded,
             List<TopicFacts.Hold> holds,
-            List<TopicFacts> participants) {}
+            List<TopicFacts> participants,
+            boolean hasHiddenTopics) {}
 }

@@ -45,6 +45,9 @@ record RecoveryFindings(Observations seen, long now) {
                 : recovery.phase() == RecoveryPhase.STOPPED
                         ? stopped(subject, recovery, failure)
                         : retrying(subject, recovery, failure);
+        if (seen.isForTenant() && LogKind.of(recovery.log()) == LogKind.COORDINATOR) {
+            return draft.since(recovery.since()).forTenant().in(seen.topic(), null);
+        }
         return draft.in(recovery.topic(), recovery.entries())
                 .subscription(recovery.subscription())
                 .since(recovery.since());

@@ -61,7 +61,7 @@ record TopicFindings(Observations seen) {
     Draft withBookies(Draft draft, List<String> storing) {
         if (!storing.isEmpty()) {
             draft.detail(storedOn(storing, seen.bookiesDown()));
-        } else if (!seen.bookiesDown().isEmpty()) {
+        } else if (!seen.bookiesDown().isEmpty() && !seen.isForTenant()) {
             draft.detail("Bookies that are down: " + Draft.list(seen.bookiesDown()) + ".");
         }
         return draft;

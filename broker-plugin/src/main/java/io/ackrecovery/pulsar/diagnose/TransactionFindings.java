@@ -86,8 +86,8 @@ record TransactionFindings(Observations seen, long now) {
     private Draft running(Transaction transaction) {
         Long timesOutAt = transaction.known().timesOutAt();
         Draft draft = held(Cause.TRANSACTION_RUNNING, transaction)
-                .detail("It is open in its coordinator on broker "
-                        + transaction.coordinator().broker() + ", and its client can still commit it.");
+                .detail("It is open in its coordinator" + onBroker(transaction)
+                        + ", and its client can still commit it.");
         if (transaction.holds().stream().anyMatch(Hold::terminated)) {
             return draft.detail("The topic is terminated, so it can never deliver these messages.")
                     .lasts()
@@ -98,6 +98,12 @@ record TransactionFindings(Observations seen, long now) {
                                 + (timesOutAt == null ? "" : " in " + Draft.span(timesOutAt - now)),
                         timesOutAt)
                 .step(Advice.toAbort(transaction.known().id()));
+    }
+
+    private String onBroker(Transaction transaction) {
+        return seen.isForTenant()
+                ? ""
+                : " on broker " + transaction.coordinator().broker();
     }
 
     private Draft unanswered(Transaction transaction) {
@@ -127,7 +133,7 @@ record TransactionFindings(Observations seen, long now) {
 
     private Draft ending(Transaction transaction) {
         Draft draft = held(Cause.TRANSACTION_ENDING, transaction)
-                .detail("Its coordinator on broker " + transaction.coordinator().broker() + " is "
+                .detail("Its coordinator" + onBroker(transaction) + " is "
                         + (transaction.known().facts().contains(Fact.COMMITTING) ? "committing" : "aborting")
                         + " it, and waits for its topics and subscriptions.");
         for (TopicFacts participant : transaction.participants()) {
@@ -180,6 +186,11 @@ record TransactionFindings(Observations seen, long now) {
             return draft.detail("An operator has ended it, but a terminated topic can never deliver these messages.")
                     .lasts()
                     .step("Send the messages again to another topic.");
+        }
+        if (transaction.hasHiddenTopics()) {
+            // A command without those topics could be the wrong one.
+            return draft.detail("It also has topics that your role may not read.")
+                    .step(Advice.toAskAnOperator());
         }
         List<Participant> listed = transaction.known().participants();
         List<String> gone = listed.stream()

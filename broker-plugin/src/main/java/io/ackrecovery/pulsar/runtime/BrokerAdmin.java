@@ -64,7 +64,11 @@ record BrokerAdmin(RecoveryFeed feed, RecoveryHistory history, LossBook losses, 
             List<Meter> meters) {
         Duration answerTimeout = settings.admin().answerTimeout();
         Recoveries supervised = Recoveries.of(system, system.scheduler(), answerTimeout);
-        WebLink link = new WebLink(broker, settings.gather(), API_BASE);
+        WebLink link = new WebLink(
+                broker,
+                settings.gather(),
+                API_BASE,
+                () -> settings.access().authorizesReads(broker.getConfiguration()));
         BrokerTransactions hanging = new BrokerTransactions(
                 broker,
                 settings.hanging(),
@@ -112,6 +116,6 @@ record BrokerAdmin(RecoveryFeed feed, RecoveryHistory history, LossBook losses, 
                 Optional.of(link),
                 Optional.of(diagnoses),
                 API_BASE,
-                request -> BrokerCaller.of(broker, request));
+                request -> BrokerCaller.of(broker, settings.access(), request));
     }
 }

@@ -48,6 +48,7 @@ public record BrokerSettings(
         HangingSettings hanging,
         DiagnoseSettings diagnose,
         GatherSettings gather,
+        AccessSettings access,
         Duration watchInterval,
         Duration bookieProbeInterval,
         Failover failover,
@@ -86,7 +87,10 @@ public record BrokerSettings(
         // A throttled client blocks the thread that sends a read.
         Map<String, ?> implied =
                 throttle.toString().trim().equals("0") ? Map.of() : Map.of("ack-recovery.log.pipeline-bytes", 0);
-        return read(conf.getProperties(), conf.isBookkeeperUseV2WireProtocol(), clientTimeout, implied, warnings);
+        BrokerSettings settings =
+                read(conf.getProperties(), conf.isBookkeeperUseV2WireProtocol(), clientTimeout, implied, warnings);
+        settings.access().warning(conf).ifPresent(warnings);
+        return settings;
     }
 
     private static BrokerSettings read(
@@ -141,6 +145,7 @@ public record BrokerSettings(
                 SettingsBinder.read(config, HangingSettings.class),
                 SettingsBinder.read(config, DiagnoseSettings.class),
                 SettingsBinder.read(config, GatherSettings.class),
+                SettingsBinder.read(config, AccessSettings.class),
                 plugin.watchInterval,
                 plugin.bookieProbeInterval,
                 new Failover(plugin.slowReadAfter, clientTimeout),

@@ -104,6 +104,47 @@ class ExplainerTest {
                 .contains("Subscription s: 1 of 1 consumers can take messages. It has read all that can be delivered.");
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"RUNNING", "COMMITTING", "ABORTING", "IN_DOUBT", "TIMED_OUT"})
+    void aTenantLearnsNothingOfTheOtherTenantsOfATransaction(Fact coordinator) {
+        String foreign = "persistent://secret/n/input";
+        open(
+                coordinator,
+                new Participant(TOPIC, null, "holds it", false),
+                new Participant(foreign, "secret-sub", "holds it", false),
+                new Participant(foreign + "-gone", null, "is deleted", true));
+        recovering(recovery(
+                "secret/n/persistent/input-secret-sub", foreign, "secret-sub", RecoveryPhase.STOPPED, Problem.LOST));
+        cluster.recorded = CompletableFuture.failedFuture(new TimeoutException("cannot read " + foreign));
+
+        assertThat(cluster.diagnose().toString()).containsPattern("secret|tc:1");
+        assertThat(cluster.diagnoseAsTenant().toString())
+                .contains(ID + " holds back")
+                .doesNotContain("secret", "tc:1", "end-transaction");
+    }
+
+    @Test
+    void aTenantLearnsOfAnOutageWithoutItsNames() {
+        RecoveryFacts stopped = recovery(
+                LogKind.logOfCoordinator(0), FakeSources.COORDINATOR, null, RecoveryPhase.STOPPED, Problem.LOST);
+        cluster.coordinators.add(stopped);
+        cluster.around = new ClusterFacts(
+                List.of(new BrokerFacts(List.of(stopped), List.of(), 1, BrokerFacts.Transactions.NONE)),
+                new TreeMap<>(Map.of("b:1", "broker b:1 did not answer")),
+                Optional.of(new BookieFacts(1, List.of(), List.of("bk2:3181"), 1)),
+                Optional.of(2));
+
+        for (Runnable topic : List.<Runnable>of(
+                () -> loaded(TOPIC, IDLE),
+                () -> loaded(TOPIC, IDLE, hold(ID, TOPIC)),
+                () -> cluster.put(TopicFacts.notLoaded(TOPIC, OWNER)))) {
+            topic.run();
+            assertThat(cluster.diagnoseAsTenant().toString())
+                    .contains("has stopped", "1 of 2 bookies is down", "1 of 2 brokers", "Ask an operator")
+                    .doesNotContain("pulsar/system", "ledger 44", "bk2", "b:1", "tc:1");
+        }
+    }
+
     @Test
     void aRunningTransactionHasItsTimesAndAWarningBeforeItsAbort() {
         open(Fact.RUNNING);

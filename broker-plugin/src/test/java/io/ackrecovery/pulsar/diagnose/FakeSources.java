@@ -53,6 +53,15 @@ final class FakeSources implements Sources {
         return new Explainer(new Investigation(this, TOPIC, null).run().join(), NOW).explain(around);
     }
 
+    /** For a role of the tenant of {@link #TOPIC}. */
+    Diagnosis diagnoseAsTenant() {
+        Observations seen = TenantView.of(
+                        new Investigation(this, TOPIC, null).run().join(),
+                        topic -> completedFuture(topic.startsWith("persistent://t/")))
+                .join();
+        return new Explainer(seen, NOW).explain(around);
+    }
+
     @Override
     public CompletableFuture<List<String>> partitions(String topic) {
         return completedFuture(

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ackrecovery.pulsar.compat.Provider;
+import java.util.ArrayList;
+import java.util.List;
 import org.apache.pulsar.broker.ServiceConfiguration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -61,6 +63,26 @@ class ActiveFeaturesTest {
     void anUnknownGuardIsAnError() {
         assertThatThrownBy(() -> with("ackRecoveryBrokerDisabledGuards", "late-acks"))
                 .hasMessageContainingAll("ackRecoveryBrokerDisabledGuards", "'late-acks'", "late-ack,");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true,'',1", "true,any-role,0", "true,Authorized,0", "false,'',0"})
+    void aBrokerWithAuthorizationWarnsUntilItsReadsAreChosen(boolean authorizes, String reads, int count) {
+        conf.setAuthenticationEnabled(true);
+        conf.setAuthorizationEnabled(authorizes);
+        conf.getProperties().setProperty("additionalServlets", "ack-recovery");
+        conf.getProperties().setProperty("ackRecoveryAccessReads", reads);
+        List<String> warnings = new ArrayList<>();
+
+        new ActiveFeatures().apply(conf, warnings::add);
+
+        assertThat(warnings).hasSize(count).allMatch(line -> line.contains("set ackRecoveryAccessReads=authorized"));
+    }
+
+    @Test
+    void aMisspeltRuleForReadsIsAnError() {
+        assertThatThrownBy(() -> with("ackRecoveryAccessReads", "authorised"))
+                .hasMessageContainingAll("ackRecoveryAccessReads", "authorized or any-role");
     }
 
     private String with(String key, String value) {

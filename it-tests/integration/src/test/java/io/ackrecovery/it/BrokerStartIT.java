@@ -244,6 +244,7 @@ class BrokerStartIT {
     private void install(List<String> lines) throws Exception {
         List<String> all = new ArrayList<>(
                 Roles.settings().entrySet().stream().map(Object::toString).toList());
+        all.add("ackRecoveryAccessMonitoringRoles=" + Roles.READER);
         all.addAll(lines);
         BrokerHome.install(home, cluster.metadataUrl(), port, webPort, all);
     }

@@ -233,6 +233,12 @@ public record Advice(List<Step> steps) {
                 + " docs/operations.md#ackrecoveryhangingnotknown");
     }
 
+    /** For a role that may not read all the facts. */
+    public static Step toAskAnOperator() {
+        return Step.of(
+                "Ask an operator of the Pulsar cluster to run the same diagnosis, which shows a superuser more.");
+    }
+
     public static Step forMissingBrokers() {
         return Step.of("If a broker is down, restart it, or wait: others take its topics when its metadata session has"
                 + " expired. Otherwise correct what its line above says.");

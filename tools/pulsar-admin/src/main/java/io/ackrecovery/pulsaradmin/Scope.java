@@ -64,7 +64,16 @@ final class Scope {
     }
 
     static Scope resolve(BrokerApi api, Wanted wanted) throws Exception {
-        JsonNode cluster = api.getFromUpgraded("cluster");
+        JsonNode cluster;
+        try {
+            cluster = api.getFromUpgraded("cluster");
+        } catch (PulsarAdminException failed) {
+            if (failed.getStatusCode() != 403) {
+                throw failed;
+            }
+            // This role may read only some topics, and change nothing.
+            return new Scope(wanted.broker.isPresent() ? Kind.NAMED : Kind.BROKERS, wanted.broker.orElse(""));
+        }
         String state = cluster.path("state").asText();
         String asked = cluster.path("broker").asText();
         boolean forwards = !asked.isEmpty();

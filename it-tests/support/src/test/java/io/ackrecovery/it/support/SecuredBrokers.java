@@ -167,6 +167,19 @@ public final class SecuredBrokers implements AutoCloseable {
         return http.send(request(asked, role, path).build(), HttpResponse.BodyHandlers.ofString());
     }
 
+    /** Sends a request without a body to any path of the web port: directly, or as Pulsar's proxy passes it on. */
+    public HttpResponse<String> send(PulsarService asked, String role, boolean isProxied, String method, String path)
+            throws Exception {
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(asked.getWebServiceAddressTls() + path))
+                .timeout(Duration.ofMinutes(2))
+                .method(method, HttpRequest.BodyPublishers.noBody())
+                .header("Authorization", "Bearer " + Roles.token(isProxied ? Roles.PROXY : role));
+        if (isProxied) {
+            request.header("X-Original-Principal", role);
+        }
+        return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+    }
+
     /** Like {@link #get}, for a command. The headers are names and values in turn. */
     public HttpResponse<String> post(PulsarService asked, String role, String path, String body, String... headers)
             throws Exception {

@@ -11,4 +11,19 @@ public record Addressed(Caller sender, String name) implements Caller {
     public CompletionStage<Void> require(Need need) {
         return sender.require(need);
     }
+
+    @Override
+    public CompletionStage<Boolean> mayReadAll() {
+        return sender.mayReadAll();
+    }
+
+    @Override
+    public CompletionStage<Boolean> mayReadTopic(String topic) {
+        return sender.mayReadTopic(topic);
+    }
+
+    @Override
+    public CompletionStage<Boolean> mayReadNamespace(String namespace) {
+        return sender.mayReadNamespace(namespace);
+    }
 }

@@ -18,6 +18,11 @@ public interface BrokerLink {
 
     Checks checks();
 
+    /** Whether a role can read only the topics for which it is authorized. */
+    default boolean authorizesReads() {
+        return false;
+    }
+
     /** The ids of the brokers in Pulsar's list. */
     CompletionStage<List<String>> running();
 

@@ -145,7 +145,7 @@ public final class Brokers {
             reply = within(
                     timeout, local.apply(addressed).toCompletableFuture().thenApply(answer -> new Reply(answer, 0)));
         } else {
-            String target = Forwarding.target(broker, request, link.checks());
+            String target = Forwarding.target(broker, request, link);
             String method = isCommand ? "POST" : "GET";
             reply = within(timeout, slots.run(broker, () -> link.send(broker, method, target, request.body())))
                     .thenApply(response -> Reply.of(broker, response));

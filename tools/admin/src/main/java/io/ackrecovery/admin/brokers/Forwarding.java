@@ -36,11 +36,20 @@ public record Forwarding(String broker, Request request, Optional<Origin> origin
     private static final String CHECKS = "x-checks";
     private static final List<String> RESERVED = List.of(TO, PATH, CALLER, CHECKS, "scope", "node", "broker");
 
+    /** A second value of {@link #CHECKS}, which earlier versions ignore. They would refuse another parameter. */
+    private static final String READS = "reads";
+
     /** Leaves room for the sender in a line of the audit log. */
     private static final int MAX_CALLER = 256;
 
     /** What the sender says about its caller. It can only reduce the sender's own rights. */
-    public record Origin(String caller, Checks checks) {}
+    public record Origin(String caller, Checks checks, boolean authorizesReads) {
+
+        /** Of a sender that lets any role read. */
+        public Origin(String caller, Checks checks) {
+            this(caller, checks, false);
+        }
+    }
 
     /** Empty for any other path. Throws a {@link Refusal} if the request is malformed. */
     public static Optional<Forwarding> parse(Request received) {
@@ -59,7 +68,10 @@ public record Forwarding(String broker, Request request, Optional<Origin> origin
         return Optional.of(new Forwarding(
                 received.parameter(TO),
                 unwrap(received, received.parameters().getOrDefault(PATH, List.of()), parameters),
-                Optional.of(new Origin(shortened(received.parameter(CALLER)), checks))));
+                Optional.of(new Origin(
+                        shortened(received.parameter(CALLER)),
+                        checks,
+                        received.parameters().getOrDefault(CHECKS, List.of()).contains(READS)))));
     }
 
     private static Request unwrap(Request received, List<String> below, Map<String, List<String>> parameters) {
@@ -80,9 +92,12 @@ public record Forwarding(String broker, Request request, Optional<Origin> origin
     }
 
     /** The path and parameters with which a broker sends this request on. */
-    static String target(String broker, Request request, Checks checks) {
+    static String target(String broker, Request request, BrokerLink sender) {
         StringJoiner target = new StringJoiner("&", "/" + String.join("/", FORWARDED) + "?", "");
-        target.add(pair(TO, broker)).add(pair(CHECKS, TermNames.of(checks)));
+        target.add(pair(TO, broker)).add(pair(CHECKS, TermNames.of(sender.checks())));
+        if (sender.authorizesReads()) {
+            target.add(pair(CHECKS, READS));
+        }
         if (request.method().equals("POST")) {
             target.add(pair(CALLER, shortened(request.caller().name())));
         }
@@ -115,6 +130,12 @@ public record Forwarding(String broker, Request request, Optional<Origin> origin
         if (origin.isPresent() && !origin.get().checks().suffice(here.checks(), need)) {
             throw new Refusal(
                     403, "it has " + TermNames.of(here.checks()) + " enabled, and the forwarding broker has not");
+        }
+        if (need == Need.READ
+                && here.authorizesReads()
+                && origin.filter(from -> !from.authorizesReads()).isPresent()) {
+            throw new Refusal(
+                    403, "it has ackRecoveryAccessReads=authorized, and the forwarding broker lets any role read");
         }
         Caller sender = request.caller();
         String name = origin.map(from -> from.caller() + " forwarded by ").orElse("") + sender.name();

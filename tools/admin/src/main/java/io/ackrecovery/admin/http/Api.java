@@ -7,6 +7,7 @@ import io.ackrecovery.admin.brokers.Brokers;
 import io.ackrecovery.admin.brokers.Forwarding;
 import io.ackrecovery.admin.diagnose.Diagnoses;
 import io.ackrecovery.admin.hanging.HangingTransactions;
+import io.ackrecovery.admin.internal.OnBehalfOf;
 import io.ackrecovery.admin.recoveries.Answer;
 import io.ackrecovery.admin.recoveries.Caller.Need;
 import io.ackrecovery.admin.recoveries.CommandAudit;
@@ -108,12 +109,36 @@ final class Api {
             return done(Answer.error(405, "this path only accepts " + route.methods())
                     .with("Allow", route.methods()));
         }
+        CompletionStage<Void> rights = checkRights(route, request);
+        if (route.need() != Need.READ) {
+            return serve(route, request, forwarding, rights);
+        }
+        return rights.thenCompose(allowed -> request.caller().mayReadAll())
+                .thenCompose(all -> all
+                        ? serve(route, request, forwarding, rights)
+                        : route.tenants()
+                                .answer(request, route.id(request.path()), asked -> onBehalf(asked, forwarding)))
+                .exceptionally(failure -> Answer.failed(route.method() + " " + route.name(), failure));
+    }
+
+    private CompletionStage<Answer> onBehalf(Request asked, Optional<Forwarding> forwarding) {
+        Request own = new Request(
+                asked.method(),
+                asked.path(),
+                asked.parameters(),
+                asked.body(),
+                new OnBehalfOf(asked.caller()),
+                asked.forgeable());
+        return route(own, forwarding.map(named -> new Forwarding(named.broker(), own, named.origin())));
+    }
+
+    private CompletionStage<Answer> serve(
+            Route route, Request request, Optional<Forwarding> forwarding, CompletionStage<Void> rights) {
         String id = route.id(request.path());
         Optional<Forwarding> leaving = forwarding.filter(named -> named.leaves(link()));
-        CompletionStage<Request> accepted = checkRights(route, request)
-                .thenApply(allowed -> forwarding.isEmpty() || leaving.isPresent()
-                        ? request
-                        : forwarding.get().accept(link(), route.need()));
+        CompletionStage<Request> accepted = rights.thenApply(allowed -> forwarding.isEmpty() || leaving.isPresent()
+                ? request
+                : forwarding.get().accept(link(), route.need()));
         CompletionStage<Answer> answer = accepted.thenCompose(allowed -> leaving.isPresent()
                         ? brokers.orElseThrow().ask(leaving.get().broker(), allowed, ownTimeout(allowed))
                         : route.endpoint().answer(allowed, id))

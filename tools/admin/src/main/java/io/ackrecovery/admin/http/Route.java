@@ -12,8 +12,9 @@ import java.util.concurrent.CompletionStage;
  *
  * @param method GET includes HEAD
  * @param path its segments; {@value #ID} matches any segment
+ * @param tenants applies only to a read
  */
-record Route(String method, List<String> path, Need need, Endpoint endpoint) {
+record Route(String method, List<String> path, Need need, Endpoint endpoint, TenantRule tenants) {
     private static final String ID = "{id}";
 
     /** Answers a request or throws a {@link Refusal}. */
@@ -23,7 +24,11 @@ record Route(String method, List<String> path, Need need, Endpoint endpoint) {
     }
 
     static Route of(String method, String path, Need need, Endpoint endpoint) {
-        return new Route(method, List.of(path.split("/")), need, endpoint);
+        return new Route(method, List.of(path.split("/")), need, endpoint, TenantReads::refuse);
+    }
+
+    Route forTenants(TenantRule rule) {
+        return new Route(method, path, need, endpoint, rule);
     }
 
     boolean matches(List<String> requested) {

@@ -80,9 +80,11 @@ final class Routes {
                 open("ready", (request, none) -> supervised.status("", 1).thenApply(status -> Answer.state("ready"))));
         routes.add(read("metrics", (request, none) -> done(metrics(operations))));
         routes.add(read("api/v1/version", (request, none) -> done(version(request))));
-        routes.add(read("api/v1/recoveries", scoped(all, GatheredRequests::page, recoveries::page)));
-        routes.add(read("api/v1/recoveries/{id}", only(recoveries, Type.find)));
-        routes.add(read("api/v1/recoveries/{id}/preview", only(recoveries, Type.preview)));
+        routes.add(read("api/v1/recoveries", scoped(all, GatheredRequests::page, recoveries::page))
+                .forTenants(TenantReads::page));
+        routes.add(read("api/v1/recoveries/{id}", only(recoveries, Type.find)).forTenants(TenantReads::recovery));
+        routes.add(read("api/v1/recoveries/{id}/preview", only(recoveries, Type.preview))
+                .forTenants(TenantReads::preview));
         routes.add(read(
                 "api/v1/history",
                 scoped(all, GatheredRequests::history, request -> done(recoveries.history(request)))));
@@ -112,7 +114,8 @@ final class Routes {
         routes.add(command(TRANSACTIONS + "{id}/commit", (request, id) -> hanging.end(request, id, true)));
         routes.add(command(TRANSACTIONS + "{id}/abort", (request, id) -> hanging.end(request, id, false)));
         DiagnosisRequests diagnosis = new DiagnosisRequests(diagnoses, brokers);
-        routes.add(read(DIAGNOSIS, (request, none) -> diagnosis.diagnose(request)));
+        routes.add(
+                read(DIAGNOSIS, (request, none) -> diagnosis.diagnose(request)).forTenants(TenantReads::diagnosis));
         routes.add(read(CLUSTER_DIAGNOSIS, (request, none) -> diagnosis.diagnoseCluster(request)));
         routes.add(read(DIAGNOSIS + "/broker", (request, none) -> diagnosis.brokerFacts(request)));
         routes.add(read(DIAGNOSIS + "/topic", (request, none) -> diagnosis.topicFacts(request)));

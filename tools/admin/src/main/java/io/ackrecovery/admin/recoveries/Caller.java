@@ -1,5 +1,6 @@
 package io.ackrecovery.admin.recoveries;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** The client that sent a request, and what it may do. */
@@ -18,4 +19,19 @@ public interface Caller {
 
     /** Fails with a {@link Refusal} if the caller may not do this. Must not block. */
     CompletionStage<Void> require(Need need);
+
+    /** Whether a caller that may {@link Need#READ} sees everything, not only some topics. Must not block. */
+    default CompletionStage<Boolean> mayReadAll() {
+        return CompletableFuture.completedStage(true);
+    }
+
+    /** Whether it sees this topic, which has a short or full name. Must not block. */
+    default CompletionStage<Boolean> mayReadTopic(String topic) {
+        return mayReadAll();
+    }
+
+    /** Whether it may list the topics of TENANT/NAMESPACE. Must not block. */
+    default CompletionStage<Boolean> mayReadNamespace(String namespace) {
+        return mayReadAll();
+    }
 }

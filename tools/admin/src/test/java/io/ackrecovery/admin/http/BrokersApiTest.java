@@ -53,6 +53,7 @@ class BrokersApiTest {
         final Queue<CompletableFuture<BrokerLink.Response>> unanswered = new ConcurrentLinkedQueue<>();
         final Api api;
         Checks checks = Checks.AUTHORIZATION;
+        boolean authorizesReads;
         boolean hangs;
 
         Broker(String id, int stopped) {
@@ -81,6 +82,11 @@ class BrokersApiTest {
         @Override
         public Checks checks() {
             return checks;
+        }
+
+        @Override
+        public boolean authorizesReads() {
+            return authorizesReads;
         }
 
         @Override
@@ -222,6 +228,20 @@ class BrokersApiTest {
                     .asString()
                     .contains("ackRecoveryGatherMaxBytes");
         }
+    }
+
+    @Test
+    void aBrokerThatLetsAnyRoleReadIsNoWayIntoOneThatDoesNot() {
+        Broker open = new Broker("a", 1);
+        Broker strict = new Broker("b", 1);
+        strict.authorizesReads = true;
+
+        assertThat(open.get("recoveries", "scope=brokers").at("/missing/b").asText())
+                .contains("ackRecoveryAccessReads=authorized");
+        assertThat(strict.get("recoveries", "scope=brokers").path("recoveries")).hasSize(2);
+
+        open.authorizesReads = true;
+        assertThat(open.get("recoveries", "scope=brokers").path("recoveries")).hasSize(2);
     }
 
     @Test

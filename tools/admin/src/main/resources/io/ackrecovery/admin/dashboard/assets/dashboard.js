@@ -150,7 +150,7 @@ function setText(id, text) {
 function showState(state, text) {
   byId("live").dataset.state = state;
   byId("live").title = text;
-  setText("live", {live: "live", lost: "connection lost", locked: "locked"}[state]);
+  setText("live", {live: "live", lost: "connection lost", locked: "locked", refused: "not allowed"}[state]);
   if (state === "locked" && !byId("token-dialog").open) {
     askForToken(text);
   }

@@ -48,7 +48,7 @@ export class Feed {
         if (this.#restarted) {
           continue;
         }
-        this.#handlers.state(failure.name === "Locked" ? "locked" : "lost", failure.message);
+        this.#handlers.state({Locked: "locked", Refused: "refused"}[failure.name] ?? "lost", failure.message);
       }
       // Otherwise each reconnect would add a loop that polls.
       this.#aborter.abort();
@@ -109,7 +109,7 @@ export class Feed {
       throw Object.assign(new Error("This server requires a token"), {name: "Locked"});
     }
     if (!response.ok) {
-      throw new Error((await json(response)).error);
+      throw Object.assign(new Error((await json(response)).error), response.status === 403 && {name: "Refused"});
     }
     return response;
   }
