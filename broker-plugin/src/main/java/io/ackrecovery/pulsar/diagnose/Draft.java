@@ -33,6 +33,8 @@ final class Draft {
     private @Nullable Long entries;
     private @Nullable Boolean endsByItself;
     private @Nullable Long endsAt;
+    private @Nullable Integer inCluster;
+    private @Nullable Long unacknowledged;
     private String end = "It is not known whether this ends by itself.";
 
     Draft(Cause cause, String summary) {
@@ -46,6 +48,12 @@ final class Draft {
         if (waiting != null) {
             entries = Objects.requireNonNullElse(entries, 0L) + waiting;
         }
+        return this;
+    }
+
+    /** Makes it a finding about the Pulsar cluster, which so many things share. */
+    Draft inCluster(int count) {
+        inCluster = count;
         return this;
     }
 
@@ -66,6 +74,12 @@ final class Draft {
 
     Draft detail(String sentence) {
         details.add(sentence);
+        return this;
+    }
+
+    /** No detail, because partitions with equal details would merge without adding up. */
+    Draft unacknowledged(long messages) {
+        unacknowledged = Objects.requireNonNullElse(unacknowledged, 0L) + messages;
         return this;
     }
 
@@ -116,6 +130,15 @@ final class Draft {
         return this;
     }
 
+    /** Keeps only the summary, for a finding about what all tenants share. */
+    Draft forTenant() {
+        Draft reduced = new Draft(cause, summary).since(since).step(Advice.toAskAnOperator());
+        reduced.inCluster = inCluster;
+        reduced.endsByItself = endsByItself;
+        reduced.end = end;
+        return reduced;
+    }
+
     /** The same for findings that differ only in their partition. */
     List<Object> key() {
         return List.of(summary, details, steps);
@@ -123,6 +146,9 @@ final class Draft {
 
     Draft merge(Draft same) {
         topics.addAll(same.topics);
+        if (same.unacknowledged != null) {
+            unacknowledged(same.unacknowledged);
+        }
         if (since == null || (same.since != null && same.since < since)) {
             since = same.since;
         }
@@ -134,13 +160,16 @@ final class Draft {
         List<String> lines = new ArrayList<>();
         String prefix = asked + "-partition-";
         List<String> partitions = topics.stream()
-                .filter(topic -> topic.startsWith(prefix))
+                .filter(topic -> inCluster == null && topic.startsWith(prefix))
                 .map(topic -> topic.substring(prefix.length()))
                 .toList();
         if (!partitions.isEmpty()) {
             lines.add((partitions.size() == 1 ? "In partition " : "In partitions ") + list(partitions) + ".");
         }
         lines.addAll(details);
+        if (unacknowledged != null) {
+            lines.add("Its consumers have not acknowledged " + count(unacknowledged, "message.", "messages."));
+        }
         String extent = (since == null ? "" : "Since " + time(since) + ", for " + span(now - since) + ". ")
                 + (entries == null
                         ? ""
@@ -148,7 +177,9 @@ final class Draft {
         if (!extent.isEmpty()) {
             lines.add(extent.strip());
         }
-        lines.add(end);
+        if (inCluster == null || endsByItself != null) {
+            lines.add(end);
+        }
         return new Diagnosis.Finding(
                 TermNames.of(cause),
                 List.copyOf(topics),
@@ -160,7 +191,9 @@ final class Draft {
                 entries,
                 endsByItself,
                 endsAt == null ? null : time(endsAt),
-                newSteps(printed));
+                newSteps(printed),
+                inCluster == null ? "topic" : "cluster",
+                inCluster == null ? topics.size() : inCluster);
     }
 
     /** A command that is pasted a second time fails, or does harm. */

@@ -28,14 +28,16 @@ record RecoveryFindings(Observations seen, long now) {
                 .equals(LogKind.logOfCoordinator(transaction.known().id().mostBits()));
     }
 
+    static String coordinatorOf(RecoveryFacts recovery) {
+        return recovery.log().substring(recovery.log().lastIndexOf('_') + 1);
+    }
+
     Draft recovery(RecoveryFacts recovery) {
         String subject = "The recovery of "
                 + switch (LogKind.of(recovery.log())) {
                     case PENDING_ACKS -> "subscription " + recovery.subscription();
                     case TRANSACTION_BUFFER -> "the topic's transactions";
-                    case COORDINATOR ->
-                        "transaction coordinator "
-                                + recovery.log().substring(recovery.log().lastIndexOf('_') + 1);
+                    case COORDINATOR -> "transaction coordinator " + coordinatorOf(recovery);
                 };
         Failure failure = recovery.failure();
         Draft draft = failure == null
@@ -43,6 +45,9 @@ record RecoveryFindings(Observations seen, long now) {
                 : recovery.phase() == RecoveryPhase.STOPPED
                         ? stopped(subject, recovery, failure)
                         : retrying(subject, recovery, failure);
+        if (seen.isForTenant() && LogKind.of(recovery.log()) == LogKind.COORDINATOR) {
+            return draft.since(recovery.since()).forTenant().in(seen.topic(), null);
+        }
         return draft.in(recovery.topic(), recovery.entries())
                 .subscription(recovery.subscription())
                 .since(recovery.since());
@@ -112,10 +117,11 @@ record RecoveryFindings(Observations seen, long now) {
                 .steps(advice(recovery, failure));
     }
 
-    private static Advice advice(RecoveryFacts recovery, Failure failure) {
+    static Advice advice(RecoveryFacts recovery, Failure failure) {
         return Advice.of(
                 failure.problem(),
-                Advice.Log.of(recovery.log(), recovery.topic(), recovery.subscription()),
+                Advice.Log.of(
+                        recovery.log(), recovery.topic().isEmpty() ? null : recovery.topic(), recovery.subscription()),
                 new Advice.Known(recovery.phase() != RecoveryPhase.STOPPED, failure.skippable(), failure.ledger()));
     }
 

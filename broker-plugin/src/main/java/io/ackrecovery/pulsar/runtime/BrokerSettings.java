@@ -9,6 +9,7 @@ import io.ackrecovery.pulsar.checkpoint.CheckpointSettings;
 import io.ackrecovery.pulsar.cluster.DiscoverySettings;
 import io.ackrecovery.pulsar.compat.Compatibility;
 import io.ackrecovery.pulsar.compat.Feature;
+import io.ackrecovery.pulsar.diagnose.DiagnoseSettings;
 import io.ackrecovery.pulsar.guard.Guard;
 import io.ackrecovery.pulsar.guard.GuardSettings;
 import io.ackrecovery.pulsar.hanging.access.HangingSettings;
@@ -46,7 +47,9 @@ public record BrokerSettings(
         DiscoverySettings discovery,
         CheckpointSettings checkpoints,
         HangingSettings hanging,
+        DiagnoseSettings diagnose,
         GatherSettings gather,
+        AccessSettings access,
         Duration watchInterval,
         Duration bookieProbeInterval,
         Failover failover,
@@ -86,7 +89,10 @@ public record BrokerSettings(
         Object batchesEnabled = conf.getProperties().getOrDefault("bookkeeper_batchReadEnabled", true);
         boolean batchReads = conf.isBookkeeperUseV2WireProtocol()
                 && BooleanUtils.toBoolean(batchesEnabled.toString().trim());
-        return read(conf.getProperties(), batchReads, clientTimeout, Duration.ofMillis(speculativeAfter), warnings);
+        BrokerSettings settings =
+                read(conf.getProperties(), batchReads, clientTimeout, Duration.ofMillis(speculativeAfter), warnings);
+        settings.access().warning(conf).ifPresent(warnings);
+        return settings;
     }
 
     /** A number of the BookKeeper client, which a property with the prefix {@code bookkeeper_} overrides. */
@@ -145,7 +151,9 @@ public record BrokerSettings(
                 plugin.discovery,
                 mayCheckpoint ? checkpoints : checkpoints.disabled(),
                 SettingsBinder.read(config, HangingSettings.class),
+                SettingsBinder.read(config, DiagnoseSettings.class),
                 SettingsBinder.read(config, GatherSettings.class),
+                SettingsBinder.read(config, AccessSettings.class),
                 plugin.watchInterval,
                 plugin.bookieProbeInterval,
                 new Failover(plugin.slowReadAfter, clientTimeout),

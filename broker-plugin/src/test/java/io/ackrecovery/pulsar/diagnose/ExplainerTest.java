@@ -25,8 +25,11 @@ import io.ackrecovery.store.record.TxnId;
 import io.ackrecovery.supervisor.status.RecoveryPhase;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
@@ -57,6 +60,89 @@ class ExplainerTest {
         assertThat(diagnosis.incomplete()).isEmpty();
         assertThat(diagnosis.checked().toString()).contains("loaded on a:1", "1 of 1 consumers", "Not checked");
         assertThat(cluster.requests).containsExactly("a:1", "a:1");
+    }
+
+    @Test
+    void endsWithWhatIsWrongInThePulsarCluster() {
+        RecoveryFacts stopped = recovery(
+                LogKind.logOfCoordinator(0), FakeSources.COORDINATOR, null, RecoveryPhase.STOPPED, Problem.LOST);
+        cluster.coordinators.add(stopped);
+        cluster.around = new ClusterFacts(
+                List.of(new BrokerFacts(List.of(stopped), List.of(), 1, BrokerFacts.Transactions.NONE)),
+                new TreeMap<>(Map.of("b:1", "broker b:1 does not have the plug-in")),
+                Optional.of(new BookieFacts(1, List.of(), List.of("bk2:3181", "bk3:3181"), 2)),
+                Optional.of(2));
+
+        loaded(TOPIC, IDLE);
+        assertThat(cluster.diagnose().findings())
+                .extracting(Finding::cause)
+                .containsExactly("brokers_missing", "bookies_down", "too_few_bookies", "coordinator_stopped");
+        assertThat(cluster.diagnose().incomplete())
+                .as("another broker does not fail a script")
+                .isEmpty();
+
+        loaded(TOPIC, waiting(NONE, ""));
+        assertThat(cluster.diagnose().findings())
+                .as("the coordinator is explained once")
+                .extracting(Finding::cause)
+                .containsExactly(
+                        "recovery_stopped", "no_consumer", "brokers_missing", "bookies_down", "too_few_bookies");
+    }
+
+    @Test
+    void partitionsAddUpTheirUnacknowledgedMessages() {
+        for (int index = 0; index < 3; index++) {
+            loaded(TOPIC + "-partition-" + index, waiting(new Consumers(1, 0, 1, false, 10, 0), ""));
+        }
+        assertThat(only("unacked_limit").details()).contains("Its consumers have not acknowledged 30 messages.");
+    }
+
+    @Test
+    void aSubscriptionThatHasReadEverythingDoesNotLookStuck() {
+        loaded(TOPIC, new Subscription("s", true, READY, 30, 0, "", null, false));
+        assertThat(cluster.diagnose().checked())
+                .contains("Subscription s: 1 of 1 consumers can take messages. It has read all that can be delivered.");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"RUNNING", "COMMITTING", "ABORTING", "IN_DOUBT", "TIMED_OUT"})
+    void aTenantLearnsNothingOfTheOtherTenantsOfATransaction(Fact coordinator) {
+        String foreign = "persistent://secret/n/input";
+        open(
+                coordinator,
+                new Participant(TOPIC, null, "holds it", false),
+                new Participant(foreign, "secret-sub", "holds it", false),
+                new Participant(foreign + "-gone", null, "is deleted", true));
+        recovering(recovery(
+                "secret/n/persistent/input-secret-sub", foreign, "secret-sub", RecoveryPhase.STOPPED, Problem.LOST));
+        cluster.recorded = CompletableFuture.failedFuture(new TimeoutException("cannot read " + foreign));
+
+        assertThat(cluster.diagnose().toString()).containsPattern("secret|tc:1");
+        assertThat(cluster.diagnoseAsTenant().toString())
+                .contains(ID + " holds back")
+                .doesNotContain("secret", "tc:1", "end-transaction");
+    }
+
+    @Test
+    void aTenantLearnsOfAnOutageWithoutItsNames() {
+        RecoveryFacts stopped = recovery(
+                LogKind.logOfCoordinator(0), FakeSources.COORDINATOR, null, RecoveryPhase.STOPPED, Problem.LOST);
+        cluster.coordinators.add(stopped);
+        cluster.around = new ClusterFacts(
+                List.of(new BrokerFacts(List.of(stopped), List.of(), 1, BrokerFacts.Transactions.NONE)),
+                new TreeMap<>(Map.of("b:1", "broker b:1 did not answer")),
+                Optional.of(new BookieFacts(1, List.of(), List.of("bk2:3181"), 1)),
+                Optional.of(2));
+
+        for (Runnable topic : List.<Runnable>of(
+                () -> loaded(TOPIC, IDLE),
+                () -> loaded(TOPIC, IDLE, hold(ID, TOPIC)),
+                () -> cluster.put(TopicFacts.notLoaded(TOPIC, OWNER)))) {
+            topic.run();
+            assertThat(cluster.diagnoseAsTenant().toString())
+                    .contains("has stopped", "1 of 2 bookies is down", "1 of 2 brokers", "Ask an operator")
+                    .doesNotContain("pulsar/system", "ledger 44", "bk2", "b:1", "tc:1");
+        }
     }
 
     @Test
@@ -145,7 +231,7 @@ class ExplainerTest {
                 Problem.UNAVAILABLE));
         Finding found = only("coordinator_unavailable");
         assertThat(found.summary() + found.details())
-                .containsSubsequence("(0,17)", "coordinator 0", "ledger 44", "bk1:3181 (registered), bk2:3181 (down)");
+                .containsSubsequence("(0,17)", "coordinator 0", "ledger 44", "bk2:3181 (down), bk1:3181 (registered)");
         assertThat(commands(found)).singleElement().asString().endsWith("--bookie 'bk2:3181'");
         assertThat(found.steps().toString()).contains("Adapt the path");
         assertThat(found.endsByItself()).isTrue();

@@ -33,6 +33,7 @@ final class Routes {
     private static final String TRANSACTIONS = "api/v1/transactions/";
     private static final String LOOK = "api/v1/hanging/now";
     private static final String DIAGNOSIS = "api/v1/diagnosis";
+    private static final String CLUSTER_DIAGNOSIS = DIAGNOSIS + "/cluster";
 
     private static final Answer NO_METRICS =
             Answer.error(404, "this node does not serve metrics; use the metrics exporter of the broker");
@@ -79,9 +80,11 @@ final class Routes {
                 open("ready", (request, none) -> supervised.status("", 1).thenApply(status -> Answer.state("ready"))));
         routes.add(read("metrics", (request, none) -> done(metrics(operations))));
         routes.add(read("api/v1/version", (request, none) -> done(version(request))));
-        routes.add(read("api/v1/recoveries", scoped(all, GatheredRequests::page, recoveries::page)));
-        routes.add(read("api/v1/recoveries/{id}", only(recoveries, Type.find)));
-        routes.add(read("api/v1/recoveries/{id}/preview", only(recoveries, Type.preview)));
+        routes.add(read("api/v1/recoveries", scoped(all, GatheredRequests::page, recoveries::page))
+                .forTenants(TenantReads::page));
+        routes.add(read("api/v1/recoveries/{id}", only(recoveries, Type.find)).forTenants(TenantReads::recovery));
+        routes.add(read("api/v1/recoveries/{id}/preview", only(recoveries, Type.preview))
+                .forTenants(TenantReads::preview));
         routes.add(read(
                 "api/v1/history",
                 scoped(all, GatheredRequests::history, request -> done(recoveries.history(request)))));
@@ -111,7 +114,10 @@ final class Routes {
         routes.add(command(TRANSACTIONS + "{id}/commit", (request, id) -> hanging.end(request, id, true)));
         routes.add(command(TRANSACTIONS + "{id}/abort", (request, id) -> hanging.end(request, id, false)));
         DiagnosisRequests diagnosis = new DiagnosisRequests(diagnoses, brokers);
-        routes.add(read(DIAGNOSIS, (request, none) -> diagnosis.diagnose(request)));
+        routes.add(
+                read(DIAGNOSIS, (request, none) -> diagnosis.diagnose(request)).forTenants(TenantReads::diagnosis));
+        routes.add(read(CLUSTER_DIAGNOSIS, (request, none) -> diagnosis.diagnoseCluster(request)));
+        routes.add(read(DIAGNOSIS + "/broker", (request, none) -> diagnosis.brokerFacts(request)));
         routes.add(read(DIAGNOSIS + "/topic", (request, none) -> diagnosis.topicFacts(request)));
         routes.add(read(DIAGNOSIS + "/coordinators", (request, none) -> diagnosis.coordinatorFacts(request)));
         return List.copyOf(routes);
@@ -120,13 +126,14 @@ final class Routes {
     /** Whether the answer waits for other brokers. */
     static boolean asksBrokers(Request request) {
         return request.parameter("scope").equals("brokers")
-                || String.join("/", request.path()).equals(DIAGNOSIS);
+                || List.of(DIAGNOSIS, CLUSTER_DIAGNOSIS).contains(String.join("/", request.path()));
     }
 
     static boolean examinesTransactions(String path) {
         return path.startsWith(TRANSACTIONS)
                 || path.equals(LOOK)
                 || path.equals(DIAGNOSIS)
+                || path.equals(CLUSTER_DIAGNOSIS)
                 || path.endsWith("/commit")
                 || path.endsWith("/abort");
     }
