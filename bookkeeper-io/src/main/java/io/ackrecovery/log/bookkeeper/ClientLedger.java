@@ -78,7 +78,7 @@ record ClientLedger(
         }
     }
 
-    /** As in BookKeeper's own batch read, the list is retained so that it never releases the buffers. The caller does. */
+    /** As in BookKeeper's own batch read, the list is retained, and the caller releases its buffers. */
     private static List<ByteBuf> take(ByteBufList list) {
         list.retain();
         List<ByteBuf> entries = new ArrayList<>(list.size());

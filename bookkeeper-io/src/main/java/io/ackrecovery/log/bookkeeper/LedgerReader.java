@@ -45,7 +45,7 @@ final class LedgerReader {
     private volatile long averageBytes;
     private volatile long fetchedPerKept = 1;
 
-    /** @param averageBytes average size of an entry; 0 if unknown, in which case the first read returns a single entry */
+    /** @param averageBytes of an entry; 0 if unknown, in which case the first read returns a single entry */
     LedgerReader(ReadHandle handle, EntrySource source, long averageBytes, Lane lane, ReadBudget budget) {
         this.handle = handle;
         this.source = source;

@@ -32,7 +32,7 @@ public final class ReadWindows {
     private static final int DEFAULT_STOCK_THREADS = 8;
     private static final long TICK = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** A read leaves its copy only to save this much, because each bookie reads ahead in the ledgers it is asked for. */
+    /** A read leaves its copy only to save this much, because each bookie reads ahead in its ledger. */
     private static final long WORTH_MOVING = TimeUnit.MILLISECONDS.toNanos(500);
 
     /** A read that is never answered must not take room for good. One without a timeout gives it up sooner. */

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** A {@link Read} on its way through the windows. The methods are thread-safe; {@link ReadWindows} guards the fields. */
+/** A {@link Read} on its way through the windows. Thread-safe; {@link ReadWindows} guards the fields. */
 public final class Ticket {
     final Read read;
     final Priority priority;

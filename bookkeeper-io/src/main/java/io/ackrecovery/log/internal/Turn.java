@@ -5,8 +5,8 @@ import java.util.Comparator;
 /** The request of one {@link Ticket} to one bookie, waiting or in flight. Guarded by {@link ReadWindows}. */
 final class Turn {
     /**
-     * Reads in advance get only the room that awaited ones leave. A bookie serves each ledger on one thread, so a window
-     * of several ledgers is also answered sooner.
+     * Reads in advance get only the room that awaited ones leave. A bookie serves each ledger on one thread, so a
+     * window of several ledgers is also answered sooner.
      */
     static final Comparator<Turn> ORDER = Comparator.<Turn, Boolean>comparing(turn -> !turn.ticket.awaited)
             .thenComparing(turn -> !turn.ticket.priority.urgent())
