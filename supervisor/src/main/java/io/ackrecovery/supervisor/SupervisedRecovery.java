@@ -357,7 +357,7 @@ public final class SupervisedRecovery<R> implements TrackedRecovery<R> {
         awaitPermit(false);
     }
 
-    /** The attempt waits for other recoveries, which is no failure either. It needs no permit until its backoff is ended. */
+    /** The attempt waits for other recoveries, which is no failure either. It needs no permit meanwhile. */
     private void onDeferred(RecoveryReport.Failed report) {
         gate.release();
         failures.addUncounted(report.cause(), false);

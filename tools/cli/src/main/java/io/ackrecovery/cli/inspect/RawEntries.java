@@ -40,7 +40,10 @@ final class RawEntries {
     private static final Pattern SHELL_ENTRY = Pattern.compile("\\b(?:Eid|entryId)=(\\d{1,18})\\b");
     private static final Pattern SHELL_SIZE = Pattern.compile("\\b[Ee]ntrySize=(\\d{1,18})\\b");
 
-    /** @param size of the ledger up to and including this entry, although the shell calls it the entry's; -1 if absent */
+    /**
+     * @param size of the ledger up to and including this entry,
+     *     although the shell calls it the entry's; -1 if absent
+     */
     private record Header(LogPosition position, long size, int line) {}
 
     private final NavigableMap<LogPosition, ByteArrayOutputStream> entries = new TreeMap<>();
