@@ -1,5 +1,6 @@
 package io.ackrecovery.log.survey;
 
+import io.ackrecovery.log.ApprovedGaps;
 import io.ackrecovery.log.LogBatch;
 import io.ackrecovery.log.LogEntry;
 import io.ackrecovery.log.LogLoss;
@@ -7,6 +8,7 @@ import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.PendingAckLog;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -28,8 +30,16 @@ record LogHistory(PendingAckLog log, Executor executor, Predicate<LogEntry> entr
     /** Ends at the end of the log, or when {@code entries} returns false. Closes the log. */
     CompletableFuture<Void> readFrom(LogPosition from) {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        read(from, done);
+        read(from, from, done);
         return done.whenComplete((none, failure) -> log.close());
+    }
+
+    private void onBatch(LogBatch batch, LogPosition from, LogPosition rangeEnd, CompletableFuture<Void> done) {
+        if (batch.entries().stream().allMatch(entries) && batch.next().isAfter(from)) {
+            read(batch.next(), rangeEnd, done);
+        } else {
+            done.complete(null);
+        }
     }
 
     private LogBatch omit(LogLoss loss) {
@@ -37,19 +47,30 @@ record LogHistory(PendingAckLog log, Executor executor, Predicate<LogEntry> entr
         return new LogBatch(List.of(), loss.gap().resumeAt());
     }
 
-    private void read(LogPosition from, CompletableFuture<Void> done) {
-        log.read(from, READ_ENTRIES, READ_BYTES)
-                .exceptionallyCompose(failure -> failure instanceof LogLoss loss && loss.gap() != null
-                        ? CompletableFuture.completedFuture(omit(loss))
-                        : CompletableFuture.failedFuture(failure))
-                .thenAcceptAsync(
-                        batch -> {
-                            if (batch.entries().stream().allMatch(entries)
-                                    && batch.next().isAfter(from)) {
-                                read(batch.next(), done);
+    /** Whether the loss names the range of a read, of which some entries may be readable or skipped. */
+    private boolean isVague(LogLoss loss) {
+        return ApprovedGaps.of(loss).isEmpty()
+                && !log.approved().ledgers().contains(loss.gap().first().ledgerId());
+    }
+
+    /** @param rangeEnd entries before this position are read singly, to find those that a read has failed for */
+    private void read(LogPosition from, LogPosition rangeEnd, CompletableFuture<Void> done) {
+        boolean singly = rangeEnd.isAfter(from);
+        log.read(from, singly ? 1 : READ_ENTRIES, READ_BYTES)
+                .handleAsync(
+                        (batch, failure) -> {
+                            if (failure == null) {
+                                onBatch(batch, from, rangeEnd, done);
+                            } else if (!(failure instanceof LogLoss loss && loss.gap() != null)) {
+                                done.completeExceptionally(new CompletionException(failure));
+                            } else if (!singly
+                                    && isVague(loss)
+                                    && loss.gap().resumeAt().isAfter(from)) {
+                                read(from, loss.gap().resumeAt(), done);
                             } else {
-                                done.complete(null);
+                                onBatch(omit(loss), from, rangeEnd, done);
                             }
+                            return null;
                         },
                         executor)
                 .exceptionally(failure -> {
