@@ -203,6 +203,7 @@ record TransactionFindings(Observations seen, long now) {
                     .lasts();
         }
         draft.detail("Decision: " + ruling.outcome() + ", because " + ruling.reason() + ".");
+        ruling.unexamined().ifPresent(draft::detail);
         List<String> topics = Stream.concat(
                         transaction.holds().stream().map(Hold::topic),
                         listed.stream().filter(each -> !each.deleted()).map(Participant::topic))

@@ -144,10 +144,7 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
         return thread;
     }
 
-    /**
-     * Returns the previews that the constructor has received, with commands for transactions in doubt that follow the
-     * ruling.
-     */
+    /** The previews of skips, and the commands for transactions in doubt, which follow the {@link Ruling}. */
     public LossPreviews inDoubtCommands(LossBook losses, Duration answerTimeout) {
         return new InDoubtCommands(search, coordinators, searches, clock, losses, answerTimeout.dividedBy(2));
     }
@@ -282,20 +279,21 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
     private CompletableFuture<Void> load(TxnID id, boolean forCommit) {
         return coordinators.requireLoaded(
                 id.getMostSigBits(),
-                () -> forCommit
-                        ? search.participants()
-                                .unloaded()
-                                .wouldTimeOut(TxnIds.fromPulsar(id))
-                                .thenAccept(wouldTimeOut -> {
-                                    if (wouldTimeOut) {
-                                        throw new Refusal(
-                                                409,
-                                                "cannot commit transaction " + id
-                                                        + ": it is open in a coordinator that is not loaded, and that"
-                                                        + " aborts it after its timeout; only its client can commit it");
-                                    }
-                                })
-                        : CompletableFuture.completedFuture(null));
+                () -> forCommit ? refuseIfLoadAborts(id) : CompletableFuture.completedFuture(null));
+    }
+
+    private CompletableFuture<Void> refuseIfLoadAborts(TxnID id) {
+        return search.participants()
+                .unloaded()
+                .wouldTimeOut(TxnIds.fromPulsar(id))
+                .thenAccept(wouldTimeOut -> {
+                    if (wouldTimeOut) {
+                        throw new Refusal(
+                                409,
+                                "cannot commit transaction " + id + ": it is open in a coordinator that is not loaded,"
+                                        + " and that aborts it after its timeout; only its client can commit it");
+                    }
+                });
     }
 
     @Override
@@ -340,14 +338,7 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
 
     private CompletableFuture<EndPreview> end(Examination found, TransactionRequest request, Decision decision) {
         EndPreview before = describe(found);
-        return new Ending(
-                        found,
-                        request,
-                        decision,
-                        coordinators,
-                        search.participants(),
-                        search.locks(),
-                        search.decisions())
+        return new Ending(found, request, decision, coordinators, search)
                 .run(clock.millis())
                 .whenCompleteAsync((ended, failure) -> check.onEnded(found.transaction()), thread)
                 .thenApply(ended -> before);

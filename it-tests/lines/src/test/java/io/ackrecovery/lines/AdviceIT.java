@@ -15,11 +15,13 @@ import io.ackrecovery.it.support.TransactionClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.common.api.proto.TxnAction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -77,11 +79,52 @@ class AdviceIT {
                 .contains("diagnose")
                 .doesNotContain("unload");
 
-        loseFirstLedger(PREFIX + "first");
+        String damaged = PREFIX + "damaged";
+        // Keeps the snapshot before the loss.
+        cases.send(damaged, HOUR);
+        loseFirstLedger(damaged);
+        String second = abortOfForgotten("second");
 
-        assertThat(shell.pasteRefused(abortOfForgotten("second")))
-                .contains("Not searched: " + PREFIX + "first", "--accept-loss")
+        assertThat(shell.pasteRefused(second))
+                .contains("Not searched: " + damaged, "audit", "--accept-loss")
                 .doesNotContain("add --search", "--search reads them");
+
+        shell.paste(printedSkip(audit(2)));
+        Pause.until(() -> shell.paste("pulsar-admin ack-recovery status --topic " + damaged)
+                .contains("recovered"));
+
+        assertThat(shell.paste(second)).contains("is aborted");
+        assertThat(delivered(PREFIX + "second")).containsExactly(1);
+    }
+
+    @Test
+    void aLossThatNoReplayReadsBlocksNoSearch() throws Exception {
+        String old = PREFIX + "old";
+        broker.broker().getConfiguration().setTransactionBufferSnapshotMaxTransactionCount(1);
+        TransactionClient.commit(cases.send(old, HOUR));
+        long lost = broker.ledgersOf(old).get(0);
+        broker.unload(old);
+        Transaction partly = cases.send(PREFIX + "partly", HOUR);
+        TransactionClient.commit(cases.send(old, HOUR));
+        broker.client().produce(old, partly, 5, 1);
+        broker.loaded(old).endTxn(partly.getTxnID(), TxnAction.COMMIT_VALUE, -1).get();
+        Coordinators.of(broker.broker()).commit(partly.getTxnID());
+        broker.unload(old);
+        broker.broker().getBookKeeperClient().deleteLedger(lost);
+
+        assertThat(audit(0)).doesNotContain("ack-recovery skip");
+        assertThat(shell.paste(abortOfForgotten("other"))).contains("is aborted");
+        assertThat(delivered(PREFIX + "other")).containsExactly(1);
+        assertThat(shell.pasteRefused(
+                        api.awaitHanging(partly.getTxnID()).at("/commands/1").asText()))
+                .as("a marker after the loss still counts")
+                .contains("recorded its commit");
+    }
+
+    private List<Integer> delivered(String topic) throws Exception {
+        try (Consumer<Integer> consumer = broker.client().subscribe(topic)) {
+            return broker.client().deliveredBeforeNext(consumer);
+        }
     }
 
     @Test
@@ -97,7 +140,7 @@ class AdviceIT {
         String diagnosed = shell.paste("pulsar-admin ack-recovery diagnose " + topic);
         String skip = printedSkip(diagnosed);
 
-        assertThat(audit()).containsSubsequence(STOP_CLIENTS, skip);
+        assertThat(audit(2)).containsSubsequence(STOP_CLIENTS, skip);
         assertThat(recovery.preview().get("notes").toString()).contains(STOP_CLIENTS);
         assertThat(diagnosed).contains(first.getTxnID().toString()).containsOnlyOnce(skip);
         assertThat(diagnosed.replaceAll("\\s+", " ")).containsSubsequence(STOP_CLIENTS, skip);
@@ -157,19 +200,19 @@ class AdviceIT {
 
     private static String printedSkip(String output) {
         return output.lines()
-                .map(String::strip)
+                .map(line -> line.replaceFirst("^\\s*(\\w+:\\s+)?", ""))
                 .filter(line -> line.startsWith("pulsar-admin ack-recovery skip"))
                 .findFirst()
                 .orElseThrow();
     }
 
-    private String audit() throws Exception {
+    private String audit(int exitCode) throws Exception {
         try (JavaProcess process = JavaProcess.ackRecovery(
                 Files.createTempDirectory(folder, "run"),
                 "audit",
                 "--metadata-url=" + cluster.metadataUrl(),
                 "--connect-timeout=1m")) {
-            assertThat(process.awaitExit()).as("%s", process.err()).isEqualTo(2);
+            assertThat(process.awaitExit()).as("%s", process.err()).isEqualTo(exitCode);
             return String.join("\n", process.out());
         }
     }

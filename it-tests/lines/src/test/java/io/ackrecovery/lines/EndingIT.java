@@ -195,7 +195,8 @@ class EndingIT {
     @Test
     void aLostLedgerLeavesTheSearchIncomplete() throws Exception {
         String topic = NEAR + "lost";
-        TransactionClient.abort(cases.send(topic, HOUR));
+        // Keeps the snapshot before the loss.
+        Transaction open = cases.send(topic, HOUR);
         long lost = near.ledgersOf(topic).get(0);
         near.unload(topic);
         client.produce(topic, 1);
@@ -204,6 +205,7 @@ class EndingIT {
         String result = Awaitility.await()
                 .atMost(Pause.TIMEOUT)
                 .until(() -> nearApi.send("(0,0)", "search"), answer -> !answer.contains("\"done\":false"));
+        TransactionClient.abort(open);
         near.broker().getAdminClient().topics().delete(topic, true);
 
         assertThat(result).contains(topic + ": entries are lost").doesNotContain("searched_all");

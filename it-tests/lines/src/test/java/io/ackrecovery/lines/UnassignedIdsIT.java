@@ -2,7 +2,9 @@ package io.ackrecovery.lines;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.ackrecovery.it.support.BrokerCluster;
+import io.ackrecovery.it.support.Coordinators;
 import io.ackrecovery.it.support.HangingCases;
 import io.ackrecovery.it.support.HangingResource;
 import io.ackrecovery.it.support.Interception;
@@ -27,6 +29,7 @@ import org.apache.pulsar.client.api.Message;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.client.impl.transaction.TransactionImpl;
+import org.apache.pulsar.common.api.proto.TxnAction;
 import org.apache.pulsar.transaction.coordinator.TransactionCoordinatorID;
 import org.apache.pulsar.transaction.coordinator.impl.MLTransactionLogImpl;
 import org.apache.pulsar.transaction.coordinator.impl.MLTransactionMetadataStore;
@@ -148,6 +151,43 @@ class UnassignedIdsIT {
                 .startsWith("409")
                 .contains("an operator has decided to abort it");
         assertOneResultEach(process(INPUTS));
+    }
+
+    /** Deleting the log is how operators of stock brokers revive a coordinator. Its counter then starts over. */
+    @Test
+    void anIdFromADeletedLogIsSearchedBeforeAnAbort() throws Exception {
+        broker.client().subscribe(OUT).close();
+        broker.client().subscribe(IN).close();
+        broker.client().produce(IN, INPUTS);
+        List<Integer> processed = process(WORKERS);
+        Transaction partly = broker.client().begin();
+        TxnID id = partly.getTxnID();
+        try (Consumer<Integer> consumer = broker.client().subscribe(IN)) {
+            Message<Integer> input = TransactionClient.receive(consumer, 1).get(0);
+            TransactionClient.ack(consumer, partly, List.of(input));
+            broker.client().produce(OUT, partly, input.getValue(), 1);
+            processed.add(input.getValue());
+        }
+        broker.subscription(IN)
+                .endTxn(0, id.getLeastSigBits(), TxnAction.COMMIT_VALUE, -1)
+                .get();
+        Coordinators.of(broker.broker()).managedLedger(0).delete();
+        restart(false);
+        broker.client().subscribe(OUT).close();
+
+        JsonNode commands = new HangingResource(broker).awaitHanging(id).get("commands");
+        String abort = commands.get(1).asText();
+
+        assertThat(shell().pasteRefused(abort)).contains("recorded its commit");
+        assertThat(shell().pasteRefused(abort.replace(" --search", ""))).contains("add --search");
+        assertThat(shell().paste("pulsar-admin ack-recovery diagnose " + OUT).replaceAll("\\s+", " "))
+                .containsSubsequence("log was ever deleted", "end-transaction --transaction");
+
+        shell().paste(commands.get(0).asText());
+        restart(false);
+        processed.addAll(process(INPUTS - processed.size()));
+
+        assertOneResultEach(processed);
     }
 
     private void assertOneResultEach(List<Integer> processed) throws Exception {

@@ -89,10 +89,14 @@ public final class Ruling {
     private static final String LOST = " Messages that wait in a terminated topic are LOST, and Pulsar may already have"
             + " acknowledged their inputs: send them again.";
     private static final String UNASSIGNED =
-            "No coordinator of this Pulsar cluster has assigned its id, so no client can have"
-                    + " committed it here. Once one such id has ended, Pulsar may abort the others. Add --search only if the"
-                    + " coordinator's log was ever deleted. If the coordinator does not exist, do not add it while a topic retains"
-                    + " these messages.";
+            "Its coordinator has not assigned this id, so it probably comes from another"
+                    + " Pulsar cluster, and no client has committed it here. If the coordinator's log was ever deleted or has"
+                    + " lost its end, it may be committed in part: stop transactional clients and ADD --search. Once one such"
+                    + " id has ended, Pulsar may abort the others. If the coordinator does not exist, do not add it while a"
+                    + " topic retains these messages.";
+    private static final String COUNTER_WENT_BACK = "STOP TRANSACTIONAL CLIENTS until all such transactions have ended:"
+            + " once one has, Pulsar may abort the others. A log has the commit of another unassigned id, so the"
+            + " coordinator may have lost its log";
     private static final Basis ABORT_MARKER = Basis.of(ABORT, "a topic or subscription has recorded its abort");
     private static final String HIDDEN = "a topic has recorded its abort";
 
@@ -179,10 +183,8 @@ public final class Ruling {
         if (!isIncomplete()) {
             return Optional.empty();
         }
-        String cause = is(IN_DOUBT)
-                ? "Skipped records may have named more participants"
-                : "Its coordinator has forgotten its participants";
-        return Optional.of(cause
+        String forgotten = has(NEVER_ASSIGNED) ? COUNTER_WENT_BACK : "Its coordinator has forgotten its participants";
+        return Optional.of((is(IN_DOUBT) ? "Skipped records may have named more participants" : forgotten)
                 + (has(SEARCH_FAILED)
                         ? ", and the search could not read all logs."
                         : ", and not all logs were searched; end-transaction --search reads them."));
@@ -304,7 +306,10 @@ public final class Ruling {
         return has(MESSAGES_OPEN, MESSAGES_LATE, ACKS_OPEN, ACKS_LATE);
     }
 
-    /** Only an operator can have committed an id that was never assigned, and that decision is stored. */
+    /**
+     * Only an operator can have committed an id that was never assigned, and that decision is stored. A broker that
+     * doubts the coordinator's counter also reports the id as forgotten, which counts first.
+     */
     private boolean isIncomplete() {
         return (is(ERASED) || is(FORGOTTEN) || is(IN_DOUBT)) && !has(SEARCHED_ALL);
     }

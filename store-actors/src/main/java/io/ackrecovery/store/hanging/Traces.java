@@ -11,19 +11,29 @@ import io.ackrecovery.store.record.TxnId;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Follows some transactions through the entries of one topic or pending-ack log. Not thread-safe. */
 public final class Traces {
 
     private final LogKind kind;
-    private final Set<TxnId> wanted;
+    private final Predicate<TxnId> wanted;
     private final MessageRecordReader messages = new MessageRecordReader();
     private final Map<TxnId, Trace> found = new HashMap<>();
 
     public Traces(LogKind kind, Set<TxnId> wanted) {
+        this(wanted::contains, kind);
+    }
+
+    private Traces(Predicate<TxnId> wanted, LogKind kind) {
         this.kind = kind;
         this.wanted = wanted;
+    }
+
+    /** Keeps a trace of each transaction that matches, so the caller must limit the entries. */
+    public static Traces matching(LogKind kind, Predicate<TxnId> wanted) {
+        return new Traces(wanted, kind);
     }
 
     /** Entries must arrive in log order. */
@@ -50,7 +60,7 @@ public final class Traces {
     }
 
     private void add(TxnId transaction, boolean isCommit, boolean isAbort) {
-        if (wanted.contains(transaction)) {
+        if (wanted.test(transaction)) {
             Trace before = of(transaction);
             found.put(
                     transaction,

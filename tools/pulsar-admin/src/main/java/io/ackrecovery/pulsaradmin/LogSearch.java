@@ -29,13 +29,13 @@ record LogSearch(BrokerApi api, Output out, String transaction) {
         return progress;
     }
 
-    /** The hanging transactions that their coordinators have forgotten, this one first. One search serves them all. */
+    /** The hanging transactions that their coordinators do not have, this one first. One search serves them all. */
     private Set<String> incident() throws Exception {
         Set<String> forgotten = new LinkedHashSet<>();
         for (String broker : api.brokers()) {
             for (JsonNode hanging : api.onBroker(broker, "hanging", api::get).path("transactions")) {
                 for (JsonNode fact : hanging.path("facts")) {
-                    if (List.of("forgotten", "erased").contains(fact.asText())) {
+                    if (List.of("forgotten", "erased", "never_assigned").contains(fact.asText())) {
                         forgotten.add(hanging.path("transaction").asText());
                     }
                 }

@@ -7,6 +7,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 
 /**
  * Makes calls into Pulsar. They start and complete on one thread of this package, which owns the state of the check and
@@ -29,5 +32,11 @@ public record Calls(Executor thread, Duration timeout) {
         return Stages.withTimeout(
                         timeout, answer, () -> new TimeoutException("no answer within ackRecoveryHangingTimeout"))
                 .whenCompleteAsync((result, failure) -> {}, thread);
+    }
+
+    /** For a long read. Its argument turns false at the timeout, and the read must then stop. */
+    public <T> CompletableFuture<T> read(Function<BooleanSupplier, CompletableFuture<T>> read) {
+        AtomicBoolean isAwaited = new AtomicBoolean(true);
+        return make(() -> read.apply(isAwaited::get)).whenComplete((result, failure) -> isAwaited.set(false));
     }
 }

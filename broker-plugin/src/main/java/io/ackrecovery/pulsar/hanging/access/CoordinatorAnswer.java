@@ -1,6 +1,7 @@
 package io.ackrecovery.pulsar.hanging.access;
 
 import io.ackrecovery.store.hanging.Fact;
+import io.ackrecovery.store.internal.TransactionCounter;
 import io.ackrecovery.store.record.CoordinatorRecord.Status;
 import java.util.Set;
 import org.apache.pulsar.transaction.coordinator.TxnMeta;
@@ -16,7 +17,11 @@ public sealed interface CoordinatorAnswer {
         return this instanceof Forgotten forgotten ? Set.of(forgotten.how()) : Set.of();
     }
 
-    /** A coordinator in this broker has it. */
+    default boolean isUnassigned() {
+        return this instanceof Forgotten absent && absent.how() == Fact.NEVER_ASSIGNED;
+    }
+
+    /** A coordinator in this broker has the transaction. */
     record Here(TxnMeta transaction, Status status) implements CoordinatorAnswer {
 
         public static Here of(TxnMeta transaction) {
@@ -30,16 +35,16 @@ public sealed interface CoordinatorAnswer {
     }
 
     /**
-     * A coordinator in another broker has it.
+     * A coordinator in another broker has the transaction.
      *
      * @param timesOutAt milliseconds since 1970
      */
     record Elsewhere(long timesOutAt, int participants, Status status) implements CoordinatorAnswer {}
 
-    /** The coordinator is ready and does not have it, or does not exist. */
-    record Forgotten(Fact how) implements CoordinatorAnswer {
+    /** The coordinator is ready and does not have the transaction, or does not exist. */
+    record Forgotten(Fact how, TransactionCounter counter) implements CoordinatorAnswer {
 
-        public static final Forgotten NEVER_ASSIGNED = new Forgotten(Fact.NEVER_ASSIGNED);
+        public static final Forgotten NO_COORDINATOR = new Forgotten(Fact.NEVER_ASSIGNED, new TransactionCounter(-1));
     }
 
     record NotKnown(String reason) implements CoordinatorAnswer {}

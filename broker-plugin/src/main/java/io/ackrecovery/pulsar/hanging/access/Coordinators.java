@@ -32,7 +32,7 @@ public record Coordinators(PulsarService broker, Calls calls, CoordinatorLoader 
         }
     }
 
-    /** Those that are ready, by id. Does not call {@code getTxnMeta}, which a guard takes for an attempt to end. */
+    /** The coordinators that are ready, by id. Does not call {@code getTxnMeta}, which a guard takes for an attempt to end. */
     public Map<Long, Local> local() {
         return local(broker);
     }
@@ -57,8 +57,8 @@ public record Coordinators(PulsarService broker, Calls calls, CoordinatorLoader 
         if (!READY.equals(stats.state)) {
             return new CoordinatorAnswer.NotKnown("the coordinator is not ready");
         }
-        return new CoordinatorAnswer.Forgotten(
-                new TransactionCounter(stats.leastSigBits).whyAbsent(transaction.getLeastSigBits()));
+        TransactionCounter counter = new TransactionCounter(stats.leastSigBits);
+        return new CoordinatorAnswer.Forgotten(counter.whyAbsent(transaction.getLeastSigBits()), counter);
     }
 
     /** Clients can send any id, and a broker would create a log for a coordinator that does not exist. */
@@ -109,7 +109,7 @@ public record Coordinators(PulsarService broker, Calls calls, CoordinatorLoader 
                                         ? ask(transaction)
                                         : CompletableFuture.completedFuture(notLoaded()))
                         : CompletableFuture.<CoordinatorAnswer>completedFuture(
-                                CoordinatorAnswer.Forgotten.NEVER_ASSIGNED))
+                                CoordinatorAnswer.Forgotten.NO_COORDINATOR))
                 .exceptionally(failure -> new CoordinatorAnswer.NotKnown(Causes.text(failure)));
     }
 

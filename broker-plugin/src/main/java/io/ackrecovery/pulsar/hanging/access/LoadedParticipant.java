@@ -22,8 +22,10 @@ import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.api.proto.TxnAction;
 
-/** A loaded topic or subscription, in which transactions can be open. Reads only memory and takes no lock,
- * except where it says so. */
+/**
+ * A loaded topic or subscription, in which transactions can be open. A method reads only memory and takes no lock,
+ * unless it says so.
+ */
 public sealed interface LoadedParticipant permits LoadedBuffer, LoadedSubscription {
 
     /** A low-water mark that ends no transaction. */
@@ -86,13 +88,13 @@ public sealed interface LoadedParticipant permits LoadedBuffer, LoadedSubscripti
     /** What Pulsar synchronizes on. Only {@link ParticipantLocks} may take it. */
     Object lock();
 
-    /** Completes when it is recovered, or has nothing to recover. */
+    /** Completes when the participant is recovered, or has nothing to recover. */
     CompletableFuture<?> recovered();
 
-    /** Whether it is recovered and has an open log. */
+    /** Whether the participant is recovered and has an open log. */
     boolean isReady();
 
-    /** In the order in which Pulsar compares them with the low-water marks. */
+    /** The open transactions, in the order in which Pulsar compares them with the low-water marks. */
     List<TxnID> open();
 
     /** Call this after the search, so that the records of an open transaction lie after these markers. Locks. */

@@ -25,13 +25,13 @@ public record Participants(PulsarService broker, Calls calls, UnloadedLogs unloa
 
     static final String TERMINATED = "is terminated, so it cannot end the transaction or deliver its messages";
 
-    /** For one transaction. Each takes up to two requests to the admin API. */
+    /** The participants of one transaction that are asked. Each takes up to two requests to the admin API. */
     public static final int MAX_ASKED = 64;
 
     private static final String NOT_ASKED = "was not asked";
     private static final String READY = "Ready";
 
-    /** Says why they may keep the transaction from ending. Loads no topic. */
+    /** Says why each participant may keep the transaction from ending. Loads no topic. */
     public CompletableFuture<List<Participant>> of(TxnMeta transaction) {
         return of(transaction, MAX_ASKED);
     }
@@ -70,7 +70,7 @@ public record Participants(PulsarService broker, Calls calls, UnloadedLogs unloa
                 .thenApply(answers -> answers.contains(true));
     }
 
-    /** Adds it durably to a transaction that is open in a coordinator of this broker. */
+    /** Adds the participant durably to a transaction that is open in a coordinator of this broker. */
     public CompletableFuture<Void> register(TxnID transaction, Participant participant) {
         TransactionMetadataStoreService coordinators = broker.getTransactionMetadataStoreService();
         String topic = participant.topic();

@@ -8,7 +8,6 @@ import io.ackrecovery.log.LogLoss;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.TopicNames;
-import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.bookkeeper.StoredMetadata;
 import io.ackrecovery.log.survey.FoundLog;
 import io.ackrecovery.log.survey.StoredLogs;
@@ -29,9 +28,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
@@ -89,14 +88,18 @@ public record UnloadedLogs(PulsarService broker, Calls calls) {
     }
 
     /**
-     * What the last entries of a log say about some transactions.
+     * What some entries of a log say about some transactions.
      *
+     * @param read passes on the entries, and returns whether they are complete
      * @param onEntry returns whether to continue; the facts of a read that it ends are not valid
      */
-    public CompletableFuture<Read> read(
-            StoredLogs logs, FoundLog log, Set<TxnId> transactions, long entries, BooleanSupplier onEntry) {
+    public CompletableFuture<Read> trace(
+            FoundLog log,
+            Set<TxnId> transactions,
+            Function<Predicate<LogEntry>, CompletableFuture<Boolean>> read,
+            BooleanSupplier onEntry) {
         Traces traces = new Traces(log.kind(), transactions);
-        return logs.readLast(log.name(), entries, entry -> {
+        return read.apply(entry -> {
                     traces.add(entry);
                     return onEntry.getAsBoolean();
                 })
@@ -120,40 +123,28 @@ public record UnloadedLogs(PulsarService broker, Calls calls) {
 
     /** Whether its coordinator's log has the transaction open and not in doubt. False if that cannot be read. */
     public CompletableFuture<Boolean> wouldTimeOut(TxnId transaction) {
-        String name = LogKind.logOfCoordinator(transaction.mostBits());
-        AtomicBoolean answered = new AtomicBoolean();
-        return calls.make(() -> open().thenCompose(logs -> logs.open(name, Set.of())
-                        .thenCompose(log -> openBefore(
-                                logs,
-                                name,
-                                log,
-                                lastSkip(log.approved()).orElse(LogPosition.EARLIEST),
-                                entry -> !answered.get()))))
-                .handle((open, failure) -> {
-                    answered.set(true);
-                    return failure == null
-                            && open.isComplete()
-                            && !open.isEarlier().getOrDefault(transaction, true);
-                });
+        return openBeforeLastSkip(transaction.mostBits(), Optional.of(LogPosition.EARLIEST))
+                .thenApply(open -> open.isComplete() && !open.isEarlier().getOrDefault(transaction, true))
+                .exceptionally(unreadable -> false);
     }
 
     /** Reads the coordinator's log only if that has a skip. False at a new loss, at which a load would stop. */
     CompletableFuture<Boolean> hasDoubts(long coordinator) {
-        String name = LogKind.logOfCoordinator(coordinator);
-        AtomicBoolean answered = new AtomicBoolean();
-        return calls.make(() -> open().thenCompose(logs -> logs.open(name, Set.of())
-                        .thenCompose(log -> {
-                            Optional<LogPosition> skipped = lastSkip(log.approved());
-                            return skipped.isEmpty()
-                                    ? log.close().thenApply(closed -> false)
-                                    : openBefore(logs, name, log, skipped.get(), entry -> !answered.get())
-                                            .thenApply(open -> open.isComplete()
-                                                    && !open.earlier().isEmpty());
-                        })))
+        return openBeforeLastSkip(coordinator, Optional.empty())
+                .thenApply(open -> open.isComplete() && !open.earlier().isEmpty())
                 .exceptionallyCompose(failure -> Causes.unwrap(failure) instanceof LogLoss
                         ? CompletableFuture.completedFuture(false)
-                        : CompletableFuture.failedFuture(failure))
-                .whenComplete((hasDoubts, failure) -> answered.set(true));
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    /** @param withoutSkip the position for a log that has no skip; if empty, such a log is not read */
+    private CompletableFuture<Open> openBeforeLastSkip(long coordinator, Optional<LogPosition> withoutSkip) {
+        String name = LogKind.logOfCoordinator(coordinator);
+        return calls.read(isAwaited -> open().thenCompose(logs -> logs.open(name, Set.of())
+                .thenCompose(log -> lastSkip(log.approved())
+                        .or(() -> withoutSkip)
+                        .map(position -> openBefore(logs, log, position, entry -> isAwaited.getAsBoolean()))
+                        .orElseGet(() -> log.close().thenApply(closed -> new Open(Map.of(), true))))));
     }
 
     private static Optional<LogPosition> lastSkip(ApprovedGaps skips) {
@@ -165,17 +156,12 @@ public record UnloadedLogs(PulsarService broker, Calls calls) {
 
     /** The transactions of a coordinator that are open where a gap begins. Fails after the timeout. */
     public CompletableFuture<List<TxnId>> openAt(String coordinator, LogGap gap, Duration timeout) {
-        AtomicBoolean answered = new AtomicBoolean();
-        CompletableFuture<Open> read = open().thenCompose(logs -> logs.open(
-                        coordinator, Set.of(gap.first().ledgerId()))
-                .thenCompose(log -> openBefore(
-                        logs,
-                        coordinator,
-                        log,
-                        gap.first(),
-                        entry -> !answered.get() && gap.first().isAfter(entry.position()))));
-        return Stages.withTimeout(timeout, read.thenApply(Open::earlier), TimeoutException::new)
-                .whenComplete((open, failure) -> answered.set(true));
+        LogPosition end = gap.first();
+        return new Calls(calls.thread(), timeout)
+                .read(isAwaited -> open().thenCompose(logs -> logs.open(coordinator, Set.of(end.ledgerId()))
+                        .thenCompose(log -> openBefore(
+                                logs, log, end, entry -> isAwaited.getAsBoolean() && end.isAfter(entry.position())))
+                        .thenApply(Open::earlier)));
     }
 
     /**
@@ -194,12 +180,12 @@ public record UnloadedLogs(PulsarService broker, Calls calls) {
         }
     }
 
-    private static CompletableFuture<Open> openBefore(
-            StoredLogs logs, String name, PendingAckLog log, LogPosition position, Predicate<LogEntry> isWanted) {
+    private static CompletionStage<Open> openBefore(
+            StoredLogs logs, PendingAckLog log, LogPosition position, Predicate<LogEntry> isWanted) {
         CoordinatorRecordReader reader = new CoordinatorRecordReader();
         Map<TxnId, Boolean> isEarlier = new TreeMap<>();
         return logs.metadata()
-                .cursor(name, LogKind.COORDINATOR.cursor())
+                .cursor(log.name(), LogKind.COORDINATOR.cursor())
                 .thenCompose(cursor -> logs.read(log, entry -> {
                     if (!isWanted.test(entry)) {
                         return false;

@@ -32,7 +32,7 @@ final class RemoteQueries {
 
     private static final Logger LOG = LoggerFactory.getLogger(RemoteQueries.class);
 
-    /** A query that a coordinator answers without asking its participants is cheap: this many count as one. */
+    /** This many queries that a coordinator answers without asking its participants count as one query. */
     private static final int CHEAP_PER_QUERY = 20;
 
     private final Coordinators coordinators;
@@ -120,7 +120,7 @@ final class RemoteQueries {
                             return answer(transactions, whyNotLoaded(id), now);
                         })
                         : CompletableFuture.completedFuture(
-                                answer(transactions, CoordinatorAnswer.Forgotten.NEVER_ASSIGNED, now)))
+                                answer(transactions, CoordinatorAnswer.Forgotten.NO_COORDINATOR, now)))
                 .exceptionally(
                         failure -> answer(transactions, new CoordinatorAnswer.NotKnown(Causes.text(failure)), now));
     }
@@ -154,7 +154,7 @@ final class RemoteQueries {
         }
     }
 
-    /** Those that have waited longest. */
+    /** Asks about the transactions that have waited longest. */
     private CompletableFuture<List<Void>> askFirst(List<TrackedTransaction> transactions, int max, long now) {
         List<TrackedTransaction> first = transactions.stream()
                 .sorted(Comparator.comparingLong(TrackedTransaction::askAt)

@@ -90,7 +90,7 @@ final class TrackedTransaction {
                 : Optional.empty();
     }
 
-    /** The coordinator has not said that it is forgotten, and would soon say the same again. */
+    /** The coordinator has not called the transaction forgotten, and would soon say the same again. */
     void postponeQuery(CoordinatorAnswer answer, long now) {
         long interval = settings.interval().toMillis();
         if (answer instanceof CoordinatorAnswer.Elsewhere running && running.timesOutAt() > now) {
@@ -101,7 +101,7 @@ final class TrackedTransaction {
         }
     }
 
-    /** Whether its coordinator has it among the {@link LongTransactions}. */
+    /** Whether the coordinator lists the transaction among the {@link LongTransactions}. */
     void onList(boolean listed) {
         isListed = listed;
     }
@@ -133,10 +133,10 @@ final class TrackedTransaction {
     boolean isSettled() {
         return isHanging
                 && is(CoordinatorAnswer.Forgotten.class)
-                && !coordinatorAnswer.equals(Optional.of(CoordinatorAnswer.Forgotten.NEVER_ASSIGNED));
+                && !coordinatorAnswer.orElseThrow().isUnassigned();
     }
 
-    /** Whether it has been ending at two checks, but not for long enough to hang. */
+    /** Whether the transaction has been ending at two checks, but not for long enough to hang. */
     boolean isSlow() {
         return isSecondLook && !isHanging;
     }
@@ -157,7 +157,7 @@ final class TrackedTransaction {
         return isHanging;
     }
 
-    /** When its evidence is due. */
+    /** When the next search for evidence is due. */
     long searchAt() {
         return searchAt;
     }

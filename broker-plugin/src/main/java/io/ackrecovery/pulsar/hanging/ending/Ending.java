@@ -10,10 +10,8 @@ import io.ackrecovery.pulsar.hanging.access.Coordinators;
 import io.ackrecovery.pulsar.hanging.access.LoadedBuffer;
 import io.ackrecovery.pulsar.hanging.access.LoadedParticipant;
 import io.ackrecovery.pulsar.hanging.access.LoadedSubscription;
-import io.ackrecovery.pulsar.hanging.access.ParticipantLocks;
-import io.ackrecovery.pulsar.hanging.access.Participants;
+import io.ackrecovery.pulsar.hanging.evidence.EvidenceSearch;
 import io.ackrecovery.pulsar.hanging.evidence.Examination;
-import io.ackrecovery.pulsar.hanging.evidence.StoredDecisions;
 import io.ackrecovery.store.hanging.Decision;
 import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.hanging.Ruling;
@@ -31,16 +29,14 @@ import org.apache.pulsar.transaction.coordinator.proto.TxnStatus;
 /**
  * Carries out an operator's decision on this broker. Each step is durable and may be repeated.
  *
- * @param request names where other brokers have it open, in case its coordinator has lost their records
+ * @param request names where other brokers have the transaction open, in case its coordinator has lost their records
  */
 public record Ending(
         Examination found,
         TransactionRequest request,
         Decision decision,
         Coordinators coordinators,
-        Participants participants,
-        ParticipantLocks locks,
-        StoredDecisions decisions) {
+        EvidenceSearch search) {
 
     /** Throws or fails with a {@link Refusal}. */
     public CompletableFuture<?> run(long now) {
@@ -50,12 +46,12 @@ public record Ending(
                 && found.holders().isEmpty()
                 && ruling().decision().isEmpty()) {
             // Perhaps a mistyped id, which must not get a decision.
-            return found.coordinatorAnswer().equals(CoordinatorAnswer.Forgotten.NEVER_ASSIGNED)
+            return found.coordinatorAnswer().isUnassigned()
                     ? refuseUnassigned()
                     : CompletableFuture.completedFuture(null);
         }
         // Before the decision is stored, which would otherwise bind a future transaction with this id.
-        CompletableFuture<Void> retired = found.coordinatorAnswer().equals(CoordinatorAnswer.Forgotten.NEVER_ASSIGNED)
+        CompletableFuture<Void> retired = found.coordinatorAnswer().isUnassigned()
                 ? new UnassignedId(coordinators, id()).retire(now)
                 : CompletableFuture.completedFuture(null);
         return retired.thenCompose(none -> store())
@@ -83,15 +79,16 @@ public record Ending(
         if (!plan().isBinding()) {
             return CompletableFuture.completedFuture(null);
         }
-        return calls().make(() -> decisions.putIfAbsent(id(), decision)).thenCompose(first -> {
-            if (first == decision) {
-                return CompletableFuture.completedFuture(null);
-            }
-            if (!found.evidence().facts().contains(Fact.ofOperator(first))) {
-                throw contradiction("an operator has decided to " + first + " it");
-            }
-            return calls().make(() -> decisions.replace(id(), decision));
-        });
+        return calls().make(() -> search.decisions().putIfAbsent(id(), decision))
+                .thenCompose(first -> {
+                    if (first == decision) {
+                        return CompletableFuture.completedFuture(null);
+                    }
+                    if (!found.evidence().facts().contains(Fact.ofOperator(first))) {
+                        throw contradiction("an operator has decided to " + first + " it");
+                    }
+                    return calls().make(() -> search.decisions().replace(id(), decision));
+                });
     }
 
     void refuseIfRuledOut() {
@@ -136,9 +133,9 @@ public record Ending(
                 : sendToSubscriptions(known);
         // Participants can join for as long as it is open.
         CompletableFuture<List<Participant>> all = released.thenCompose(first -> here.status() == Status.OPEN
-                ? Stages.forEach(unlisted, 1, each -> participants.register(id(), each))
+                ? Stages.forEach(unlisted, 1, each -> search.participants().register(id(), each))
                         .thenCompose(registered -> update(TxnStatus.OPEN, ending))
-                        .thenCompose(decided -> participants.of(here.transaction()))
+                        .thenCompose(decided -> search.participants().of(here.transaction()))
                 : CompletableFuture.completedFuture(known));
         return all.thenCompose(listed -> sendToTopics(listed).thenCompose(sent -> sendToSubscriptions(listed)))
                 .thenCompose(sent -> update(ending, ended))
@@ -157,8 +154,10 @@ public record Ending(
     }
 
     private CompletableFuture<Void> update(TxnStatus from, TxnStatus to) {
-        return calls().make(() ->
-                participants.broker().getTransactionMetadataStoreService().updateTxnStatus(id(), to, from, false));
+        return calls().make(() -> search.participants()
+                .broker()
+                .getTransactionMetadataStoreService()
+                .updateTxnStatus(id(), to, from, false));
     }
 
     private CompletableFuture<List<Void>> sendToTopics(List<Participant> all) {
@@ -176,7 +175,7 @@ public record Ending(
     }
 
     private CompletableFuture<Void> send(Participant participant, Decision end) {
-        return participants.end(id(), participant, end).exceptionally(failure -> {
+        return search.participants().end(id(), participant, end).exceptionally(failure -> {
             if (participant.cannotEnd() && request.giveUp()) {
                 return null;
             }
@@ -195,12 +194,13 @@ public record Ending(
     /** Pulsar reports success for some ends that it has ignored. */
     private CompletableFuture<Void> endIn(LoadedParticipant holder, Decision end) {
         TxnAction action = end == Decision.COMMIT ? TxnAction.COMMIT : TxnAction.ABORT;
-        return locks.call(
+        return search.locks()
+                .call(
                         holder,
                         () -> (holder.open().contains(id()) ? holder.end(id(), action) : alreadyEnded())
                                 .handle((none, failure) -> Optional.ofNullable(failure)))
-                .thenCompose(failure -> locks.call(
-                                holder, () -> CompletableFuture.completedFuture(holder.trace(id(), Set.of())))
+                .thenCompose(failure -> search.locks()
+                        .call(holder, () -> CompletableFuture.completedFuture(holder.trace(id(), Set.of())))
                         .thenAccept(trace -> {
                             if (end == Decision.COMMIT && trace.markers().contains(Decision.ABORT)) {
                                 throw notEnded(holder.topic().getName(), "a low-water mark has aborted it meanwhile");
@@ -242,6 +242,6 @@ public record Ending(
     }
 
     private Calls calls() {
-        return participants.calls();
+        return search.calls();
     }
 }

@@ -13,7 +13,6 @@ import io.ackrecovery.pulsar.hanging.evidence.Evidence;
 import io.ackrecovery.pulsar.hanging.evidence.EvidenceSearch;
 import io.ackrecovery.pulsar.hanging.evidence.Examination;
 import io.ackrecovery.pulsar.hanging.evidence.FullSearches;
-import io.ackrecovery.pulsar.hanging.evidence.NamedTopics;
 import io.ackrecovery.pulsar.logs.TransactionDoubts;
 import io.ackrecovery.pulsar.logs.TxnIds;
 import io.ackrecovery.store.hanging.Decision;
@@ -115,12 +114,7 @@ public record InDoubtCommands(
                 .find(transaction)
                 .thenCompose(coordinatorAnswer -> search.run(transaction, coordinatorAnswer, List.of(), clock.millis())
                         .thenApply(evidence -> new Examination(
-                                transaction,
-                                coordinatorAnswer,
-                                NamedTopics.NONE,
-                                List.of(),
-                                List.of(),
-                                evidence.and(Requests.facts(searched)))));
+                                transaction, coordinatorAnswer, evidence.and(Requests.facts(searched)))));
     }
 
     /**
@@ -140,13 +134,7 @@ public record InDoubtCommands(
             facts.add(Fact.IN_DOUBT);
         }
         Ending ending = ending(
-                new Examination(
-                        found.transaction(),
-                        found.coordinatorAnswer(),
-                        NamedTopics.NONE,
-                        List.of(),
-                        List.of(),
-                        Evidence.of(facts)),
+                new Examination(found.transaction(), found.coordinatorAnswer(), Evidence.of(facts)),
                 List.of(),
                 decision);
         ending.refuseIfRuledOut();
@@ -169,8 +157,6 @@ public record InDoubtCommands(
                 new TransactionRequest(List.of(), unlisted, giveUp, List.of(), false),
                 decision,
                 coordinators,
-                search.participants(),
-                search.locks(),
-                search.decisions());
+                search);
     }
 }

@@ -53,7 +53,7 @@ public record Evidence(Set<Fact> facts, List<Participant> listed, List<MarkerSea
         return searches.stream().filter(condition).map(MarkerSearch.Result::log);
     }
 
-    /** Each once. Those in this broker can say exactly what they hold back. */
+    /** Names each participant once. A holder in this broker can say exactly what they hold back. */
     public List<Participant> participants(TxnID transaction, List<LoadedParticipant> holders) {
         Map<Pair<String, String>, Participant> byName = new LinkedHashMap<>();
         Stream.concat(listed.stream(), holders.stream().map(holder -> holder.describe(holder.heldBack(transaction))))

@@ -22,8 +22,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.apache.pulsar.client.api.transaction.TxnID;
 
@@ -47,7 +47,7 @@ public record EvidenceSearch(
     /** Searches the logs in the given order. They must be ready. */
     public CompletableFuture<Evidence> run(
             TxnID transaction, CoordinatorAnswer coordinatorAnswer, List<LoadedParticipant> logs, long now) {
-        return inLogs(transaction, logs)
+        return inLogs(transaction, coordinatorAnswer, logs)
                 .thenCombine(
                         isInDoubt(transaction, coordinatorAnswer),
                         (found, inDoubt) -> found.and(coordinatorAnswer.facts(inDoubt, now)))
@@ -78,10 +78,11 @@ public record EvidenceSearch(
     }
 
     /** After a failure, omits the remaining logs, each of which could take a timeout. */
-    private CompletableFuture<Evidence> inLogs(TxnID transaction, List<LoadedParticipant> logs) {
+    private CompletableFuture<Evidence> inLogs(
+            TxnID transaction, CoordinatorAnswer answer, List<LoadedParticipant> logs) {
         AtomicInteger left = new AtomicInteger(MAX_LOGS);
         return Stages.forEach(logs, LOGS_AT_ONCE, log -> {
-                    MarkerSearch search = new MarkerSearch(participants.unloaded(), locks, log, transaction);
+                    MarkerSearch search = new MarkerSearch(participants.unloaded(), locks, log, transaction, answer);
                     return left.getAndDecrement() <= 0
                             ? search.omit()
                             : search.run(maxEntries).exceptionallyCompose(failure -> {
@@ -107,29 +108,29 @@ public record EvidenceSearch(
         }
         UnloadedLogs unloaded = participants.unloaded();
         Map<Participant, Set<Fact>> read = new ConcurrentHashMap<>();
-        AtomicBoolean answered = new AtomicBoolean();
-        return calls.make(() -> unloaded.open()
+        return calls.read(isAwaited -> unloaded.open()
                         .thenCompose(logs -> Stages.forEach(
                                 others.stream().limit(MAX_LOGS).toList(),
                                 LOGS_AT_ONCE,
-                                each -> inListed(transaction, logs, each, answered)
+                                each -> inListed(transaction, logs, each, isAwaited)
                                         .thenAccept(facts -> read.put(each, facts)))))
-                .handle((all, failure) -> {
-                    answered.set(true);
-                    return others.stream()
-                            .flatMap(each -> orAssumed(each, read.getOrDefault(each, Set.of())).stream())
-                            .collect(Collectors.toSet());
-                });
+                .handle((all, failure) -> others.stream()
+                        .flatMap(each -> orAssumed(each, read.getOrDefault(each, Set.of())).stream())
+                        .collect(Collectors.toSet()));
     }
 
     private CompletableFuture<Set<Fact>> inListed(
-            TxnID transaction, StoredLogs logs, Participant listed, AtomicBoolean answered) {
+            TxnID transaction, StoredLogs logs, Participant listed, BooleanSupplier isAwaited) {
         TxnId id = TxnIds.fromPulsar(transaction);
         return logs.participant(listed.topic(), Optional.ofNullable(listed.subscription()))
                 .thenCompose(log -> log instanceof ParticipantLog.Present present
                         ? participants
                                 .unloaded()
-                                .read(logs, present.log(), Set.of(id), maxEntries, () -> !answered.get())
+                                .trace(
+                                        present.log(),
+                                        Set.of(id),
+                                        reader -> logs.readLast(present.log().name(), maxEntries, reader),
+                                        isAwaited)
                                 .thenApply(read -> Fact.union(
                                         read.facts(id), read.isComplete() ? Set.of() : Set.of(Fact.NOT_RECOVERED)))
                         : CompletableFuture.completedFuture(Set.<Fact>of()))

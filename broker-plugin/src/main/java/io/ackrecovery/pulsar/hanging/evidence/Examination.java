@@ -24,8 +24,8 @@ import org.apache.pulsar.client.api.transaction.TxnID;
 /**
  * A fresh look at one transaction for an operator's command. Does not depend on the periodic check.
  *
- * @param holders where it is open in this broker
- * @param stuck those of them whose lock is not released
+ * @param holders where the transaction is open in this broker
+ * @param stuck the holders whose lock is not released
  */
 public record Examination(
         TxnID transaction,
@@ -44,7 +44,7 @@ public record Examination(
             TxnID transaction, List<String> names, Coordinators coordinators, EvidenceSearch search, long now) {
         return NamedTopics.load(search.participants(), names)
                 .thenCompose(topics -> coordinators.find(transaction).thenCompose(coordinatorAnswer -> {
-                    // After the answer: a coordinator forgets a healthy transaction only when these have ended it.
+                    // After the answer: a coordinator forgets a healthy transaction after its participants end it.
                     List<LoadedParticipant> holders = LoadedParticipant.byTransaction(coordinators.broker())
                             .getOrDefault(transaction, List.of());
                     if (!topics.ready().stream().allMatch(LoadedParticipant::isReady)) {
@@ -62,6 +62,11 @@ public record Examination(
                                     (evidence, stuck) -> new Examination(
                                             transaction, coordinatorAnswer, topics, holders, stuck, evidence));
                 }));
+    }
+
+    /** Without a look at the topics of this broker. */
+    public Examination(TxnID transaction, CoordinatorAnswer coordinatorAnswer, Evidence evidence) {
+        this(transaction, coordinatorAnswer, NamedTopics.NONE, List.of(), List.of(), evidence);
     }
 
     /** Adds what other brokers or a search have found. */

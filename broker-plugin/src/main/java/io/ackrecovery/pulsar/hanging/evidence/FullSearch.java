@@ -2,6 +2,7 @@ package io.ackrecovery.pulsar.hanging.evidence;
 
 import io.ackrecovery.admin.hanging.Participant;
 import io.ackrecovery.admin.hanging.SearchProgress;
+import io.ackrecovery.log.LogEntry;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.survey.FoundLog;
 import io.ackrecovery.log.survey.StoredLogs;
@@ -24,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * Reads all topics and pending-ack logs of the Pulsar cluster for some transactions, one log at a time. Used once, on
@@ -33,7 +35,7 @@ final class FullSearch {
 
     private static final int MAX_UNREADABLE = 100;
 
-    private static final String LOST = "entries are lost, and were not skipped; diagnose prints the repair";
+    private static final String LOST = "entries are lost, and were not skipped; audit prints the repair";
 
     /** How many timeouts the search may last without progress, or without a request for its progress. */
     private static final int PATIENCE = 6;
@@ -83,13 +85,12 @@ final class FullSearch {
             return;
         }
         if (searched == all.size()) {
-
             done.complete(null);
             return;
         }
         FoundLog log = all.get(searched);
         // A topic without a sign of transactions is read too, because its snapshot may be lost. Its damage is ignored.
-        Stages.call(() -> unloaded.read(logs, log, found.keySet(), Long.MAX_VALUE, this::onEntry))
+        Stages.call(() -> unloaded.trace(log, found.keySet(), reader -> read(logs, log, reader), this::onEntry))
                 .thenApplyAsync(read -> onRead(log, read), thread())
                 .exceptionally(failure -> Optional.of(Causes.text(failure)))
                 .thenCompose(damage -> damage.isEmpty()
@@ -103,6 +104,21 @@ final class FullSearch {
                             readNext(logs);
                         },
                         thread());
+    }
+
+    /**
+     * A loss counts only if a replay meets it. No command can repair one before the cursor or snapshot, and Pulsar may
+     * trim those entries at any time, so they count as trimmed.
+     */
+    private CompletableFuture<Boolean> read(StoredLogs logs, FoundLog log, Predicate<LogEntry> reader) {
+        return logs.readLast(log.name(), Long.MAX_VALUE, reader)
+                .thenCompose(isWhole -> isWhole
+                        ? CompletableFuture.completedFuture(true)
+                        : logs.mayHaveTransactions(log)
+                                .thenCompose(isReplayed -> isReplayed
+                                        ? logs.open(log.name(), Set.of())
+                                                .thenCompose(replayed -> logs.read(replayed, reader))
+                                        : CompletableFuture.completedFuture(true)));
     }
 
     private boolean onEntry() {
@@ -133,15 +149,7 @@ final class FullSearch {
                                 inLog.contains(Fact.TERMINATED)));
             }
         });
-        if (read.isComplete()) {
-            return Optional.empty();
-        }
-        if (found.keySet().stream().anyMatch(each -> !read.facts(each).isEmpty())) {
-            // It has transactions, whatever its snapshot says.
-            onUnreadable(log, LOST);
-            return Optional.empty();
-        }
-        return Optional.of(LOST);
+        return read.isComplete() ? Optional.empty() : Optional.of(LOST);
     }
 
     private boolean proceed() {

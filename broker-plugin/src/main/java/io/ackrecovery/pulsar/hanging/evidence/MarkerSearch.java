@@ -5,6 +5,8 @@ import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.bookkeeper.Positions;
 import io.ackrecovery.log.survey.StoredLogs;
+import io.ackrecovery.pulsar.hanging.access.Calls;
+import io.ackrecovery.pulsar.hanging.access.CoordinatorAnswer;
 import io.ackrecovery.pulsar.hanging.access.LoadedBuffer;
 import io.ackrecovery.pulsar.hanging.access.LoadedParticipant;
 import io.ackrecovery.pulsar.hanging.access.ParticipantLocks;
@@ -17,8 +19,8 @@ import io.ackrecovery.store.hanging.Traces;
 import io.ackrecovery.store.record.TxnId;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import org.apache.bookkeeper.mledger.ManagedLedger;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.naming.TopicName;
@@ -28,7 +30,12 @@ import org.apache.pulsar.common.naming.TopicName;
  * transaction again, and the marker is then the only record of the decision. Reads from the bookies, because the entry
  * cache belongs to the consumers.
  */
-record MarkerSearch(UnloadedLogs unloaded, ParticipantLocks locks, LoadedParticipant holder, TxnID transaction) {
+record MarkerSearch(
+        UnloadedLogs unloaded,
+        ParticipantLocks locks,
+        LoadedParticipant holder,
+        TxnID transaction,
+        CoordinatorAnswer answer) {
 
     private static final long MAX_BYTES = 64L << 20;
 
@@ -42,50 +49,65 @@ record MarkerSearch(UnloadedLogs unloaded, ParticipantLocks locks, LoadedPartici
      */
     record Result(Participant log, Set<Fact> facts, boolean isPartial) {}
 
-    private record Markers(Set<Decision> found, boolean isPartial) {}
+    /** @param ofCoordinator what the markers of other transactions add to the coordinator's answer */
+    private record Markers(Set<Decision> found, Set<Fact> ofCoordinator, boolean isPartial) {}
 
     /** Fails if an entry that is not lost cannot be read. */
     CompletableFuture<Result> run(int maxEntries) {
-        AtomicBoolean answered = new AtomicBoolean();
-        return unloaded.calls()
-                .make(() -> holder.log()
-                        .thenComposeAsync(
-                                log -> search(log, maxEntries, answered),
-                                unloaded.calls().thread()))
-                .whenComplete((markers, failure) -> answered.set(true))
+        Calls calls = unloaded.calls();
+        return calls.read(isAwaited ->
+                        holder.log().thenComposeAsync(log -> search(log, maxEntries, isAwaited), calls.thread()))
                 .thenCompose(markers -> result("was searched", markers));
     }
 
     /** What the holder knows without a read. */
     CompletableFuture<Result> omit() {
-        return result("was not searched", new Markers(Set.of(), true));
+        return result("was not searched", new Markers(Set.of(), Set.of(), true));
     }
 
-    private CompletableFuture<Markers> search(ManagedLedger log, int maxEntries, AtomicBoolean answered) {
+    private CompletableFuture<Markers> search(ManagedLedger log, int maxEntries, BooleanSupplier isAwaited) {
         String name = holder instanceof LoadedBuffer ? LogKind.bufferOf(log.getName()) : log.getName();
         LogPosition last = Positions.fromManagedLedger(holder.searchFrom(transaction, log));
         long bytesPerEntry = log.getTotalSize() / Math.max(1, log.getNumberOfEntries());
         long limit = Math.min(maxEntries, Math.max(1, MAX_BYTES / Math.max(1, bytesPerEntry)));
         return unloaded.openLike(TopicName.get(holder.topic().getName()), log.getConfig())
-                .thenCompose(logs -> read(logs, name, last, Math.min(NEAREST, limit), answered)
+                .thenCompose(logs -> read(logs, name, last, Math.min(NEAREST, limit), isAwaited)
                         .thenCompose(nearest -> nearest.isPartial()
                                         && limit > NEAREST
                                         && !nearest.found().contains(Decision.COMMIT)
-                                ? read(logs, name, last, limit, answered)
+                                ? read(logs, name, last, limit, isAwaited)
                                 : CompletableFuture.completedFuture(nearest)));
     }
 
     private CompletableFuture<Markers> read(
-            StoredLogs logs, String log, LogPosition last, long count, AtomicBoolean answered) {
+            StoredLogs logs, String log, LogPosition last, long count, BooleanSupplier isAwaited) {
         TxnId id = TxnIds.fromPulsar(transaction);
-        Traces traces = new Traces(LogKind.of(log), Set.of(id));
+        Traces traces = Traces.matching(LogKind.of(log), each -> each.equals(id) || isAlsoUnassigned(each));
         AtomicLong entries = new AtomicLong();
         return logs.readUpTo(log, last, count, entry -> {
                     traces.add(entry);
                     entries.incrementAndGet();
-                    return !answered.get();
+                    return isAwaited.getAsBoolean();
                 })
-                .thenApply(isComplete -> new Markers(traces.of(id).markers(), !isComplete || entries.get() >= count));
+                .thenApply(isComplete -> new Markers(
+                        traces.of(id).markers(), ofCoordinator(traces, id), !isComplete || entries.get() >= count));
+    }
+
+    private boolean isAlsoUnassigned(TxnId other) {
+        return other.mostBits() == transaction.getMostSigBits()
+                && answer instanceof CoordinatorAnswer.Forgotten absent
+                && absent.isUnassigned()
+                && absent.counter().whyAbsent(other.leastBits()) == Fact.NEVER_ASSIGNED;
+    }
+
+    /**
+     * No client can commit an id from another Pulsar cluster. So the commit of an unassigned id suggests that the
+     * counter has gone back with a lost log, and that the coordinator has assigned and forgotten this id too.
+     */
+    private static Set<Fact> ofCoordinator(Traces traces, TxnId id) {
+        boolean hasGoneBack = traces.markers().entrySet().stream()
+                .anyMatch(each -> !each.getKey().equals(id) && each.getValue().contains(Decision.COMMIT));
+        return hasGoneBack ? Set.of(Fact.FORGOTTEN) : Set.of();
     }
 
     /** A holder that is stuck may know of an abort, so it counts as not examined. */
@@ -95,6 +117,7 @@ record MarkerSearch(UnloadedLogs unloaded, ParticipantLocks locks, LoadedPartici
                 .exceptionally(stuck -> Fact.union(
                         holder.facts(new Trace(holder.open().contains(transaction), markers.found())),
                         Set.of(Fact.NOT_RECOVERED)))
-                .thenApply(facts -> new Result(holder.describe(state), facts, markers.isPartial()));
+                .thenApply(facts -> new Result(
+                        holder.describe(state), Fact.union(facts, markers.ofCoordinator()), markers.isPartial()));
     }
 }

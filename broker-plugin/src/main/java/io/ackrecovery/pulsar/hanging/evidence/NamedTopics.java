@@ -17,14 +17,14 @@ import org.apache.pulsar.common.naming.TopicName;
 /**
  * The topics that a command names, after this broker has loaded those that it owns.
  *
- * @param examined those that this broker owns
- * @param missing those that do not exist
+ * @param examined the topics that this broker owns
+ * @param missing the topics that do not exist
  * @param ready the examined topics and their subscriptions, if they have an open log
  */
 public record NamedTopics(
         List<String> examined, List<String> missing, List<LoadedParticipant> ready, List<Participant> notRecovered) {
 
-    public static final NamedTopics NONE = new NamedTopics(List.of(), List.of(), List.of(), List.of());
+    static final NamedTopics NONE = new NamedTopics(List.of(), List.of(), List.of(), List.of());
 
     /** Creates no topic. */
     static CompletableFuture<NamedTopics> load(Participants participants, List<String> names) {

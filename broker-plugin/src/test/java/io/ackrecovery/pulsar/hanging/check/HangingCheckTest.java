@@ -19,6 +19,7 @@ import io.ackrecovery.pulsar.hanging.access.LoadedParticipant;
 import io.ackrecovery.pulsar.hanging.evidence.Evidence;
 import io.ackrecovery.pulsar.hanging.evidence.EvidenceSearch;
 import io.ackrecovery.store.hanging.Fact;
+import io.ackrecovery.store.internal.TransactionCounter;
 import io.ackrecovery.store.record.CoordinatorRecord.Status;
 import java.time.Duration;
 import java.time.Instant;
@@ -50,7 +51,8 @@ class HangingCheckTest {
     private static final HangingSettings SETTINGS =
             new HangingSettings(true, INTERVAL, Duration.ofSeconds(30), 50, 2, 100, Duration.ofSeconds(10));
     private static final TxnID ID = new TxnID(0, 5);
-    private static final CoordinatorAnswer FORGOTTEN = new CoordinatorAnswer.Forgotten(Fact.FORGOTTEN);
+    private static final CoordinatorAnswer FORGOTTEN =
+            new CoordinatorAnswer.Forgotten(Fact.FORGOTTEN, new TransactionCounter(1_000_000));
     private static final Evidence UNDECIDED = Evidence.of(Set.of(Fact.FORGOTTEN));
 
     private final Coordinators coordinators = mock(Coordinators.class);
