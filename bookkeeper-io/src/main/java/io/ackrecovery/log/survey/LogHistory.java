@@ -3,8 +3,10 @@ package io.ackrecovery.log.survey;
 import io.ackrecovery.log.ApprovedGaps;
 import io.ackrecovery.log.LogBatch;
 import io.ackrecovery.log.LogEntry;
+import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogLoss;
 import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.PendingAckLog;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -12,6 +14,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads what is left of a range of a log, and omits what is lost.
@@ -49,8 +52,12 @@ record LogHistory(PendingAckLog log, Executor executor, Predicate<LogEntry> entr
 
     /** Whether the loss names the range of a read, of which some entries may be readable or skipped. */
     private boolean isVague(LogLoss loss) {
-        return ApprovedGaps.of(loss).isEmpty()
-                && !log.approved().ledgers().contains(loss.gap().first().ledgerId());
+        return ApprovedGaps.of(loss).isEmpty() && !isSkipped(loss.gap());
+    }
+
+    /** Whether an operator has skipped the whole ledger of the gap. */
+    private boolean isSkipped(@Nullable LogGap gap) {
+        return gap != null && log.approved().ledgers().contains(gap.first().ledgerId());
     }
 
     /** @param rangeEnd entries before this position are read singly, to find those that a read has failed for */
@@ -61,6 +68,14 @@ record LogHistory(PendingAckLog log, Executor executor, Predicate<LogEntry> entr
                         (batch, failure) -> {
                             if (failure == null) {
                                 onBatch(batch, from, rangeEnd, done);
+                            } else if (failure instanceof LogUnavailable && isSkipped(log.restOfLedger(from))) {
+                                onBatch(
+                                        new LogBatch(
+                                                List.of(),
+                                                log.restOfLedger(from).resumeAt()),
+                                        from,
+                                        rangeEnd,
+                                        done);
                             } else if (!(failure instanceof LogLoss loss && loss.gap() != null)) {
                                 done.completeExceptionally(new CompletionException(failure));
                             } else if (!singly

@@ -1,10 +1,12 @@
 package io.ackrecovery.log.survey;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ackrecovery.log.ApprovedGaps;
 import io.ackrecovery.log.LogLoss;
 import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.memory.Call;
 import io.ackrecovery.log.memory.InMemoryLogs;
@@ -40,6 +42,22 @@ class LogHistoryTest {
 
         assertThat(read()).isEqualTo(rest);
         assertThat(logs.failed(LOG, Call.READ)).isEqualTo(1);
+    }
+
+    @Test
+    void omitsAnUnavailableLedgerOnlyAfterItsSkip() {
+        LogPosition unavailable = appendLedger().get(0);
+        List<LogPosition> rest = appendLedger();
+        logs.makeUnreadable(LOG, unavailable);
+
+        assertThatThrownBy(this::read).hasCauseInstanceOf(LogUnavailable.class);
+
+        logs.open(LOG, Set.of())
+                .thenCompose(log -> log.approve(new ApprovedGaps(Set.of(unavailable.ledgerId()), Set.of())))
+                .toCompletableFuture()
+                .join();
+
+        assertThat(read()).isEqualTo(rest);
     }
 
     private List<LogPosition> appendLedger() {

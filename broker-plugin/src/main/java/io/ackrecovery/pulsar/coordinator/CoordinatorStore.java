@@ -10,6 +10,7 @@ import io.ackrecovery.pulsar.guard.Guard;
 import io.ackrecovery.pulsar.guard.SkippedTopic;
 import io.ackrecovery.pulsar.logs.Cursors;
 import io.ackrecovery.pulsar.logs.LoadRequest;
+import io.ackrecovery.pulsar.logs.LogProperties;
 import io.ackrecovery.pulsar.logs.TxnIds;
 import io.ackrecovery.pulsar.runtime.BrokerSupervisions;
 import io.ackrecovery.store.CoordinatorTransactions;
@@ -29,9 +30,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import org.apache.bookkeeper.mledger.AsyncCallbacks.UpdatePropertiesCallback;
 import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
-import org.apache.bookkeeper.mledger.ManagedLedgerException;
 import org.apache.bookkeeper.mledger.ManagedLedgerFactory;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.bookkeeper.mledger.PositionFactory;
@@ -237,24 +236,7 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
         }
         String reserved = String.valueOf(highest);
         ids.onManagedLedgerPropertiesInitialize(Map.of(HIGHEST_ID, reserved));
-        CompletableFuture<Void> stored = new CompletableFuture<>();
-        getManagedLedger()
-                .asyncSetProperty(
-                        HIGHEST_ID,
-                        reserved,
-                        new UpdatePropertiesCallback() {
-                            @Override
-                            public void updatePropertiesComplete(Map<String, String> properties, Object context) {
-                                stored.complete(null);
-                            }
-
-                            @Override
-                            public void updatePropertiesFailed(ManagedLedgerException failure, Object context) {
-                                stored.completeExceptionally(failure);
-                            }
-                        },
-                        null);
-        return stored;
+        return LogProperties.set(getManagedLedger(), HIGHEST_ID, reserved);
     }
 
     private void publish(Unfinished transaction) {

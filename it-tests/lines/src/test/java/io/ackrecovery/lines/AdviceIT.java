@@ -15,6 +15,7 @@ import io.ackrecovery.it.support.TransactionClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -22,6 +23,7 @@ import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.api.proto.TxnAction;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -119,6 +121,32 @@ class AdviceIT {
                         api.awaitHanging(partly.getTxnID()).at("/commands/1").asText()))
                 .as("a marker after the loss still counts")
                 .contains("recorded its commit");
+    }
+
+    @Test
+    void aSearchKeepsTheMarkersOfALogThatHasLostItsLastLedger() throws Exception {
+        String topic = PREFIX + "cut";
+        Transaction committed = broker.client().begin();
+        try (Consumer<Integer> consumer = broker.client().subscribe(topic)) {
+            broker.client().produce(topic, 3);
+            // Keeps the log from being trimmed.
+            TransactionClient.ack(consumer, broker.client().begin(), 1);
+            TransactionClient.ack(consumer, committed, 1);
+            TransactionClient.commit(committed);
+        }
+        broker.unload(topic);
+        try (Consumer<Integer> consumer = broker.client().subscribe(topic)) {
+            TransactionClient.ack(consumer, broker.client().begin(), 1);
+        }
+        long last = Collections.max(broker.ledgersOfLog(topic));
+        broker.unload(topic);
+        broker.broker().getBookKeeperClient().deleteLedger(last);
+
+        String result = Awaitility.await()
+                .atMost(Pause.TIMEOUT)
+                .until(() -> api.send(committed.getTxnID(), "search"), answer -> !answer.contains("\"done\":false"));
+
+        assertThat(result).contains("commit_marker", "ledger " + last).doesNotContain("searched_all");
     }
 
     private List<Integer> delivered(String topic) throws Exception {

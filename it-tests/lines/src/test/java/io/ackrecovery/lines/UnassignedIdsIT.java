@@ -8,6 +8,7 @@ import io.ackrecovery.it.support.Coordinators;
 import io.ackrecovery.it.support.HangingCases;
 import io.ackrecovery.it.support.HangingResource;
 import io.ackrecovery.it.support.Interception;
+import io.ackrecovery.it.support.RecoveryResource;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.TransactionClient;
 import java.nio.charset.StandardCharsets;
@@ -178,7 +179,7 @@ class UnassignedIdsIT {
         JsonNode commands = new HangingResource(broker).awaitHanging(id).get("commands");
         String abort = commands.get(1).asText();
 
-        assertThat(shell().pasteRefused(abort)).contains("recorded its commit");
+        assertThat(shell().pasteRefused(abort)).contains("STOP TRANSACTIONAL CLIENTS", "recorded its commit");
         assertThat(shell().pasteRefused(abort.replace(" --search", ""))).contains("add --search");
         assertThat(shell().paste("pulsar-admin ack-recovery diagnose " + OUT).replaceAll("\\s+", " "))
                 .containsSubsequence("log was ever deleted", "end-transaction --transaction");
@@ -188,6 +189,52 @@ class UnassignedIdsIT {
         processed.addAll(process(INPUTS - processed.size()));
 
         assertOneResultEach(processed);
+    }
+
+    /** Loaded topics keep the low-water mark of the jump, and would abort each transaction with a lower number. */
+    @Test
+    void aSkipOfTheLedgerWithTheJumpDoesNotUndoIt() throws Exception {
+        TransactionClient.abort(broker.client().begin());
+        // Pulsar's default. A rollover would store the counter.
+        store().getManagedLedger().getConfig().setMaxEntriesPerLedger(50_000);
+        TxnID foreign = failOver(1_000_000).get(0);
+        assertThat(new HangingResource(broker).send(foreign, "abort")).startsWith("200");
+        List<Integer> processed = process(WORKERS);
+        long assigned = store().getCoordinatorStats().leastSigBits;
+        Coordinators coordinators = Coordinators.of(broker.broker());
+        long last = Collections.max(coordinators.ledgers(0));
+        coordinators.unload(0);
+        broker.broker().getBookKeeperClient().deleteLedger(last);
+        coordinators.connect(0);
+        RecoveryResource recovery = new RecoveryResource(broker, Coordinators.log(0));
+        recovery.await("stopped");
+
+        recovery.skip();
+        coordinators.loadEventually(0);
+
+        assertThat(store().getCoordinatorStats().leastSigBits).isGreaterThan(assigned);
+        processed.addAll(process(INPUTS - WORKERS));
+        assertOneResultEach(processed);
+    }
+
+    @Test
+    void theAbortOfAnIdInDoubtAlsoMovesTheCounter() throws Exception {
+        TxnID foreign = failOver(6).get(0);
+        broker.unload(OUT);
+        broker.client().produce(OUT, 1);
+        long lost = broker.loaded(OUT).getLastPosition().getLedgerId();
+        broker.unload(OUT);
+        broker.client().produce(OUT, 1);
+        broker.unload(OUT);
+        broker.broker().getBookKeeperClient().deleteLedger(lost);
+        shell().paste("pulsar-admin ack-recovery skip --topic " + OUT + " --kind transaction_buffer --yes");
+        broker.client().subscribe(OUT).close();
+
+        assertThat(shell().paste("pulsar-admin ack-recovery end-transaction --abort --transaction '" + foreign + "'"))
+                .contains("has ended");
+
+        assertThat(broker.client().begin().getTxnID().getLeastSigBits())
+                .isGreaterThan(foreign.getLeastSigBits() + WORKERS);
     }
 
     private void assertOneResultEach(List<Integer> processed) throws Exception {

@@ -94,9 +94,9 @@ public final class Ruling {
                     + " lost its end, it may be committed in part: stop transactional clients and ADD --search. Once one such"
                     + " id has ended, Pulsar may abort the others. If the coordinator does not exist, do not add it while a"
                     + " topic retains these messages.";
-    private static final String COUNTER_WENT_BACK = "STOP TRANSACTIONAL CLIENTS until all such transactions have ended:"
-            + " once one has, Pulsar may abort the others. A log has the commit of another unassigned id, so the"
-            + " coordinator may have lost its log";
+    private static final String COUNTER_WENT_BACK =
+            "A log has the commit of an unassigned id, so the coordinator may have lost its log. STOP TRANSACTIONAL"
+                    + " CLIENTS until all such transactions have ended: from the first command on, Pulsar may abort each.";
     private static final Basis ABORT_MARKER = Basis.of(ABORT, "a topic or subscription has recorded its abort");
     private static final String HIDDEN = "a topic has recorded its abort";
 
@@ -177,14 +177,19 @@ public final class Ruling {
 
     /** Why the transaction may have participants and markers that were not examined, as a sentence. */
     public Optional<String> unexamined() {
+        if (isGone() && has(NEVER_ASSIGNED) && (has(FORGOTTEN) || (has(COMMIT_MARKER) && !has(OPERATOR_COMMIT)))) {
+            return Optional.of(COUNTER_WENT_BACK);
+        }
         if (is(NEVER_ASSIGNED) && !has(SEARCHED_ALL)) {
             return Optional.of(UNASSIGNED);
         }
         if (!isIncomplete()) {
             return Optional.empty();
         }
-        String forgotten = has(NEVER_ASSIGNED) ? COUNTER_WENT_BACK : "Its coordinator has forgotten its participants";
-        return Optional.of((is(IN_DOUBT) ? "Skipped records may have named more participants" : forgotten)
+        String cause = is(IN_DOUBT)
+                ? "Skipped records may have named more participants"
+                : "Its coordinator has forgotten its participants";
+        return Optional.of(cause
                 + (has(SEARCH_FAILED)
                         ? ", and the search could not read all logs."
                         : ", and not all logs were searched; end-transaction --search reads them."));

@@ -248,7 +248,9 @@ public record Advice(List<Step> steps) {
         return new Advice(List.of(
                 Step.of("Start them. Recoveries and consumers then continue by themselves."),
                 Step.of("If one is gone for good, list the logs that depend on it with 'audit --bookie ID', then"
-                        + " decommission it, which deletes its cookie.")));
+                        + " decommission it, which deletes its cookie."),
+                Step.of("If a bookie is retired and no ledger needs it, delete its cookie with"
+                        + " 'bookkeeper shell cookie_delete ID'. Until then, the bookie counts as down.")));
     }
 
     public static Step forTooFewBookies() {

@@ -50,11 +50,7 @@ public record Ending(
                     ? refuseUnassigned()
                     : CompletableFuture.completedFuture(null);
         }
-        // Before the decision is stored, which would otherwise bind a future transaction with this id.
-        CompletableFuture<Void> retired = found.coordinatorAnswer().isUnassigned()
-                ? new UnassignedId(coordinators, id()).retire(now)
-                : CompletableFuture.completedFuture(null);
-        return retired.thenCompose(none -> store())
+        return store(now)
                 .thenCompose(stored -> found.coordinatorAnswer() instanceof CoordinatorAnswer.Here here
                         ? endInCoordinator(here)
                         : CompletableFuture.completedFuture(null))
@@ -74,8 +70,15 @@ public record Ending(
         });
     }
 
+    /** Retires an unassigned id first, or the decision would bind a future transaction with this id. */
+    CompletableFuture<Void> store(long now) {
+        return found.coordinatorAnswer().isUnassigned()
+                ? new UnassignedId(coordinators, id()).retire(now).thenCompose(retired -> storeDecision())
+                : storeDecision();
+    }
+
     /** Another command may have stored its decision since the examination. */
-    CompletableFuture<Void> store() {
+    private CompletableFuture<Void> storeDecision() {
         if (!plan().isBinding()) {
             return CompletableFuture.completedFuture(null);
         }

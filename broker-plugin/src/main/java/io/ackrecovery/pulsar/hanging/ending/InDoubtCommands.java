@@ -139,7 +139,10 @@ public record InDoubtCommands(
                 decision);
         ending.refuseIfRuledOut();
         boolean hasEnded = facts.contains(Fact.FORGOTTEN) || facts.contains(Fact.ERASED);
-        return (hasEnded ? ending.store() : CompletableFuture.completedFuture(null))
+        // The topic would also hide the messages of a future transaction with an aborted id.
+        boolean mustRetire =
+                decision == Decision.ABORT && found.coordinatorAnswer().isUnassigned();
+        return (hasEnded || mustRetire ? ending.store(clock.millis()) : CompletableFuture.completedFuture(null))
                 .thenCompose(stored -> search.doubts()
                         .end(log, found.transaction().toString(), decision == Decision.COMMIT)
                         .exceptionally(failure -> {

@@ -1,8 +1,11 @@
 package io.ackrecovery.pulsar.hanging.ending;
 
+import static org.apache.pulsar.transaction.coordinator.impl.MLTransactionSequenceIdGenerator.MAX_LOCAL_TXN_ID;
+
 import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.pulsar.hanging.access.Calls;
 import io.ackrecovery.pulsar.hanging.access.Coordinators;
+import io.ackrecovery.pulsar.logs.LogProperties;
 import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.internal.TransactionCounter;
 import java.util.Map;
@@ -12,7 +15,6 @@ import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.api.proto.TxnAction;
 import org.apache.pulsar.transaction.coordinator.TransactionCoordinatorID;
 import org.apache.pulsar.transaction.coordinator.impl.MLTransactionMetadataStore;
-import org.apache.pulsar.transaction.coordinator.impl.MLTransactionSequenceIdGenerator;
 
 /**
  * An id that a client has brought from another Pulsar cluster. A transaction that gets the same id here would commit
@@ -46,7 +48,8 @@ record UnassignedId(Coordinators coordinators, TxnID id) {
             if (stats.isEmpty() || !new TransactionCounter(stats.get().leastSigBits).hasPassed(number())) {
                 throw new Refusal(
                         409,
-                        "the coordinator has not assigned this number, and is on another broker; end it there first");
+                        "the coordinator has not assigned this number, and is on another broker; end it there first,"
+                                + " as end-transaction does with --topics and --yes");
             }
         });
     }
@@ -65,10 +68,17 @@ record UnassignedId(Coordinators coordinators, TxnID id) {
             // Not atomic, but a client that begins meanwhile gets a number below the new counter.
             store.getManagedLedger()
                     .getManagedLedgerInterceptor()
-                    .onManagedLedgerPropertiesInitialize(
-                            Map.of(MLTransactionSequenceIdGenerator.MAX_LOCAL_TXN_ID, String.valueOf(after.last())));
+                    .onManagedLedgerPropertiesInitialize(Map.of(MAX_LOCAL_TXN_ID, String.valueOf(after.last())));
         }
-        return storeCounter(store);
+        // Pulsar falls back on this property if the last ledger is lost. A counter that went back would lie below the
+        // low-water marks of the loaded topics, which would then abort healthy transactions.
+        String last = String.valueOf(store.getCoordinatorStats().leastSigBits);
+        return storeCounter(store)
+                .thenCombine(
+                        coordinators
+                                .calls()
+                                .make(() -> LogProperties.set(store.getManagedLedger(), MAX_LOCAL_TXN_ID, last)),
+                        (logged, stored) -> null);
     }
 
     /**
@@ -80,8 +90,7 @@ record UnassignedId(Coordinators coordinators, TxnID id) {
         return calls.make(() -> service()
                 .newTransaction(coordinator(), calls.timeout().toMillis(), null)
                 .thenCompose(empty -> {
-                    // The record of a client that got the id just before the jump precedes that of the empty
-                    // transaction.
+                    // A client that got the id just before the jump has its record before this one.
                     boolean isAssigned = store.getSlowTransactions(Long.MIN_VALUE).stream()
                             .anyMatch(each -> each.id().equals(id));
                     return service()

@@ -3,7 +3,7 @@ package io.ackrecovery.pulsar.hanging.evidence;
 import io.ackrecovery.admin.hanging.Participant;
 import io.ackrecovery.admin.hanging.SearchProgress;
 import io.ackrecovery.log.LogEntry;
-import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.survey.FoundLog;
 import io.ackrecovery.log.survey.StoredLogs;
 import io.ackrecovery.pulsar.hanging.access.Calls;
@@ -89,19 +89,35 @@ final class FullSearch {
             return;
         }
         FoundLog log = all.get(searched);
-        // A topic without a sign of transactions is read too, because its snapshot may be lost. Its damage is ignored.
-        Stages.call(() -> unloaded.trace(log, found.keySet(), reader -> read(logs, log, reader), this::onEntry))
-                .thenApplyAsync(read -> onRead(log, read), thread())
+        unloaded.trace(log, found.keySet(), reader -> read(logs, log, reader), this::onEntry)
+                .thenAcceptAsync(read -> onRead(log, read), thread())
+                .whenCompleteAsync(
+                        (none, failure) -> {
+                            if (failure != null) {
+                                onUnreadable(log, Causes.text(failure));
+                            }
+                            searched++;
+                            readNext(logs);
+                        },
+                        thread());
+    }
+
+    /**
+     * Reports damage without failing, so that the markers before it count. A topic without a sign of transactions is
+     * read too, because its snapshot may be lost, but its damage is ignored.
+     */
+    private CompletableFuture<Boolean> read(StoredLogs logs, FoundLog log, Predicate<LogEntry> reader) {
+        return logs.readLast(log.name(), Long.MAX_VALUE, reader)
+                .thenCompose(isWhole -> isReplayable(logs, log, isWhole))
+                .thenApply(isReplayable -> isReplayable ? Optional.<String>empty() : Optional.of(LOST))
                 .exceptionally(failure -> Optional.of(Causes.text(failure)))
                 .thenCompose(damage -> damage.isEmpty()
                         ? CompletableFuture.completedFuture(damage)
                         : logs.mayHaveTransactions(log).thenApply(mayHave -> damage.filter(any -> mayHave)))
-                .whenCompleteAsync(
-                        (damage, failure) -> {
-                            (failure == null ? damage : Optional.of(Causes.text(failure)))
-                                    .ifPresent(reason -> onUnreadable(log, reason));
-                            searched++;
-                            readNext(logs);
+                .thenApplyAsync(
+                        damage -> {
+                            damage.ifPresent(reason -> onUnreadable(log, reason));
+                            return damage.isEmpty();
                         },
                         thread());
     }
@@ -110,15 +126,14 @@ final class FullSearch {
      * A loss counts only if a replay meets it. No command can repair one before the cursor or snapshot, and Pulsar may
      * trim those entries at any time, so they count as trimmed.
      */
-    private CompletableFuture<Boolean> read(StoredLogs logs, FoundLog log, Predicate<LogEntry> reader) {
-        return logs.readLast(log.name(), Long.MAX_VALUE, reader)
-                .thenCompose(isWhole -> isWhole
-                        ? CompletableFuture.completedFuture(true)
-                        : logs.mayHaveTransactions(log)
-                                .thenCompose(isReplayed -> isReplayed
-                                        ? logs.open(log.name(), Set.of())
-                                                .thenCompose(replayed -> logs.read(replayed, reader))
-                                        : CompletableFuture.completedFuture(true)));
+    private CompletableFuture<Boolean> isReplayable(StoredLogs logs, FoundLog log, boolean isWhole) {
+        // Only the opening for a replay notices that a pending-ack log has lost its last ledger.
+        return isWhole && log.kind() != LogKind.PENDING_ACKS
+                ? CompletableFuture.completedFuture(true)
+                : logs.open(log.name(), Set.of())
+                        .thenCompose(opened -> isWhole
+                                ? opened.close().thenApply(closed -> true)
+                                : logs.read(opened, entry -> proceed()));
     }
 
     private boolean onEntry() {
@@ -132,8 +147,7 @@ final class FullSearch {
         }
     }
 
-    /** Returns the damage that counts only if the log may have transactions. */
-    private Optional<String> onRead(FoundLog log, UnloadedLogs.Read read) {
+    private void onRead(FoundLog log, UnloadedLogs.Read read) {
         found.forEach((transaction, soFar) -> {
             Set<Fact> inLog = read.facts(transaction);
             if (!inLog.isEmpty() && !done.isDone()) {
@@ -149,7 +163,6 @@ final class FullSearch {
                                 inLog.contains(Fact.TERMINATED)));
             }
         });
-        return read.isComplete() ? Optional.empty() : Optional.of(LOST);
     }
 
     private boolean proceed() {

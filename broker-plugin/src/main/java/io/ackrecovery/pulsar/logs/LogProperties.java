@@ -1,0 +1,31 @@
+package io.ackrecovery.pulsar.logs;
+
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.apache.bookkeeper.mledger.AsyncCallbacks.UpdatePropertiesCallback;
+import org.apache.bookkeeper.mledger.ManagedLedger;
+import org.apache.bookkeeper.mledger.ManagedLedgerException;
+
+/** The properties of a managed ledger. They lie in the metadata store, so they outlast the loss of a ledger. */
+public final class LogProperties {
+
+    private LogProperties() {}
+
+    /** Durable when completed. Fails if another broker has opened the log. */
+    public static CompletableFuture<Void> set(ManagedLedger log, String key, String value) {
+        CompletableFuture<Void> stored = new CompletableFuture<>();
+        UpdatePropertiesCallback callback = new UpdatePropertiesCallback() {
+            @Override
+            public void updatePropertiesComplete(Map<String, String> properties, Object context) {
+                stored.complete(null);
+            }
+
+            @Override
+            public void updatePropertiesFailed(ManagedLedgerException failure, Object context) {
+                stored.completeExceptionally(failure);
+            }
+        };
+        log.asyncSetProperty(key, value, callback, null);
+        return stored;
+    }
+}
