@@ -5,6 +5,7 @@ import io.ackrecovery.supervisor.RecoverySupervisor.WakeUpDue;
 import io.ackrecovery.supervisor.policy.Backoff;
 import io.ackrecovery.supervisor.policy.Ticker;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -26,11 +27,11 @@ final class WakeUps {
     /** From a failure to an early attempt. Limits the attempts if many bookies return one after the other. */
     static final Duration EARLY_BACKOFF = Duration.ofMillis(250);
 
-    private static final long FIRST_PAUSE = Duration.ofSeconds(1).toNanos();
+    private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
 
     private final TimerScheduler<Command> timers;
     private final Ticker ticker;
-    private final long maxPause;
+    private final Backoff pauseLengths;
     private final Map<String, Set<String>> storageById = new HashMap<>();
     private final Map<Set<String>, Set<String>> idsByStorage = new LinkedHashMap<>();
     private final Set<Evidence> scheduled = new HashSet<>();
@@ -43,13 +44,13 @@ final class WakeUps {
      */
     record Evidence(Set<String> storage, boolean fromRetry) {}
 
-    /** In nanoseconds of the ticker. */
-    private record Pause(long length, long endsAt) {}
+    /** The number counts from 1, and the end is in nanoseconds of the ticker. */
+    private record Pause(int number, long endsAt) {}
 
     WakeUps(TimerScheduler<Command> timers, Backoff backoff, Ticker ticker) {
         this.timers = timers;
         this.ticker = ticker;
-        this.maxPause = Math.max(FIRST_PAUSE, backoff.max().toNanos());
+        this.pauseLengths = new Backoff(FIRST_PAUSE, Collections.max(List.of(FIRST_PAUSE, backoff.max())));
     }
 
     /** Notes a transient failure. The set is empty if the failure does not name its storage. */
@@ -89,8 +90,10 @@ final class WakeUps {
         List<String> ids = concernedBy(evidence);
         if (!ids.isEmpty()) {
             Pause last = pauses.get(evidence);
-            long length = last == null || isOld(last) ? FIRST_PAUSE : Math.min(maxPause, 2 * last.length());
-            pauses.put(evidence, new Pause(length, ticker.nanos() + length));
+            int number = last == null || isOld(last) ? 1 : last.number() + 1;
+            pauses.put(
+                    evidence,
+                    new Pause(number, ticker.nanos() + pauseLengths.step(number).toNanos()));
         }
         return ids;
     }
@@ -110,6 +113,6 @@ final class WakeUps {
     }
 
     private boolean isOld(Pause pause) {
-        return ticker.nanos() - pause.endsAt() > maxPause;
+        return ticker.nanos() - pause.endsAt() > pauseLengths.max().toNanos();
     }
 }

@@ -5,6 +5,7 @@ import io.ackrecovery.pulsar.hanging.access.LoadedBuffer;
 import io.ackrecovery.pulsar.hanging.access.LoadedParticipant;
 import io.ackrecovery.pulsar.hanging.evidence.StoredDecisions;
 import io.ackrecovery.store.hanging.Decision;
+import io.ackrecovery.supervisor.policy.Backoff;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -23,7 +24,7 @@ import org.apache.pulsar.client.api.transaction.TxnID;
  */
 record Leftovers(PersistentTopic topic, TopicTransactionBuffer buffer) {
 
-    private static final long MAX_PAUSE_SECONDS = 16;
+    private static final Backoff PAUSES = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(16));
 
     /** Runs {@code abort} at once unless the transaction is a leftover. */
     CompletableFuture<Void> abort(TxnID transaction, long lowWaterMark, Supplier<CompletableFuture<Void>> abort) {
@@ -44,7 +45,7 @@ record Leftovers(PersistentTopic topic, TopicTransactionBuffer buffer) {
     }
 
     /** Retries while the topic is open. A malformed decision counts as none. */
-    private void read(TxnID transaction, long pauseSeconds, CompletableFuture<Optional<Decision>> stored) {
+    private void read(TxnID transaction, int attempt, CompletableFuture<Optional<Decision>> stored) {
         PulsarService broker = topic.getBrokerService().getPulsar();
         Duration timeout = Duration.ofSeconds(broker.getConfiguration().getMetadataStoreOperationTimeoutSeconds());
         Stages.withTimeout(
@@ -57,9 +58,9 @@ record Leftovers(PersistentTopic topic, TopicTransactionBuffer buffer) {
                     } else {
                         broker.getExecutor()
                                 .schedule(
-                                        () -> read(transaction, Math.min(2 * pauseSeconds, MAX_PAUSE_SECONDS), stored),
-                                        pauseSeconds,
-                                        TimeUnit.SECONDS);
+                                        () -> read(transaction, attempt + 1, stored),
+                                        PAUSES.step(attempt).toMillis(),
+                                        TimeUnit.MILLISECONDS);
                     }
                 });
     }

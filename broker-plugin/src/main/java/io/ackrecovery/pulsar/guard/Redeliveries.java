@@ -1,32 +1,31 @@
 package io.ackrecovery.pulsar.guard;
 
+import io.ackrecovery.supervisor.policy.Backoff;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.apache.commons.lang3.ObjectUtils;
 import org.apache.pulsar.client.api.transaction.TxnID;
 
 /**
- * Limits how often the aborts of one transaction redeliver messages. Each sends whole batches again, or all that is
- * unacknowledged, and a client that has not noticed the abort acknowledges those in the same transaction. Thread-safe;
- * takes no other lock while it has its own.
+ * Limits how often the aborts of one transaction redeliver messages. Each abort sends whole batches again, or all that
+ * is unacknowledged, and a client that has not noticed the abort acknowledges those messages in the same transaction.
+ * Thread-safe; takes no other lock while it has its own.
  */
 final class Redeliveries {
 
     /** About 100 kB. A transaction that is forgotten can cause one more redelivery. */
     private static final int MAX_TRANSACTIONS = 1_000;
 
-    private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
-    private static final Duration MAX_PAUSE = Duration.ofMinutes(1);
+    private static final Backoff PAUSES = new Backoff(Duration.ofSeconds(1), Duration.ofMinutes(1));
 
     private static final class History {
         volatile boolean hasRedelivered;
 
-        /** This and the next two belong to the handle's thread. */
+        /** This field and the next two belong to the handle's thread. */
         boolean isPausing;
 
         boolean isRequested;
-        Duration nextPause = FIRST_PAUSE;
+        int pauses;
     }
 
     private final GuardedSubscription subscription;
@@ -58,8 +57,7 @@ final class Redeliveries {
         }
         subscription.abortAgain(txn);
         history.isPausing = true;
-        subscription.schedule(history.nextPause, () -> endPause(txn, history));
-        history.nextPause = ObjectUtils.min(history.nextPause.multipliedBy(2), MAX_PAUSE);
+        subscription.schedule(PAUSES.step(++history.pauses), () -> endPause(txn, history));
     }
 
     private void endPause(TxnID txn, History history) {

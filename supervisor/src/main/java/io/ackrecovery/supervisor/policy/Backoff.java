@@ -28,8 +28,17 @@ public record Backoff(
      * @param random from 0 (inclusive) to 1 (exclusive)
      */
     public Duration delay(int failuresWithoutProgress, double random) {
-        int doublings = Math.max(1, failuresWithoutProgress) - 1;
-        double step = Math.min(max.toNanos(), min.toNanos() * Math.pow(2, doublings));
+        double step = step(failuresWithoutProgress).toNanos();
         return Duration.ofNanos((long) (step / 2 + step / 2 * random));
+    }
+
+    /**
+     * Returns a step without jitter.
+     *
+     * @param number 1 for {@code min}; lower values count as 1
+     */
+    public Duration step(int number) {
+        int doublings = Math.max(1, number) - 1;
+        return Duration.ofNanos((long) Math.min(max.toNanos(), min.toNanos() * Math.pow(2, doublings)));
     }
 }

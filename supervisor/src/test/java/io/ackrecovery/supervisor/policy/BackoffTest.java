@@ -26,6 +26,13 @@ class BackoffTest {
     }
 
     @Test
+    void stepsDoubleUpToMaxWithoutJitter() {
+        assertThat(backoff.step(1)).isEqualTo(Duration.ofMillis(100));
+        assertThat(backoff.step(10)).isEqualTo(Duration.ofMillis(51_200));
+        assertThat(backoff.step(Integer.MAX_VALUE)).isEqualTo(Duration.ofSeconds(60));
+    }
+
+    @Test
     void keepsJitterAtMax() {
         assertThat(backoff.delay(1000, 0)).isEqualTo(Duration.ofSeconds(30));
         assertThat(backoff.delay(1000, ALMOST_ONE)).isGreaterThan(Duration.ofSeconds(59));
