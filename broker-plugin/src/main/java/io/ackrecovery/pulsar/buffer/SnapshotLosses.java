@@ -9,6 +9,7 @@ import io.ackrecovery.log.bookkeeper.SnapshotTopics;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.bookkeeper.StoredMetadata;
 import io.ackrecovery.pulsar.logs.BrokerPartitioning;
+import io.ackrecovery.pulsar.logs.SnapshotScans;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -41,7 +42,7 @@ final class SnapshotLosses {
 
     private static final int MAX_CAUSES = 20;
 
-    private final LossSearches searches = new LossSearches();
+    private final SnapshotScans scans = new SnapshotScans();
 
     /**
      * The damage at which Pulsar's reader has failed. Damage alone is no reason to bypass the reader: it may have passed
@@ -63,7 +64,7 @@ final class SnapshotLosses {
     CompletableFuture<Optional<SnapshotDamage>> find(BrokerService broker, TopicName topic) {
         Duration timeout =
                 Duration.ofSeconds(broker.getPulsar().getConfiguration().getMetadataStoreOperationTimeoutSeconds());
-        return searches.find(
+        return scans.findEventually(
                         topic.getNamespace(),
                         timeout,
                         onEntry -> open(broker, topic)

@@ -13,6 +13,7 @@ import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.log.TopicNames;
 import io.ackrecovery.pulsar.hanging.access.HangingSettings;
 import io.ackrecovery.pulsar.hanging.evidence.TransactionLookup;
+import io.ackrecovery.pulsar.logs.SnapshotScans;
 import io.ackrecovery.store.record.TxnId;
 import io.ackrecovery.supervisor.policy.Causes;
 import io.opentelemetry.api.metrics.Meter;

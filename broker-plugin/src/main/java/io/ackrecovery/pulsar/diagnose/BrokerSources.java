@@ -15,13 +15,13 @@ import io.ackrecovery.log.bookkeeper.SnapshotTopics;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.hanging.evidence.TransactionLookup;
 import io.ackrecovery.pulsar.logs.BrokerPartitioning;
+import io.ackrecovery.pulsar.logs.SnapshotScans;
 import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.record.TxnId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -140,31 +140,21 @@ record BrokerSources(
 
     @Override
     public CompletableFuture<Optional<SnapshotDamage>> snapshotDamage(String topic) {
-        return scans.find(TopicName.get(topic).getNamespace(), () -> scan(topic))
-                .orTimeout(timeout.toMillis() / 2, TimeUnit.MILLISECONDS)
+        return scans.findNow(TopicName.get(topic).getNamespace(), timeout.dividedBy(2), onEntry -> scan(topic, onEntry))
                 .whenCompleteAsync((damage, failure) -> {}, thread);
     }
 
-    private CompletableFuture<Optional<SnapshotDamage>> scan(String topic) {
+    private CompletableFuture<Optional<SnapshotDamage>> scan(String topic, Runnable onEntry) {
         SnapshotFormat format =
                 SnapshotFormat.of(broker.getConfiguration().isTransactionBufferSegmentedSnapshotEnabled());
-        CompletableFuture<Optional<SnapshotDamage>> answer = new CompletableFuture<>();
-        Runnable onEntry = () -> {
-            if (answer.isDone()) {
-                throw new CancellationException();
-            }
-        };
-        Stages.forward(
-                transactions
-                        .storage()
-                        .thenCompose(storage -> new SnapshotTopics(
-                                        storage,
-                                        broker.getBookKeeperClient(),
-                                        format,
-                                        new BrokerPartitioning(broker.getBrokerService()))
-                                .findDamage(TopicNames.managedLedgerOf(topic), onEntry)),
-                answer);
-        return answer.orTimeout(timeout.toMillis() / 2, TimeUnit.MILLISECONDS);
+        return transactions
+                .storage()
+                .thenCompose(storage -> new SnapshotTopics(
+                                storage,
+                                broker.getBookKeeperClient(),
+                                format,
+                                new BrokerPartitioning(broker.getBrokerService()))
+                        .findDamage(TopicNames.managedLedgerOf(topic), onEntry));
     }
 
     @Override
