@@ -1,6 +1,7 @@
 package io.ackrecovery.pulsar.pendingack;
 
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.pulsar.logs.AwaitingStore;
 import io.ackrecovery.pulsar.logs.TopicLog;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.util.Optional;
@@ -21,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A subscription object of this broker. Checks whether the broker still uses it, and reloads its topic. */
-record LiveSubscription(PersistentSubscription subscription) {
+record LiveSubscription(PersistentSubscription subscription) implements AwaitingStore {
     private static final Logger LOG = LoggerFactory.getLogger(LiveSubscription.class);
 
     PersistentTopic topic() {
@@ -76,6 +77,13 @@ record LiveSubscription(PersistentSubscription subscription) {
             reason = "Subscription " + subscription.getName() + " of topic " + topic().getName() + " is closed";
         }
         return reason == null ? Optional.empty() : Optional.of(new ServiceUnitNotReadyException(reason));
+    }
+
+    @Override
+    public boolean answerIfClosed() {
+        Optional<Exception> reason = closedReason();
+        reason.ifPresent(closed -> handle().pendingAckHandleFuture().completeExceptionally(closed));
+        return reason.isPresent();
     }
 
     /** Pulsar resumes a topic whose deletion fails, but never opens a closed transaction buffer again. */

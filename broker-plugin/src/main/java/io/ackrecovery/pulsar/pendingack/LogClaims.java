@@ -1,7 +1,8 @@
 package io.ackrecovery.pulsar.pendingack;
 
-import com.google.common.collect.MapMaker;
 import io.ackrecovery.log.LogNaming;
+import io.ackrecovery.pulsar.logs.LogUsers;
+import io.ackrecovery.pulsar.logs.SubscriptionName;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,28 +19,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives a log to one of the subscriptions that have its name. Records do not name their subscription, so a second one
- * would apply and trim those of the first. The claim is a property of the log, where other brokers see it. Thread-safe;
- * callers bound the waits.
+ * Gives a log to one of the subscriptions that have its name. Records do not name their subscription, so a second
+ * subscription would apply and trim the records of the first. The claim is a property of the log, where other brokers
+ * see it. Thread-safe; callers bound the waits.
  */
-public final class LogClaims {
+record LogClaims(PulsarService broker, LogUsers users) {
     private static final Logger LOG = LoggerFactory.getLogger(LogClaims.class);
 
     /** The topic of the subscription that has claimed the log. */
     private static final String PROPERTY = LogNaming.OWNER_PROPERTY;
 
-    private final PulsarService broker;
-
-    /** The last subscription that got each log in this broker. Also covers logs whose claim is not stored. */
-    private final Map<String, PersistentSubscription> users =
-            new MapMaker().weakValues().makeMap();
-
-    public LogClaims(PulsarService broker) {
-        this.broker = broker;
-    }
-
     /** What the metadata store says about a log, from the view of one subscription. */
-    public sealed interface Claim {
+    sealed interface Claim {
         /** Whether the log has no records of other subscriptions. */
         default boolean isExclusive() {
             return this instanceof Exclusive;
@@ -59,7 +50,7 @@ public final class LogClaims {
     private record Shared(List<SubscriptionName> others) implements Claim {}
 
     /** Read-only. The claim of a subscription that no longer exists does not count. */
-    public CompletableFuture<Claim> find(PersistentSubscription subscription) {
+    CompletableFuture<Claim> find(PersistentSubscription subscription) {
         SubscriptionName name = SubscriptionName.of(subscription);
         return existing(name.withSameLog())
                 .thenCompose(others ->
@@ -104,13 +95,14 @@ public final class LogClaims {
      * @param supervised must {@link #persist} the claim
      * @param stock for a shared log, from which the plug-in must not delete anything
      */
-    public CompletableFuture<PendingAckStore> newStore(
+    CompletableFuture<PendingAckStore> newStore(
             PersistentSubscription subscription,
             Claim claim,
             Supplier<CompletableFuture<PendingAckStore>> supervised,
             Supplier<CompletableFuture<PendingAckStore>> stock) {
         SubscriptionName name = SubscriptionName.of(subscription);
-        SubscriptionName owner = claim instanceof Foreign foreign ? foreign.owner() : take(name, subscription);
+        SubscriptionName owner =
+                claim instanceof Foreign foreign ? foreign.owner() : users.take(subscription, LogClaims::isInUse);
         if (!owner.equals(name)) {
             String reason =
                     "%s cannot acknowledge in transactions, because %s uses log %s; use another subscription name"
@@ -129,24 +121,12 @@ public final class LogClaims {
         return supervised.get();
     }
 
-    /** Returns the subscription that has the log afterwards. */
-    private SubscriptionName take(SubscriptionName name, PersistentSubscription subscription) {
-        return SubscriptionName.of(users.merge(
-                name.log(),
-                subscription,
-                (user, next) -> !SubscriptionName.of(user).equals(name)
-                                && new LiveSubscription(user).closedReason().isEmpty()
-                        ? user
-                        : next));
-    }
-
-    /** The subscription that last got the log in this broker, unless it is gone. */
-    public Optional<SubscriptionName> user(String log) {
-        return Optional.ofNullable(users.get(log)).map(SubscriptionName::of);
+    private static boolean isInUse(PersistentSubscription subscription) {
+        return new LiveSubscription(subscription).closedReason().isEmpty();
     }
 
     /** Writes once per log, and only if another subscription can have its name. */
-    public static CompletableFuture<Void> persist(PersistentSubscription subscription, ManagedLedger log) {
+    static CompletableFuture<Void> persist(PersistentSubscription subscription, ManagedLedger log) {
         SubscriptionName name = SubscriptionName.of(subscription);
         if (name.topic().equals(log.getProperties().get(PROPERTY))
                 || name.withSameLog().isEmpty()) {

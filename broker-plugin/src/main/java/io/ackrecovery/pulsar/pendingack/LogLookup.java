@@ -6,14 +6,12 @@ import io.ackrecovery.pulsar.logs.TopicLog;
 import io.ackrecovery.pulsar.pendingack.LogClaims.Claim;
 import io.ackrecovery.pulsar.runtime.BrokerSupervision;
 import io.ackrecovery.supervisor.policy.Causes;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
 import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl;
 import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleState.State;
 
 /** Finds out whether a subscription has a log to load, and whose log it is. Every lookup has a timeout. */
-public final class LogLookup {
+final class LogLookup {
 
     private LogLookup() {}
 
@@ -28,7 +26,7 @@ public final class LogLookup {
                 .thenCompose(found -> found.map(existing -> isNeeded(existing, live, recovery, mayStayClosed))
                         .orElseGet(() -> CompletableFuture.completedFuture(false))
                         .thenApply(isNeeded -> found.filter(existing -> isNeeded)))
-                .thenApply(found -> recovery.found().keep(live.subscription(), found))
+                .thenApply(found -> recovery.found().keep(live, found))
                 .exceptionallyCompose(failure -> failUnlessLoading(live, Causes.unwrap(failure)));
     }
 
@@ -44,7 +42,7 @@ public final class LogLookup {
             return CompletableFuture.failedFuture(failure);
         }
         handle.getInternalPinnedExecutor().execute(() -> {
-            if (!answerIfClosed(live.subscription()) && handle.getState() == State.None) {
+            if (!live.answerIfClosed() && handle.getState() == State.None) {
                 handle.exceptionHandleFuture(failure);
             }
         });
@@ -74,7 +72,7 @@ public final class LogLookup {
     static CompletableFuture<Claim> findClaim(LiveSubscription live, TopicLog log, BrokerSupervision recovery) {
         CompletableFuture<Claim> found = Stages.withTimeout(
                 recovery.settings().store().openTimeout(),
-                Stages.call(() -> recovery.claims().find(live.subscription())),
+                Stages.call(() -> claims(live, recovery).find(live.subscription())),
                 () -> HandleExceptions.transientFailure(
                         "Could not check which subscription uses log " + log.name() + ": timed out", null));
         return found.handle((claim, failure) -> live.closedReason())
@@ -82,11 +80,7 @@ public final class LogLookup {
                         closed.map(CompletableFuture::<Claim>failedFuture).orElse(found));
     }
 
-    /** A handle that is closed after its log was found does not ask for a store, and would not answer its clients. */
-    public static boolean answerIfClosed(PersistentSubscription subscription) {
-        LiveSubscription live = new LiveSubscription(subscription);
-        Optional<Exception> reason = live.closedReason();
-        reason.ifPresent(closed -> live.handle().pendingAckHandleFuture().completeExceptionally(closed));
-        return reason.isPresent();
+    static LogClaims claims(LiveSubscription live, BrokerSupervision recovery) {
+        return new LogClaims(live.broker(), recovery.users());
     }
 }

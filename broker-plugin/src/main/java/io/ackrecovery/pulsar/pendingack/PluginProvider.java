@@ -85,11 +85,12 @@ public final class PluginProvider
         if (recovery.isEmpty()) {
             return stock.newPendingAckStore(subscription);
         }
-        TopicLog log = recovery.get().found().take(subscription).orElseGet(live::log);
+        TopicLog log = recovery.get().found().take(live).orElseGet(live::log);
         Supplier<CompletableFuture<PendingAckStore>> stockStore = () -> stock.newPendingAckStore(subscription);
         SubscriptionLoadRequest load = new SubscriptionLoadRequest(live, log, recovery.get(), stockStore);
         return LogLookup.findClaim(live, log, recovery.get())
-                .thenCompose(claim -> recovery.get().claims().newStore(subscription, claim, load::start, stockStore));
+                .thenCompose(claim ->
+                        LogLookup.claims(live, recovery.get()).newStore(subscription, claim, load::start, stockStore));
     }
 
     /** Returns the admin API of a broker. */

@@ -13,10 +13,10 @@ import io.ackrecovery.pulsar.diagnose.BrokerDiagnoses;
 import io.ackrecovery.pulsar.diagnose.UnfinishedRecoveries;
 import io.ackrecovery.pulsar.hanging.BrokerTransactions;
 import io.ackrecovery.pulsar.logs.BrokerLogs;
+import io.ackrecovery.pulsar.logs.LogUsers;
 import io.ackrecovery.pulsar.logs.ReloadingRecoveries;
 import io.ackrecovery.pulsar.logs.TopicLog;
 import io.ackrecovery.pulsar.logs.TransactionDoubts;
-import io.ackrecovery.pulsar.pendingack.LogClaims;
 import io.ackrecovery.store.preview.GapPreviews;
 import io.ackrecovery.store.preview.LossBook;
 import io.ackrecovery.supervisor.Recoveries;
@@ -55,7 +55,7 @@ record BrokerAdmin(RecoveryFeed feed, RecoveryHistory history, LossBook losses, 
     AdminServlet servlet(
             BrokerSettings settings,
             PulsarService broker,
-            LogClaims claims,
+            LogUsers users,
             BatchReads batches,
             ActorSystem<Command> system,
             ActorRef<BrokerLogs.Command> logs,
@@ -91,7 +91,7 @@ record BrokerAdmin(RecoveryFeed feed, RecoveryHistory history, LossBook losses, 
                 new ReloadingRecoveries(supervised, logs, answerTimeout),
                 feed,
                 history,
-                log -> LogOwners.name(broker.getBrokerService(), claims, log),
+                log -> LogOwners.name(broker.getBrokerService(), users, log),
                 hanging.inDoubtCommands(losses, answerTimeout),
                 Optional.empty(),
                 peers.map(ClusterPeers.class::cast));

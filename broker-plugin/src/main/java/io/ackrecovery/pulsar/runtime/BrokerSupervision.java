@@ -7,11 +7,12 @@ import io.ackrecovery.admin.http.AdminServlet;
 import io.ackrecovery.log.bookkeeper.BatchReads;
 import io.ackrecovery.pulsar.checkpoint.CheckpointSchedule;
 import io.ackrecovery.pulsar.cluster.BrokerPeers;
+import io.ackrecovery.pulsar.logs.AwaitingStore;
 import io.ackrecovery.pulsar.logs.BrokerLogs;
+import io.ackrecovery.pulsar.logs.FoundLogs;
 import io.ackrecovery.pulsar.logs.HandleExceptions;
 import io.ackrecovery.pulsar.logs.LoadRequest;
-import io.ackrecovery.pulsar.pendingack.FoundLogs;
-import io.ackrecovery.pulsar.pendingack.LogClaims;
+import io.ackrecovery.pulsar.logs.LogUsers;
 import io.ackrecovery.store.RecoverySettings;
 import io.ackrecovery.supervisor.RecoverySupervisor.Command;
 import io.ackrecovery.supervisor.RecoverySupervisor.EndBackoff;
@@ -32,7 +33,6 @@ import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pulsar.broker.PulsarService;
-import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,9 +48,9 @@ public final class BrokerSupervision {
     private final CheckpointSchedule checkpoints;
     private final Optional<BrokerPeers> peers;
     private final AdminServlet api;
-    private final LogClaims claims;
+    private final LogUsers users = new LogUsers();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
-    private final FoundLogs<PersistentSubscription> found = new FoundLogs<>();
+    private final FoundLogs<AwaitingStore> found = new FoundLogs<>();
     private final Map<LoadRequest, String> unanswered = new ConcurrentHashMap<>();
 
     /** Starts the actors. */
@@ -73,10 +73,9 @@ public final class BrokerSupervision {
                 settings.recovery().log(),
                 Optional.of(settings.failover()),
                 properties -> newClient(broker, properties));
-        claims = new LogClaims(broker);
         List<Meter> meters = List.of(broker.getOpenTelemetry().getMeter(), prometheus.meter());
         BrokerReads reads = new BrokerReads(broker, meters);
-        api = admin.servlet(settings, broker, claims, batches, system, logs, peers, clock, meters);
+        api = admin.servlet(settings, broker, users, batches, system, logs, peers, clock, meters);
         checkpoints = new CheckpointSchedule(
                 settings.checkpoints(),
                 (delay, task) -> system.scheduler().scheduleOnce(delay, task, system.executionContext()),
@@ -149,12 +148,12 @@ public final class BrokerSupervision {
     }
 
     /** The logs of subscriptions that have not opened them yet. */
-    public FoundLogs<PersistentSubscription> found() {
+    public FoundLogs<AwaitingStore> found() {
         return found;
     }
 
-    public LogClaims claims() {
-        return claims;
+    public LogUsers users() {
+        return users;
     }
 
     /** Fails the load of a log if the actor system has ended, or ends before the load is answered. */

@@ -5,7 +5,7 @@ import io.ackrecovery.admin.BuildInfo;
 import io.ackrecovery.admin.PrometheusText;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.guard.Guard;
-import io.ackrecovery.pulsar.pendingack.LogLookup;
+import io.ackrecovery.pulsar.logs.AwaitingStore;
 import io.ackrecovery.supervisor.policy.Causes;
 import io.opentelemetry.api.metrics.Meter;
 import java.util.Collections;
@@ -95,7 +95,7 @@ public final class BrokerSupervisions {
             } else if (state == PulsarService.State.Closed && BROKERS.remove(broker, supervision)) {
                 supervision.end();
             }
-            supervision.found().removeIf(LogLookup::answerIfClosed);
+            supervision.found().removeIf(AwaitingStore::answerIfClosed);
         });
         supervision.whenEnded().thenRun(() -> onEnded(broker, supervision));
         return supervision;

@@ -5,8 +5,8 @@ import io.ackrecovery.admin.SubscriptionNames.Name;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.LogNaming;
 import io.ackrecovery.log.TopicNames;
-import io.ackrecovery.pulsar.pendingack.LogClaims;
-import io.ackrecovery.pulsar.pendingack.SubscriptionName;
+import io.ackrecovery.pulsar.logs.LogUsers;
+import io.ackrecovery.pulsar.logs.SubscriptionName;
 import java.util.List;
 import java.util.Optional;
 import org.apache.pulsar.broker.service.BrokerService;
@@ -24,11 +24,11 @@ final class LogOwners {
         };
     }
 
-    static Optional<Name> name(BrokerService broker, LogClaims claims, String log) {
+    static Optional<Name> name(BrokerService broker, LogUsers users, String log) {
         Kind kind = kind(log);
         return switch (kind) {
             case SUBSCRIPTION ->
-                claims.user(log).or(() -> find(broker, log)).map(user -> new Name(user.topic(), user.subscription()));
+                users.user(log).or(() -> find(broker, log)).map(user -> new Name(user.topic(), user.subscription()));
             case TRANSACTION_COORDINATOR -> Optional.of(new Name(kind, LogNaming.coordinatorTopic(log), null));
             case TRANSACTION_BUFFER ->
                 TopicNames.topicOf(LogKind.topicOf(log)).map(topic -> new Name(kind, topic, null));

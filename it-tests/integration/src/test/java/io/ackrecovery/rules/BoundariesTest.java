@@ -5,6 +5,7 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
@@ -101,6 +102,10 @@ class BoundariesTest {
             .mayOnlyBeAccessedByLayers("store-actors", "simulation", "broker-plugin", "cli")
             .whereLayer("supervisor")
             .mayOnlyBeAccessedByLayers("cluster", "store-actors", "simulation", "admin", "broker-plugin", "cli");
+
+    @ArchTest
+    static final ArchRule packagesOfThePluginHaveNoCycles =
+            slices().matching("io.ackrecovery.pulsar.(*)..").should().beFreeOfCycles();
 
     @ArchTest
     static final ArchRule supervisorDoesNotDependOnLogs = noClasses()

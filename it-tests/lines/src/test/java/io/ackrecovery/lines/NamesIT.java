@@ -77,7 +77,7 @@ class NamesIT {
 
     @Test
     void randomNamesHaveTheLogsThatPulsarGivesThem() throws Exception {
-        Class<?> type = broker.pluginLoader().loadClass("io.ackrecovery.pulsar.pendingack.SubscriptionName");
+        Class<?> type = broker.pluginLoader().loadClass("io.ackrecovery.pulsar.logs.SubscriptionName");
         Method ourLog = type.getDeclaredMethod("log");
         ourLog.setAccessible(true);
         Random random = new Random(1);

@@ -1,4 +1,4 @@
-package io.ackrecovery.pulsar.pendingack;
+package io.ackrecovery.pulsar.logs;
 
 import io.ackrecovery.log.LogNaming;
 import java.util.List;
@@ -14,7 +14,7 @@ public record SubscriptionName(String topic, String subscription) {
             ? LogNaming.PLAIN
             : LogNaming.ENCODED;
 
-    static SubscriptionName of(PersistentSubscription subscription) {
+    public static SubscriptionName of(PersistentSubscription subscription) {
         return new SubscriptionName(subscription.getTopic().getName(), subscription.getName());
     }
 
@@ -26,17 +26,17 @@ public record SubscriptionName(String topic, String subscription) {
     }
 
     /** The name of the managed ledger of its pending-ack log. */
-    String log() {
+    public String log() {
         return NAMING.log(topic, subscription);
     }
 
     /** Exists in the metadata store if the subscription exists and is durable. */
-    String cursorPath() {
+    public String cursorPath() {
         return new LogNaming.Owner(topic, subscription).cursorPath();
     }
 
     /** The other names with the same log. */
-    List<SubscriptionName> withSameLog() {
+    public List<SubscriptionName> withSameLog() {
         return withLog(log()).stream().filter(other -> !equals(other)).toList();
     }
 

@@ -1,8 +1,7 @@
-package io.ackrecovery.pulsar.pendingack;
+package io.ackrecovery.pulsar.logs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ackrecovery.pulsar.logs.TopicLog;
 import java.util.Optional;
 import org.apache.pulsar.common.naming.TopicName;
 import org.junit.jupiter.api.Test;

@@ -1,13 +1,12 @@
-package io.ackrecovery.pulsar.pendingack;
+package io.ackrecovery.pulsar.logs;
 
-import io.ackrecovery.pulsar.logs.TopicLog;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
 /**
- * Caches the logs found by {@link PluginProvider#checkInitializedBefore}, since the handle opens its log next and the lookup is expensive.
+ * Caches the logs found by {@code PluginProvider#checkInitializedBefore}, since the handle opens its log next and the lookup is expensive.
  * Thread-safe.
  *
  * @param <S> a subscription
@@ -17,13 +16,13 @@ public final class FoundLogs<S> {
     private final Map<S, TopicLog> found = new ConcurrentHashMap<>();
 
     /** @return whether the log exists */
-    boolean keep(S subscription, Optional<TopicLog> log) {
+    public boolean keep(S subscription, Optional<TopicLog> log) {
         log.ifPresentOrElse(exists -> found.put(subscription, exists), () -> found.remove(subscription));
         return log.isPresent();
     }
 
     /** Returns the log and removes it. */
-    Optional<TopicLog> take(S subscription) {
+    public Optional<TopicLog> take(S subscription) {
         return Optional.ofNullable(found.remove(subscription));
     }
 
