@@ -140,12 +140,24 @@ public abstract class BrokerLog extends ExtensibleBehavior<BrokerLog.Command> {
 
     /** Phases override this and pass on the messages that they do not handle. */
     Behavior<Command> onMessage(Command message) {
-        refuse(setup.log(), message);
-        return this;
+        return refuse(setup.log(), message) || isDropped(message) ? this : Behaviors.unhandled();
     }
 
-    /** Answers a request whose load has ended or never existed. Closes a log that was opened too late. */
-    static void refuse(String log, Command message) {
+    /** These results can arrive after their phase has timed out or was left. The parent checks logs in every phase. */
+    private static boolean isDropped(Command message) {
+        return message instanceof Prepared
+                || message instanceof Ended
+                || message instanceof RecoveryClosed
+                || message instanceof CloseEnded
+                || message instanceof Check;
+    }
+
+    /**
+     * Answers a request whose load has ended or never existed. Closes a log that was opened too late.
+     *
+     * @return false if the message needs no answer
+     */
+    static boolean refuse(String log, Command message) {
         if (message instanceof Unload unload) {
             unload.unloaded().complete(null);
         } else if (message instanceof ReplayRequested requested) {
@@ -173,7 +185,10 @@ public abstract class BrokerLog extends ExtensibleBehavior<BrokerLog.Command> {
             tell.answer().complete(Optional.empty());
         } else if (message instanceof EndTransaction end) {
             end.answer().completeExceptionally(new IllegalStateException("log " + log + " is not recovered"));
+        } else {
+            return false;
         }
+        return true;
     }
 
     /** Called when this actor stops or restarts. Must answer all waiting callers. */

@@ -33,7 +33,7 @@ final class Preparing extends BrokerLog {
         if (message instanceof Prepared prepared && prepared.load() == load) {
             return onPrepared(prepared);
         }
-        if (message instanceof TimerExpired) {
+        if (message instanceof TimerExpired expired && expired.key() == TimerKey.PREPARED) {
             return fail(HandleExceptions.transientFailure(
                     "Log " + setup.log() + " was not opened: no answer from the metadata store within "
                             + setup.settings().openTimeout().toMillis() + " ms",

@@ -39,7 +39,9 @@ final class Unloaded extends BrokerLog {
             }
         } else if (message instanceof TimerExpired expired && expired.key() == TimerKey.IDLE) {
             setup.reportIdle();
+        } else {
+            return super.onMessage(message);
         }
-        return super.onMessage(message);
+        return this;
     }
 }

@@ -4,6 +4,7 @@ import io.ackrecovery.pulsar.logs.LoadRequest.OpenLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.Behavior;
 import org.slf4j.Logger;
@@ -15,6 +16,8 @@ import org.slf4j.LoggerFactory;
  */
 final class Unloading extends BrokerLog.WithRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(Unloading.class);
+    private static final Set<TimerKey> TIMERS =
+            Set.of(TimerKey.RECOVERY_CLOSED, TimerKey.PREVIOUS_LOAD, TimerKey.UNLOADED);
 
     private final List<CompletableFuture<Void>> callers = new ArrayList<>();
     private LoadRequest next;
@@ -87,7 +90,7 @@ final class Unloading extends BrokerLog.WithRecovery {
             closeLog();
         } else if (message instanceof CloseEnded) {
             pendingCloses--;
-        } else if (message instanceof TimerExpired expired) {
+        } else if (message instanceof TimerExpired expired && TIMERS.contains(expired.key())) {
             onTimeUp(expired.key());
         } else if (message instanceof Check) {
             Optional.ofNullable(next).flatMap(LoadRequest::closedReason).ifPresent(this::failNext);

@@ -65,6 +65,7 @@ class BrokerLogSimulationTest {
             if (logs.openHandles() != 0) {
                 violations.add(logs.openHandles() + " logs are open after all subscriptions were closed");
             }
+            world.unhandled().forEach(message -> violations.add("unhandled: " + message));
             logs.violations().forEach(violation -> violations.add(violation.getMessage()));
         }
         return violations;

@@ -42,7 +42,7 @@ class UnloadingTest {
         assertThat(second).isDone();
     }
 
-    private static LogContext.Shared shared() {
+    static LogContext.Shared shared() {
         return new LogContext.Shared(
                 TestInbox.<RecoverySupervisor.Command>create().getRef(),
                 TestInbox.<Outcome>create().getRef(),

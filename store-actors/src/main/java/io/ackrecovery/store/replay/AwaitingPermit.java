@@ -4,6 +4,7 @@ import io.ackrecovery.log.LogGap;
 import io.ackrecovery.supervisor.RecoveryCommand;
 import io.ackrecovery.supervisor.RecoveryReport;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /** The first phase, and the phase after a stop: waits for the supervisor to begin an attempt, without I/O; {@link Opening} follows. */
 class AwaitingPermit extends ReplayPhase {
@@ -32,7 +33,17 @@ class AwaitingPermit extends ReplayPhase {
         if (command instanceof RecoveryCommand.AcceptPartial) {
             return Recovered.partial(setup, replay, attempt);
         }
-        return command instanceof RecoveryCommand.Halt ? afterStop(setup, replay, attempt) : this;
+        if (command instanceof RecoveryCommand.Halt) {
+            return afterStop(setup, replay, attempt);
+        }
+        // The attempt has ended, so a command to give it up is late.
+        return command instanceof RecoveryCommand.GiveUp ? this : Behaviors.unhandled();
+    }
+
+    /** Drops the late answers of the attempt that has ended. */
+    @Override
+    Behavior<Message> onAnswer(Message message) {
+        return message instanceof Message.AttemptAnswer ? this : Behaviors.unhandled();
     }
 
     private Behavior<Message> begin(RecoveryCommand.BeginAttempt begin) {

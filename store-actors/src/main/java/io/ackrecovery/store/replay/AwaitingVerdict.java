@@ -36,7 +36,7 @@ final class AwaitingVerdict extends AwaitingPermit {
 
     @Override
     Behavior<Message> onAnswer(Message message) {
-        return message instanceof Message.LogAnswer ? reportAnswered() : this;
+        return message instanceof Message.LogAnswer ? reportAnswered() : super.onAnswer(message);
     }
 
     private Behavior<Message> reportAnswered() {

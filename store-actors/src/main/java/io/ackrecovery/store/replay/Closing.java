@@ -1,5 +1,6 @@
 package io.ackrecovery.store.replay;
 
+import io.ackrecovery.supervisor.RecoveryCommand;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
@@ -37,6 +38,18 @@ final class Closing extends Phase {
 
     @Override
     Behavior<Message> onOverdue(Message.Awaited what) {
-        return what == Message.Awaited.CLOSE ? Behaviors.stopped() : this;
+        return what == Message.Awaited.CLOSE ? Behaviors.stopped() : Behaviors.unhandled();
+    }
+
+    /** The close takes precedence over every other command. */
+    @Override
+    Behavior<Message> onCommand(RecoveryCommand command) {
+        return this;
+    }
+
+    /** Drops the late answers to the calls of the previous phase. */
+    @Override
+    Behavior<Message> onAnswer(Message message) {
+        return this;
     }
 }

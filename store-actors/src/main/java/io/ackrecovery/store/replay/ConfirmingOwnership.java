@@ -3,6 +3,7 @@ package io.ackrecovery.store.replay;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.supervisor.RecoveryReport;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
  * The phase that checks the owner: waits for the log to confirm that no other owner has opened it. At the end of the replay,
@@ -49,7 +50,7 @@ final class ConfirmingOwnership extends ReplayPhase {
         if (message instanceof Message.OwnershipConfirmed) {
             return reopening ? reopen() : Recovered.complete(setup, replay, attempt);
         }
-        return message instanceof Message.ConfirmFailed failed ? fail(failed.cause()) : this;
+        return message instanceof Message.ConfirmFailed failed ? fail(failed.cause()) : Behaviors.unhandled();
     }
 
     private Behavior<Message> reopen() {
@@ -62,7 +63,7 @@ final class ConfirmingOwnership extends ReplayPhase {
     @Override
     Behavior<Message> onOverdue(Message.Awaited what) {
         if (what != Message.Awaited.OWNERSHIP) {
-            return this;
+            return Behaviors.unhandled();
         }
         String timeout = Setup.text(setup.settings().readTimeout());
         return fail(

@@ -7,6 +7,7 @@ import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
  * The phase between {@link StoringApprovals} and {@link Recovering}: waits for the log to check whether a single entry is
@@ -49,7 +50,7 @@ final class GatheringEvidence extends ReplayPhase {
         if (message instanceof Message.EvidenceGathered gathered) {
             return recover(gathered.evidence());
         }
-        return message instanceof Message.GatheringFailed failed ? onFailed(failed.cause()) : this;
+        return message instanceof Message.GatheringFailed failed ? onFailed(failed.cause()) : Behaviors.unhandled();
     }
 
     private Behavior<Message> recover(Optional<String> evidence) {
@@ -62,7 +63,7 @@ final class GatheringEvidence extends ReplayPhase {
     Behavior<Message> onOverdue(Message.Awaited what) {
         return what == Message.Awaited.EVIDENCE
                 ? fail("timed out after " + Setup.text(setup.settings().readTimeout()), null)
-                : this;
+                : Behaviors.unhandled();
     }
 
     /** Reports all failures except a fenced or closed log as {@link LogUnavailable}, so that the replay is retried without evidence. */

@@ -6,6 +6,7 @@ import io.ackrecovery.supervisor.RecoveryReport;
 import io.ackrecovery.supervisor.status.RecoveryPhase;
 import java.time.Duration;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
  * The phase after {@link AwaitingPermit}: waits for the log to open. If the log is still closing, waits for that first. {@link
@@ -62,7 +63,7 @@ final class Opening extends ReplayPhase {
             return fail(new LogUnavailable(
                     "open of log " + setup.logName() + " timed out after " + Setup.text(timeout), null));
         }
-        return this;
+        return Behaviors.unhandled();
     }
 
     private Behavior<Message> stopWaitingForClose() {

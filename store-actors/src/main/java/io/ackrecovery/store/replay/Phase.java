@@ -10,7 +10,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
  * Base class of all phases: a command to close the recovery takes effect in every phase, {@link LogSlot} handles the answers to
- * its own calls, and answers to earlier attempts are dropped. A phase ignores every message that it does not wait for.
+ * its own calls, and answers to earlier attempts are dropped. A phase also drops what can reach it late; any other
+ * message that it does not wait for is unhandled.
  */
 abstract class Phase extends ExtensibleBehavior<Message> {
 
@@ -54,12 +55,13 @@ abstract class Phase extends ExtensibleBehavior<Message> {
         return Closing.enter(setup, slot, attempt);
     }
 
+    /** The supervisor can give up an attempt while the report of its end is on its way. */
     Behavior<Message> onCommand(RecoveryCommand command) {
-        return this;
+        return command instanceof RecoveryCommand.GiveUp ? this : Behaviors.unhandled();
     }
 
     Behavior<Message> onOverdue(Message.Awaited what) {
-        return this;
+        return Behaviors.unhandled();
     }
 
     Behavior<Message> onSlotAnswer(Message.SlotAnswer answer) {
@@ -67,6 +69,6 @@ abstract class Phase extends ExtensibleBehavior<Message> {
     }
 
     Behavior<Message> onAnswer(Message message) {
-        return this;
+        return Behaviors.unhandled();
     }
 }

@@ -8,6 +8,7 @@ import io.ackrecovery.supervisor.RecoveryCommand;
 import io.ackrecovery.supervisor.RecoveryReport;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
  * The phase after the replay: waits for housekeeping commands and trims the log as far as its records are no longer needed;
@@ -48,7 +49,7 @@ final class Recovered extends Phase {
 
     @Override
     Behavior<Message> onCommand(RecoveryCommand command) {
-        return command instanceof RecoveryCommand.Housekeep ? trim() : this;
+        return command instanceof RecoveryCommand.Housekeep ? trim() : super.onCommand(command);
     }
 
     private Behavior<Message> trim() {
@@ -79,6 +80,7 @@ final class Recovered extends Phase {
                 cause -> new Message.TrimFailed(call, cause));
     }
 
+    /** Drops late answers: to a trim that has timed out, or to the failed attempt of a partial replay. */
     @Override
     Behavior<Message> onAnswer(Message message) {
         if (message instanceof Message.Trimmed trimmed && endTrim(trimmed.call())) {
@@ -95,8 +97,9 @@ final class Recovered extends Phase {
     Behavior<Message> onOverdue(Message.Awaited what) {
         if (what == Message.Awaited.TRIM) {
             trimming = false;
+            return this;
         }
-        return this;
+        return Behaviors.unhandled();
     }
 
     private boolean endTrim(int call) {

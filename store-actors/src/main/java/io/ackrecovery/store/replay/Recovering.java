@@ -11,6 +11,7 @@ import io.ackrecovery.supervisor.status.RecoveryPhase;
 import java.time.Duration;
 import java.util.OptionalInt;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
  * The phase that replays the log: waits for reads and for the target, one call to each at a time; {@link ConfirmingOwnership}
@@ -119,13 +120,19 @@ final class Recovering<R> extends ReplayPhase {
                     "target failed to apply entries of log " + setup.logName() + ": " + Causes.text(failed.cause());
             return onTargetFailed(new ReplayTargetFailed(what, failed.cause()));
         }
-        return this;
+        // A read or a batch can still be answered after it has timed out or was given up.
+        boolean late = message instanceof Message.BatchRead
+                || message instanceof Message.ReadFailed
+                || message instanceof Message.Applied
+                || message instanceof Message.ApplyFailed;
+        return late ? this : Behaviors.unhandled();
     }
 
     @Override
     Behavior<Message> onOverdue(Message.Awaited what) {
         if (what == Message.Awaited.WAIT_REPORT && reads.isReading()) {
             reportWait();
+            return this;
         }
         if (what == Message.Awaited.READ && reads.isReading() && (extendWhileQueued() || extendForFailover())) {
             return this;
@@ -141,7 +148,7 @@ final class Recovering<R> extends ReplayPhase {
                     ? failOnceApplied(new ReplayTargetBusy(late))
                     : onTargetFailed(new ReplayTargetFailed(late, null));
         }
-        return this;
+        return Behaviors.unhandled();
     }
 
     private void reportWait() {

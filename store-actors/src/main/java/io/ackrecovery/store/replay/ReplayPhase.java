@@ -19,7 +19,7 @@ abstract class ReplayPhase extends Phase {
         return command instanceof RecoveryCommand.GiveUp giveUp && giveUp.attempt() == attempt
                 ? onGiveUp(new AttemptGivenUp(
                         "attempt " + attempt + " on log " + setup.logName() + " was cancelled to return its permit"))
-                : this;
+                : super.onCommand(command);
     }
 
     /** Makes no further calls and fails the attempt with this cause. */

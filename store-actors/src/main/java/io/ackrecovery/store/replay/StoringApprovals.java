@@ -3,6 +3,7 @@ package io.ackrecovery.store.replay;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.PendingAckLog;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
  * The phase between {@link Opening} and {@link GatheringEvidence}: waits for the log to store which gaps were skipped, so that
@@ -37,13 +38,13 @@ final class StoringApprovals extends ReplayPhase {
         }
         return message instanceof Message.ApprovalFailed failed
                 ? AwaitingVerdict.enter(setup, replay, attempt, failed.cause())
-                : this;
+                : Behaviors.unhandled();
     }
 
     @Override
     Behavior<Message> onOverdue(Message.Awaited what) {
         if (what != Message.Awaited.APPROVAL) {
-            return this;
+            return Behaviors.unhandled();
         }
         String timeout = Setup.text(setup.settings().readTimeout());
         return AwaitingVerdict.enter(

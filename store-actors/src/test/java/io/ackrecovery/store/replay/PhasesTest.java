@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sends every message to every phase, because Java 17 has no exhaustive pattern switch. */
 class PhasesTest {
@@ -72,6 +73,53 @@ class PhasesTest {
             assertThat(store.logs.openHandles()).isZero();
             assertThat(store.logs.violations()).isEmpty();
         }
+    }
+
+    @ParameterizedTest
+    @MethodSource("phases")
+    void dropsLateMessages(String phase) {
+        StoreDriver store = PHASES.get(phase).get();
+
+        outdated()
+                .filter(message -> message instanceof Message.AttemptAnswer || message instanceof Message.SlotAnswer)
+                .forEach(store::receive);
+        store.command(new RecoveryCommand.GiveUp(OTHER_ATTEMPT));
+
+        assertThat(store.unhandled).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"AwaitingVerdict", "Halted", "Recovered", "Closing"})
+    void dropsLateMessagesOfTheAttemptThatHasEnded(String phase) {
+        StoreDriver store = PHASES.get(phase).get();
+
+        store.receive(new Message.ReadFailed(1, FAILURE))
+                .receive(new Message.Applied(1))
+                .command(new RecoveryCommand.GiveUp(1));
+
+        assertThat(store.unhandled).isEmpty();
+    }
+
+    @ParameterizedTest
+    @MethodSource("phases")
+    void leavesUnexpectedMessagesUnhandled(String phase) {
+        StoreDriver store = PHASES.get(phase).get();
+        List<Message> unexpected = switch (phase) {
+            case "Closing" -> List.of(new Message.Overdue(Message.Awaited.READ));
+            case "Recovered" ->
+                List.of(
+                        new Message.Overdue(Message.Awaited.READ),
+                        new Message.FromSupervisor(new RecoveryCommand.BeginAttempt(2, false)));
+            default ->
+                List.of(
+                        new Message.Overdue(Message.Awaited.TRIM),
+                        new Message.TrimFailed(1, FAILURE),
+                        new Message.FromSupervisor(new RecoveryCommand.Housekeep()));
+        };
+
+        unexpected.forEach(store::receive);
+
+        assertThat(store.unhandled).isEqualTo(unexpected);
     }
 
     @Test

@@ -21,6 +21,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.BehaviorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
  * Runs a {@link PendingAckRecovery} without threads or time: with an in-memory log, a scripted target, and deadlines that pass when
@@ -34,6 +35,7 @@ final class StoreDriver {
     final ScriptedTarget target = new ScriptedTarget();
     final List<RecoveryReport> reports = new ArrayList<>();
 
+    final List<Message> unhandled = new ArrayList<>();
     private final TestInbox<RecoveryReport> supervisor = TestInbox.create();
     private final Set<Message.Awaited> deadlines = EnumSet.noneOf(Message.Awaited.class);
     private final List<LogPosition> written = new ArrayList<>();
@@ -118,15 +120,24 @@ final class StoreDriver {
     }
 
     StoreDriver receive(Message message) {
-        store.run(message);
+        handle(message);
         return run();
+    }
+
+    private void handle(Message message) {
+        store.run(message);
+        if (Behaviors.unhandled().equals(store.returnedBehavior())) {
+            unhandled.add(message);
+        }
     }
 
     /** Lets a running deadline pass. */
     StoreDriver overdue(Message.Awaited what) {
         assertThat(deadlines).contains(what);
         deadlines.remove(what);
-        return receive(new Message.Overdue(what));
+        receive(new Message.Overdue(what));
+        assertThat(unhandled).doesNotContain(new Message.Overdue(what));
+        return this;
     }
 
     /** Stops the actor without a close command. */
@@ -136,8 +147,10 @@ final class StoreDriver {
 
     /** Handles all pending messages. */
     StoreDriver run() {
+        int before = unhandled.size();
         while (store.isAlive() && store.selfInbox().hasMessages()) {
-            store.runOne();
+            handle(store.selfInbox().receiveMessage());
+            assertThat(unhandled).as("unhandled answers").hasSize(before);
         }
         reports.addAll(supervisor.getAllReceived());
         for (Effect effect : store.getAllEffects()) {

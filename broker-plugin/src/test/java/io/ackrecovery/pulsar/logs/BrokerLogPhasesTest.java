@@ -1,0 +1,95 @@
+package io.ackrecovery.pulsar.logs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ackrecovery.pulsar.logs.BrokerLog.Command;
+import io.ackrecovery.pulsar.logs.BrokerLog.TimerExpired;
+import io.ackrecovery.pulsar.logs.BrokerLog.TimerKey;
+import io.ackrecovery.store.FoldingTarget;
+import io.ackrecovery.store.PendingAckRecovery;
+import io.ackrecovery.supervisor.status.Outcome;
+import java.lang.reflect.Proxy;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.actor.testkit.typed.javadsl.BehaviorTestKit;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class BrokerLogPhasesTest {
+    enum Phase {
+        UNLOADED,
+        PREPARING,
+        LOADING,
+        LOADED,
+        STOPPED,
+        UNLOADING
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void theTimersOfOtherPhasesAreUnhandled(Phase phase) {
+        List<TimerKey> own = switch (phase) {
+            case UNLOADED -> List.of(TimerKey.RELOAD, TimerKey.IDLE);
+            case PREPARING -> List.of(TimerKey.PREPARED);
+            case UNLOADING -> List.of(TimerKey.RECOVERY_CLOSED, TimerKey.UNLOADED, TimerKey.PREVIOUS_LOAD);
+            case LOADING, LOADED, STOPPED -> List.of();
+        };
+
+        assertThat(Arrays.stream(TimerKey.values()).filter(key -> handles(phase, new TimerExpired(key))))
+                .containsExactlyInAnyOrderElementsOf(own);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void lateResultsAndRequestsAreHandled(Phase phase) {
+        LoadRequest earlier = load();
+        BrokerLog.Open open = new BrokerLog.Open(Set.of(), new CompletableFuture<>());
+        List<Command> late = List.of(
+                new BrokerLog.Prepared(earlier, Optional.empty(), null),
+                new BrokerLog.OwnerConfirmed(earlier, open, null),
+                new BrokerLog.Opened(earlier, open, null, new IllegalStateException()),
+                new BrokerLog.ReplayRequested(earlier),
+                new BrokerLog.Unload(earlier, new CompletableFuture<>()),
+                new BrokerLog.Ended(new Outcome.Closed("log")),
+                new BrokerLog.RecoveryClosed(),
+                new BrokerLog.CloseEnded());
+
+        assertThat(late).allMatch(message -> handles(phase, message));
+    }
+
+    private static boolean handles(Phase phase, Command message) {
+        BehaviorTestKit<Command> log = BehaviorTestKit.create(Behaviors.setup(context -> Behaviors.withTimers(
+                timers -> enter(phase, new LogContext("log", UnloadingTest.shared(), context, timers)))));
+        log.run(message);
+        return !Behaviors.unhandled().equals(log.returnedBehavior());
+    }
+
+    private static Behavior<Command> enter(Phase phase, LogContext setup) {
+        return switch (phase) {
+            case UNLOADED -> Unloaded.enter(setup, load());
+            case PREPARING -> Preparing.enter(setup, load());
+            case LOADING -> Loading.enter(setup, load(), null);
+            case LOADED -> Loaded.enter(setup, load(), null);
+            case STOPPED -> Stopped.enter(setup, load(), null, new IllegalStateException());
+            case UNLOADING -> Unloading.enter(setup, load(), null, 0);
+        };
+    }
+
+    private static LoadRequest load() {
+        return (LoadRequest) Proxy.newProxyInstance(
+                LoadRequest.class.getClassLoader(),
+                new Class<?>[] {LoadRequest.class},
+                (proxy, method, arguments) -> switch (method.getName()) {
+                    case "prepare" -> new CompletableFuture<>();
+                    case "closedReason" -> Optional.empty();
+                    case "isAutoSkipEnabled" -> false;
+                    case "recovery" -> new PendingAckRecovery("log", new FoldingTarget());
+                    default -> null;
+                });
+    }
+}
