@@ -47,6 +47,9 @@ public final class BatchReads implements AutoCloseable {
     private final Map<Object, CompletableFuture<Boolean>> owners =
             new MapMaker().weakKeys().makeMap();
 
+    /** Of {@link #client}, which is never replaced; null until it is first needed. */
+    private volatile ClientConfiguration configuration;
+
     /**
      * @param connect creates the client for batch reads. Use this client for nothing else: a bookie older than 4.17
      *     fails all requests on the connection of its probe. Called for the first long ledger; {@link #close()} closes
@@ -104,19 +107,22 @@ public final class BatchReads implements AutoCloseable {
                 });
     }
 
-    private static boolean allowsBatches(BookKeeper batchClient) {
+    private boolean allowsBatches(BookKeeper batchClient) {
         ClientConfiguration conf = configuration(batchClient);
         return conf.isBatchReadEnabled() && conf.getUseV2WireProtocol();
     }
 
     /** A larger response would break the connection. */
-    static int maxBatchBytes(BookKeeper batchClient) {
+    int maxBatchBytes(BookKeeper batchClient) {
         return configuration(batchClient).getNettyMaxFrameSizeBytes();
     }
 
     /** Such an admin owns nothing, and need not be closed. */
-    private static ClientConfiguration configuration(BookKeeper client) {
-        return new BookKeeperAdmin(client).getConf();
+    private ClientConfiguration configuration(BookKeeper batchClient) {
+        if (configuration == null) {
+            configuration = new BookKeeperAdmin(batchClient).getConf();
+        }
+        return configuration;
     }
 
     private CompletableFuture<Boolean> isSameCluster(

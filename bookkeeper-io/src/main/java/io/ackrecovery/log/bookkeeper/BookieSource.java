@@ -82,6 +82,11 @@ final class BookieSource implements EntrySource {
     }
 
     @Override
+    public boolean gainsFromLargerReads() {
+        return true;
+    }
+
+    @Override
     public Range range(long first, int wanted, int maxBatchBytes, long averageBytes) {
         LedgerMetadata metadata = handle.getLedgerMetadata();
         boolean mayBatch =

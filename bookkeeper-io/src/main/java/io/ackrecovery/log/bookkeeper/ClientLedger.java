@@ -69,7 +69,7 @@ record ClientLedger(
                 entries.forEach(ByteBuf::release);
             }
         };
-        int bytes = Math.min(maxBytes, BatchReads.maxBatchBytes(own));
+        int bytes = Math.min(maxBytes, batches.maxBatchBytes(own));
         Runnable send = () -> own.getClientCtx()
                 .getBookieClient()
                 .batchReadEntries(bookie, id, first, count, bytes, response, null, BookieProtocol.FLAG_NONE);

@@ -15,14 +15,33 @@ import org.slf4j.LoggerFactory;
 final class Digests {
     private static final Logger LOG = LoggerFactory.getLogger(Digests.class);
 
+    private static final Optional<Api> API = findApi();
+
+    /** Both methods are public, but the class of their digest type has another name since BookKeeper 4.18. */
+    private record Api(Method convert, Method create) {}
+
     private Digests() {}
 
     /** For a ledger that was opened with this configuration. Empty if this version of BookKeeper has another API. */
     static Optional<DigestManager> of(long ledger, LedgerMetadata metadata, ManagedLedgerConfig config) {
+        if (API.isEmpty()) {
+            return Optional.empty();
+        }
         // The client has refused to open the ledger if it may not use the stored type.
         DigestType type = metadata.hasPassword() ? metadata.getDigestType() : config.getDigestType();
         try {
-            // Both methods are public, but the class of their digest type has another name since BookKeeper 4.18.
+            Object converted = API.get().convert().invoke(null, BookKeeper.DigestType.fromApiDigestType(type));
+            return Optional.of((DigestManager) API.get()
+                    .create()
+                    .invoke(null, ledger, config.getPassword(), converted, ByteBufAllocator.DEFAULT, true));
+        } catch (ReflectiveOperationException changed) {
+            LOG.debug("Cannot verify entries, reading through the ledger handle: ledger={}", ledger, changed);
+            return Optional.empty();
+        }
+    }
+
+    private static Optional<Api> findApi() {
+        try {
             Method convert = BookKeeper.DigestType.class.getMethod("toProtoDigestType", BookKeeper.DigestType.class);
             Method create = DigestManager.class.getMethod(
                     "instantiate",
@@ -31,11 +50,9 @@ final class Digests {
                     convert.getReturnType(),
                     ByteBufAllocator.class,
                     boolean.class);
-            Object converted = convert.invoke(null, BookKeeper.DigestType.fromApiDigestType(type));
-            return Optional.of((DigestManager)
-                    create.invoke(null, ledger, config.getPassword(), converted, ByteBufAllocator.DEFAULT, true));
-        } catch (ReflectiveOperationException changed) {
-            LOG.debug("Cannot verify entries, reading through the ledger handle: ledger={}", ledger, changed);
+            return Optional.of(new Api(convert, create));
+        } catch (NoSuchMethodException changed) {
+            LOG.debug("Cannot verify entries, reading through ledger handles", changed);
             return Optional.empty();
         }
     }

@@ -8,18 +8,21 @@ import java.util.concurrent.RejectedExecutionException;
 
 /** Turns ranges of one ledger into reads for the {@link ReadWindows}. Thread-safe. */
 sealed interface EntrySource permits BookieSource, HandleSource {
-    /** Only a batch read has a limit in bytes. Others request no more entries than Pulsar's own replays do. */
+    /** Only a batch read has a limit in bytes. Other reads request no more entries than Pulsar's own replays do. */
     int MAX_SINGLE_READS = ReadWindows.STOCK_ENTRIES_PER_THREAD;
 
     /** A range of entries, and what has arrived of it. */
     interface Range {
-        /** One for each set of bookies that stores a part of the range. */
+        /** One read for each set of bookies that stores a part of the range. */
         List<? extends Read> parts();
 
         /** The entries from the first one on, at least one, once all parts are complete. */
         List<LogEntry> entries();
 
-        /** The same for a part that no copy has completed. Throws why, unless the entries before it can be used. */
+        /**
+         * Like {@link #entries}, if no copy has completed this part. Throws the part's failure, unless the entries
+         * before the failure can be used.
+         */
         List<LogEntry> entriesWithout(Read part) throws Throwable;
 
         /** The mean size of the stored entries that have arrived. */
@@ -31,11 +34,14 @@ sealed interface EntrySource permits BookieSource, HandleSource {
         return new RejectedExecutionException("the read was abandoned");
     }
 
-    /** How many entries a range from this one on should have at most; at least 1. */
+    /** How many entries a range from this entry on should have at most; at least 1. */
     int entriesPerRead(long first, ReadWindows windows);
 
     /** Whether a range from this entry on would be read as a batch, whose size the bookie limits. */
     boolean readsBatch(long first);
+
+    /** Whether a range should have more entries if only a part of each entry is kept. */
+    boolean gainsFromLargerReads();
 
     /**
      * @param maxBatchBytes 0 to read entry by entry

@@ -23,7 +23,7 @@ import org.apache.bookkeeper.client.api.ReadHandle;
 record HandleSource(ReadHandle handle, String destination, Function<ByteBuf, byte[]> copy) implements EntrySource {
     static final String UNKNOWN_BOOKIES = "bookies";
 
-    /** Each bucket is a destination, so that one that hangs does not hold up the others. */
+    /** Each bucket is a destination, so that a bucket that hangs does not hold up the others. */
     static String tieredStorage(Map<String, String> driverMetadata) {
         return driverMetadata.containsKey("bucket")
                 ? "tiered-storage/" + driverMetadata.get("bucket")
@@ -37,6 +37,12 @@ record HandleSource(ReadHandle handle, String destination, Function<ByteBuf, byt
 
     @Override
     public boolean readsBatch(long first) {
+        return false;
+    }
+
+    /** Tiered storage has its own buffer, so larger reads would only take memory. */
+    @Override
+    public boolean gainsFromLargerReads() {
         return false;
     }
 
@@ -86,7 +92,7 @@ record HandleSource(ReadHandle handle, String destination, Function<ByteBuf, byt
                     .thenApply(this::onRead)
                     .exceptionally(failed -> {
                         failure = failed;
-                        // One ledger's failure says nothing about the others of this destination.
+                        // One ledger's failure says nothing about the other ledgers of this destination.
                         return Result.INCOMPLETE;
                     });
         }

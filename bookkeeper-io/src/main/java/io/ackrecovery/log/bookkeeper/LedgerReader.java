@@ -142,8 +142,7 @@ final class LedgerReader {
 
     private void learnSizes(EntrySource.Range range, List<LogEntry> entries) {
         averageBytes = Math.max(1, range.averageBytes());
-        if (source instanceof HandleSource) {
-            // Tiered storage has its own buffer, so larger reads would only take memory.
+        if (!source.gainsFromLargerReads()) {
             return;
         }
         long kept = 0;
