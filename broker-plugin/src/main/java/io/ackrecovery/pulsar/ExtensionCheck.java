@@ -63,7 +63,7 @@ record ExtensionCheck(
         return names.stream().map(String::strip).anyMatch(OURS::equals);
     }
 
-    /** The setting with our name after the present ones. */
+    /** The setting with our name after the present names. */
     String lineWithOurs() {
         return key + "=" + Stream.concat(names.stream(), Stream.of(OURS)).collect(Collectors.joining(","));
     }

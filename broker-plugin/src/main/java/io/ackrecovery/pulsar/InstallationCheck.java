@@ -38,7 +38,7 @@ final class InstallationCheck {
     private static final String SERVLET_FOLDER = "additionalServletDirectory=./brokerAdditionalServlet";
     private static final int MAX_FILE_BYTES = 1024 * 1024;
 
-    /** That of UTF-8, as Pulsar reads it. */
+    /** The byte order mark of UTF-8, as Pulsar reads it. */
     private static final String BYTE_ORDER_MARK = "\u00ef\u00bb\u00bf";
 
     private final ServiceConfiguration conf;

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The requests that a {@link BookieRange} sends to single bookies about one ledger. No method blocks. Each request gets
- * one response, on any thread, with a code of {@link BKException.Code}. The buffers are valid only during that call.
+ * one response, on any thread, with a code of {@link BKException.Code}. The buffers are valid only during the callback.
  */
 interface BookieLedger {
     /** The entry is null unless the code is OK. */

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * delivered, since with an ack quorum below the write quorum no bookie needs to have every entry. An entry fails only
  * when all its copies have, and then with the code that BookKeeper's own client would report.
  *
- * <p>Thread-safe. Its monitor may be taken with that of the windows held, so it takes no lock while it holds its own.
+ * <p>Thread-safe. Its monitor may be taken while the monitor of the windows is held, so it takes no lock while it holds
+ * its own.
  */
 final class BookieRange implements EntrySource.Range {
     private final BookieLedger ledger;
@@ -192,7 +193,7 @@ final class BookieRange implements EntrySource.Range {
             return names;
         }
 
-        /** The offsets that single reads have to fetch. They end a range early that was meant as a batch. */
+        /** The offsets that single reads have to fetch. Single reads end a range early that was meant as a batch. */
         int[] missing() {
             synchronized (BookieRange.this) {
                 return IntStream.iterate(start, offset -> offset < codes.length, offset -> offset + step)
@@ -238,7 +239,7 @@ final class BookieRange implements EntrySource.Range {
             });
             return answer.thenCompose(code -> {
                 if (code == Code.BookieHandleNotAvailableException) {
-                    // That is also how a bookie older than 4.17 reacts to a batch read.
+                    // A bookie older than 4.17 closes the connection when it receives a batch read.
                     return singles(bookie, onResponse);
                 }
                 if (code != Code.OK) {

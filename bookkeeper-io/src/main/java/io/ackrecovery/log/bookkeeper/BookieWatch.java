@@ -16,9 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notices when a bookie returns. After a failure, one probe per bookie finds those that do not respond, and these are
- * probed until they do. A bookie that is not registered gets no probe until it registers; its registration alone would
- * be too early, because a bookie registers before it accepts requests. A bookie has at most one unanswered probe.
+ * Notices when a bookie returns. After a failure, one probe per bookie finds the bookies that do not respond, which are
+ * then probed until they do. A bookie that is not registered gets no probe until it registers; its registration alone
+ * would be too early, because a bookie registers before it accepts requests. A bookie has at most one unanswered probe.
  *
  * <p>Thread-safe. The monitor is held while a probe is submitted or a return is reported; neither may take a lock.
  */
@@ -78,7 +78,7 @@ public final class BookieWatch implements AutoCloseable {
                 () -> registrations.watchReadOnlyBookies(readOnly)));
     }
 
-    /** A request has failed at the bookies with these ids; at unknown ones if the set is empty. */
+    /** A request has failed at the bookies with these ids; at unknown bookies if the set is empty. */
     public synchronized void suspect(Set<String> ids) {
         bookies.forEach((bookie, state) -> state.suspected |= ids.isEmpty() || ids.contains(bookie.toString()));
     }

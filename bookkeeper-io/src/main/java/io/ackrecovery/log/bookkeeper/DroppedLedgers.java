@@ -18,7 +18,7 @@ public final class DroppedLedgers {
         return of(log.getName(), log.getProperties(), log.getLedgersInfo().keySet());
     }
 
-    /** The same for a log in the metadata store. */
+    /** The dropped ledgers of a log in the metadata store. */
     public static CompletableFuture<List<Long>> of(StoredMetadata stored, String log) {
         return stored.listing(log)
                 .thenApply(listing -> of(

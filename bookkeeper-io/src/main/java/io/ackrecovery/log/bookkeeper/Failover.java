@@ -5,7 +5,7 @@ import java.time.Duration;
 /**
  * How the reads of a replicated ledger get past a bookie that hangs.
  *
- * @param slowAfter after which an unanswered read is repeated on another copy, if that one answers promptly
+ * @param slowAfter after which an unanswered read is repeated on another copy, if that copy answers promptly
  * @param clientTimeout after which the client fails a request, and the next copy is asked
  */
 public record Failover(Duration slowAfter, Duration clientTimeout) {

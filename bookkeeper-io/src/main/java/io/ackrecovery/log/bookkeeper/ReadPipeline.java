@@ -42,7 +42,7 @@ final class ReadPipeline {
     /** The entry after the result of that read; -1 while it has none. */
     private long expected = -1;
 
-    /** How many reads may be ahead. Negative while the caller makes up for wasted ones. */
+    /** How many reads may be ahead. Negative while the caller makes up for wasted reads. */
     private int depth;
 
     private boolean closed;
@@ -126,7 +126,9 @@ final class ReadPipeline {
         return !closed;
     }
 
-    /** Returns whether more reads are of use. They are not behind a failure, or behind one that waits for room. */
+    /**
+     * Returns whether more reads are of use. Reads are useless behind a failure, or behind a read that waits for room.
+     */
     private boolean adjustDepth(LedgerRead awaited) {
         List<LedgerRead> reads = new ArrayList<>(List.of(awaited));
         synchronized (this) {
@@ -206,7 +208,7 @@ final class ReadPipeline {
         dropped.read().abandon();
     }
 
-    /** Whether the reads in advance contain the entry before this one. */
+    /** Whether the reads in advance contain the entry before {@code end}. */
     synchronized boolean reaches(long end) {
         return !ahead.isEmpty() && ahead.getLast().read().end() >= end;
     }

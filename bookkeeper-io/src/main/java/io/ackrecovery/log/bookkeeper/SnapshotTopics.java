@@ -106,7 +106,7 @@ public final class SnapshotTopics {
         });
     }
 
-    /** The topics in the namespace of this one that have the index of a segmented snapshot. Reads all indexes. */
+    /** The topics in the namespace of this topic that have the index of a segmented snapshot. Reads all indexes. */
     public CompletableFuture<Set<String>> indexed(String topic) {
         return list(namespaceOf(topic))
                 .thenCompose(all -> Stages.forEach(

@@ -4,13 +4,14 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The size of one {@link Window}, in units of {@link #weight}. It grows while answers are prompt, and falls back to its
- * share of a stock broker's load when they queue. It falls no further for that, because the load of others would then
- * make a recovery slower than on a stock broker. Only a refusal or a timeout takes it below the share.
+ * share of a stock broker's load when requests queue. Queueing lowers the limit no further, because the load of other
+ * readers would then make a recovery slower than on a stock broker. Only a refusal or a timeout takes it below the
+ * share.
  */
 final class Limit {
     static final int MIN = 25;
 
-    /** Keeps a fast bookie busy. Others wait for that many entries if the bookie slows down all at once. */
+    /** Keeps a fast bookie busy. Other readers wait for that many entries if the bookie slows down all at once. */
     static final int MAX = 3_000;
 
     private static final int BYTES_PER_UNIT = 64 << 10;
@@ -18,7 +19,10 @@ final class Limit {
     /** How much longer than the fastest response an answer may take. Other readers of the bookie wait as long. */
     private static final long PROMPT_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    /** The limit grows by one unit for this many that are answered: slowly, since a cache can make a disk look fast. */
+    /**
+     * The limit grows by one unit for this many units that are answered: slowly, since a cache can make a disk look
+     * fast.
+     */
     private static final int ANSWERS_PER_UNIT = 8;
 
     /** Up to here, prompt answers double the limit in each round trip. */
@@ -34,7 +38,8 @@ final class Limit {
     }
 
     /**
-     * One unit for each entry, or more if they are large. The share of each further log adds entries, but no bytes.
+     * One unit for each entry, or more if the entries are large. The share of each further log adds entries, but no
+     * bytes.
      *
      * @param logs how many logs contribute to the share
      */

@@ -1,7 +1,7 @@
 package io.ackrecovery.log.internal;
 
 /**
- * Which log's reads get room in a window first: urgent ones, then the shortest, then the one that was opened first.
+ * Which log's reads get room in a window first: urgent logs, then the shortest log, then the log that was opened first.
  * Finishing one log after the other lets most of them serve early.
  *
  * @param entries the size of the log

@@ -22,7 +22,8 @@ public interface Read {
      * What the read asks of one bookie.
      *
      * @param bytes an estimate
-     * @param messages places that it takes in the bookie's queue: one for a batch, otherwise one for each entry
+     * @param messages places that the request takes in the bookie's queue: one for a batch, otherwise one for each
+     *     entry
      * @param send must not block. Runs its argument at each response, and completes when none is outstanding
      */
     record Request(int entries, long bytes, int messages, Function<Runnable, CompletionStage<Result>> send) {}

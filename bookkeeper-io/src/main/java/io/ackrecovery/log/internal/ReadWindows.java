@@ -35,10 +35,10 @@ public final class ReadWindows {
     /** A read leaves its copy only to save this much, because each bookie reads ahead in its ledger. */
     private static final long WORTH_MOVING = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** A read that is never answered must not take room for good. One without a timeout gives it up sooner. */
+    /** A read that is never answered must not take room for good. A read without a timeout leaves its window sooner. */
     private static final long PRESUMED_LOST = TimeUnit.MINUTES.toNanos(1);
 
-    /** A hedge that wins gets its tokens back. Others are paid for by this many completed reads. */
+    /** A hedge that wins gets its tokens back. Any other hedge is paid for by this many completed reads. */
     private static final int TOKENS_PER_HEDGE = 20;
 
     private static final int MAX_TOKENS = 10 * TOKENS_PER_HEDGE;
@@ -105,7 +105,7 @@ public final class ReadWindows {
         return ticket;
     }
 
-    /** Of the bookies that were read in the last minute. */
+    /** The use of the bookies that were read in the last minute. */
     public synchronized List<Use> use() {
         forgetIdle(timing.nanos());
         return windows.values().stream().map(Window::use).toList();

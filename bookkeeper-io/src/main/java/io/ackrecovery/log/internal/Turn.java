@@ -5,7 +5,7 @@ import java.util.Comparator;
 /** The request of one {@link Ticket} to one bookie, waiting or in flight. Guarded by {@link ReadWindows}. */
 final class Turn {
     /**
-     * Reads in advance get only the room that awaited ones leave. A bookie serves each ledger on one thread, so a
+     * Reads in advance get only the room that awaited reads leave. A bookie serves each ledger on one thread, so a
      * window of several ledgers is also answered sooner.
      */
     static final Comparator<Turn> ORDER = Comparator.<Turn, Boolean>comparing(turn -> !turn.ticket.awaited)
@@ -24,7 +24,7 @@ final class Turn {
     /** Whether the window was full enough for a prompt answer to be a reason to grow. */
     boolean testsLimit;
 
-    /** From {@link #sentAt}. Written without the monitor. */
+    /** The time since {@link #sentAt}. Written without the monitor. */
     volatile long firstResponseNanos = Long.MAX_VALUE;
 
     Turn(Ticket ticket, Window window, boolean isHedge, int logs) {

@@ -44,7 +44,7 @@ final class Window {
     private long weight;
     private int messages;
 
-    /** Of the slowest recent answer, in nanoseconds. */
+    /** The duration of the slowest recent answer, in nanoseconds. */
     private long latency;
 
     private long usedAt;
@@ -127,7 +127,7 @@ final class Window {
         usedAt = now;
     }
 
-    /** Forgets what is outdated after a pause. Returns false if that is everything. */
+    /** Forgets what is outdated after a pause. Returns false if the window's whole state is outdated. */
     boolean age(long now) {
         long idle = isIdle() ? now - usedAt : 0;
         if (idle > KEEPS_GROWTH) {

@@ -92,7 +92,7 @@ final class BufferSnapshot {
         return read.start();
     }
 
-    /** Completes when a read waits behind one that has failed. In an outage, each of those takes 30 seconds. */
+    /** Completes when a read waits behind a failed read. In an outage, each failing read takes 30 seconds. */
     CompletableFuture<Void> whenDelayed() {
         return delayed;
     }

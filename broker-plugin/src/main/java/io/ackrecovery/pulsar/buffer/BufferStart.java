@@ -2,7 +2,7 @@ package io.ackrecovery.pulsar.buffer;
 
 import org.apache.bookkeeper.mledger.Position;
 
-/** Where the replay of a topic begins. Its state is valid only for this starting point. */
+/** Where the replay of a topic begins. The replay's state is valid only for this starting point. */
 record BufferStart(Source source, Position after) {
 
     enum Source {

@@ -30,8 +30,9 @@ final class AckSets {
     }
 
     /**
-     * Whether the handle may treat these differently the second time. It misses an overlap with a part once the rest of
-     * the batch is held too, and an abort uses the batch size of whichever part it has accepted last.
+     * Whether the handle may treat these acknowledgements differently the second time. The handle misses an overlap
+     * with a part once the rest of the batch is held too, and an abort uses the batch size of whichever part it has
+     * accepted last.
      */
     static boolean conflictInBatch(AckedPosition one, AckedPosition other) {
         return !(one.isWholeEntry() && other.isWholeEntry())

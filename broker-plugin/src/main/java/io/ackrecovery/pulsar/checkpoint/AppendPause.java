@@ -8,8 +8,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives one task at a time the end of a log: the owner's earlier appends are stored and processed, and its later ones
- * wait. Thread-safe; the state belongs to the owner's thread.
+ * Gives one task at a time the end of a log: the owner's earlier appends are stored and processed, and its later
+ * appends wait. Thread-safe; the state belongs to the owner's thread.
  */
 final class AppendPause {
     private final Executor owner;
@@ -28,7 +28,7 @@ final class AppendPause {
      * Holds appends for at most {@code max-hold}.
      *
      * @param prepare runs first. The result waits for it, even if appends do not.
-     * @param write runs on the owner's thread if appends are still held then. Its entries precede them.
+     * @param write runs on the owner's thread if appends are still held then. Its entries precede the held appends.
      * @return whether {@code write} has run
      */
     CompletableFuture<Boolean> run(Supplier<CompletableFuture<Void>> prepare, Runnable write) {

@@ -60,7 +60,7 @@ final class CommitsAfterSeek {
         return Optional.ofNullable(held.get(transaction));
     }
 
-    /** Forgets all commits, also later ones. The seek can then get no repair. */
+    /** Forgets all commits, also later commits. The seek can then get no repair. */
     synchronized void release() {
         isReleased = true;
         held.clear();

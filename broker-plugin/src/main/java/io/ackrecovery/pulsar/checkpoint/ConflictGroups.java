@@ -49,7 +49,7 @@ final class ConflictGroups {
      * What a member has acknowledged of an entry.
      *
      * @param isOrdered whether its effect depends on the other parts of the batch. The handle misses a repeated message
-     *     once all later ones of the batch are acknowledged. See also {@link AckSets#lacksBatchSize}.
+     *     once all later messages of the batch are acknowledged. See also {@link AckSets#lacksBatchSize}.
      */
     private record Part(AckedPosition position, boolean isOrdered) {
         Part and(Part more) {
@@ -59,7 +59,7 @@ final class ConflictGroups {
 
     private final CommittedMessages committed = new CommittedMessages();
     private final Map<TxnId, Member> open = new LinkedHashMap<>();
-    /** What the members of open groups have acknowledged, also those that have ended. */
+    /** What the members of open groups have acknowledged, including members that have ended. */
     private final Map<TopicPosition, Map<Member, Part>> acked = new HashMap<>();
     /** A member of the open group with cumulative acknowledgements, which is then the only open group. */
     private @Nullable Member cumulative;

@@ -25,7 +25,7 @@ final class LogGrowth {
         return entries - entriesAfterLast >= Math.max(idle ? minEntries / IDLE_FACTOR : minEntries, 2 * declinedAt);
     }
 
-    /** @param entries those of the checkpoint */
+    /** @param entries the number of entries in the checkpoint */
     synchronized void shortened(long entries) {
         entriesAfterLast = entries;
         entriesSeen = -1;

@@ -15,7 +15,7 @@ public interface LogStorage {
     /** The number of entries that a replay would read. */
     long entries();
 
-    /** Entries up to this one are trimmed, perhaps not durably yet. */
+    /** Entries up to this position are trimmed, perhaps not durably yet. */
     LogPosition markDelete();
 
     /** The last confirmed entry. */

@@ -178,7 +178,7 @@ final class LogSummary {
         }
     }
 
-    /** Nothing else depends on the aborted ones, unless the group is unrepeatable. */
+    /** Nothing else depends on the aborted transactions, unless the group is unrepeatable. */
     private List<LoggedTransaction> withoutAborted(List<LoggedTransaction> group) {
         hasUnrepeatable |= group.stream().anyMatch(LoggedTransaction::isUnrepeatable);
         return group.stream().filter(member -> !member.isOnlyAborted()).toList();
@@ -224,7 +224,8 @@ final class LogSummary {
         if (!isIndependent(kept, all)) {
             repeat(all);
         } else if (!CheckpointEntries.isOwn(kept.get(0).id())) {
-            // Otherwise it is left from an interrupted checkpoint, and the log also has the original.
+            // An open transaction with a checkpoint's id is left from an interrupted checkpoint, and the log also has
+            // the original records.
             all.forEach(record -> repeat(List.of(record)));
         }
     }
@@ -277,7 +278,7 @@ final class LogSummary {
     }
 
     /**
-     * Whether the log has grown by the size of the checkpoint since its last one. This keeps the bytes of all
+     * Whether the log has grown by the size of the checkpoint since the last checkpoint. This keeps the bytes of all
      * checkpoints proportional to those of the transactions. A single entry is always cheap enough.
      */
     boolean pays() {

@@ -34,7 +34,9 @@ final class LoggedTransaction {
 
     private final TxnId id;
     private final List<Numbered> records = new ArrayList<>(2);
-    /** Acknowledgements without an end. A commit or abort ends those of its own type only, as in the handle. */
+    /**
+     * Acknowledgements without an end. A commit or abort ends only acknowledgements of its own type, as in the handle.
+     */
     private final List<Numbered> pending = new ArrayList<>(1);
 
     private TopicPosition highestAffected = TopicPosition.EARLIEST;
@@ -69,7 +71,7 @@ final class LoggedTransaction {
         return pending.stream().map(Numbered::record);
     }
 
-    /** One of its messages is already held or committed. */
+    /** One of the transaction's messages is already held or committed. */
     void conflicts() {
         mayBeRefused = true;
     }
@@ -82,7 +84,7 @@ final class LoggedTransaction {
         return mayBeRefused && (isOpen() || !isAborted) || hasAbortedPart;
     }
 
-    /** Whether it has nothing but individual acknowledgements and their abort. */
+    /** Whether the transaction has nothing but individual acknowledgements and their abort. */
     boolean isOnlyAborted() {
         return !isOpen()
                 && records()

@@ -10,13 +10,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * Finds the acknowledgements of open transactions that a replay would lose. It drops a whole record if the cursor has
- * one of its messages, as after a skip, an expiry or an ordinary acknowledgement. It cannot do better: a refused
- * record looks the same. Only the live handle knows the difference, so the other entries are written again, one per
- * record. Parts of batches are not: Pulsar's replay throws if one meets a refused acknowledgement of the whole batch.
+ * Finds the acknowledgements of open transactions that a replay would lose. A replay drops a whole record if the cursor
+ * has one of its messages, as after a skip, an expiry or an ordinary acknowledgement. The replay cannot do better: a
+ * refused record looks the same. Only the live handle knows the difference, so the other entries are written again, one
+ * per record. Parts of batches are not: Pulsar's replay throws if one meets a refused acknowledgement of the whole
+ * batch.
  *
  * <p>This is only for a close, when the replay is certain. If the transaction committed first, the new records would
- * have no use, and could undo a seek that the dropped one leaves alone. Thread-safe.
+ * have no use, and could undo a seek that the dropped record leaves alone. Thread-safe.
  */
 final class OvertakenAcks {
     private final HeldAcks held;

@@ -74,7 +74,8 @@ record SubscriptionCursor(ManagedCursor cursor) {
 
     /**
      * What is acknowledged now, up to the first gap. That is all that a seek leaves: the cursor has later entries from
-     * new acknowledgements. If the old records stayed because of them, a replay would drop the new ones as conflicts.
+     * new acknowledgements. If the old records stayed because of those entries, a replay would drop the new records as
+     * conflicts.
      */
     Acknowledged upToFirstGap() {
         TopicPosition last = markDelete();

@@ -18,7 +18,7 @@ final class Declarations {
 
     private Declarations() {}
 
-    /** Empty if it is missing, ambiguous or not accessible. Initializes no class. */
+    /** Empty if the member is missing, ambiguous or not accessible. Initializes no class. */
     static Optional<AccessibleObject> find(Member member, ClassLoader pulsar) {
         try {
             Class<?> owner = Class.forName(member.owner, false, pulsar);

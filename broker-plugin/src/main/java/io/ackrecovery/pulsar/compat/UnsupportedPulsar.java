@@ -26,7 +26,7 @@ public final class UnsupportedPulsar {
         }
     }
 
-    /** Whether this is one of the oldest supported releases, or a later patch of it. */
+    /** Whether the version is one of the oldest supported releases, or a later patch of such a release. */
     public static boolean isSupported(String version) {
         Matcher release = VERSION.matcher(version);
         return release.lookingAt()

@@ -24,8 +24,8 @@ public record CoordinatorQueries(PulsarService broker) {
 
     /** Whether the coordinator of a transaction no longer has it. False if the coordinator cannot be asked. */
     CompletableFuture<Boolean> hasEnded(TxnID transaction) {
-        // A coordinator that is closed has no transactions, and one that another broker has taken over lacks the newer
-        // ones.
+        // A coordinator that is closed has no transactions, and a coordinator that another broker has taken over lacks
+        // the newer transactions.
         return ask(
                         transaction,
                         open -> false,

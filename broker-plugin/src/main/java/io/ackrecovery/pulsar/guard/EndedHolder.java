@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A cumulative acknowledgement keeps out those of all other transactions for good if its end is missing or came first.
- * When a conflict lasts, this asks the coordinator, and aborts a holder that has ended.
+ * A cumulative acknowledgement keeps out the acknowledgements of all other transactions for good if its end is missing
+ * or came first. When a conflict lasts, this guard asks the coordinator, and aborts a holder that has ended.
  */
 final class EndedHolder extends AppendGuard {
 
@@ -24,7 +24,7 @@ final class EndedHolder extends AppendGuard {
     private final Ticker ticker;
     private final AtomicBoolean isAsking = new AtomicBoolean();
 
-    /** The last transaction that has kept out another one. This and the next belong to the handle's thread. */
+    /** The last transaction that has kept out another. This field and the next belong to the handle's thread. */
     private @Nullable TxnID conflicting;
 
     private long checkedAt;

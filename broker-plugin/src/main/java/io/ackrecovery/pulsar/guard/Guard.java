@@ -22,7 +22,7 @@ public enum Guard {
     GIVEN_UP_END;
 
     /**
-     * All guards except those with these names, in any letter case, and those that need them.
+     * All guards except those with these names, in any letter case, and except the guards that need a named guard.
      *
      * @throws IllegalArgumentException if a name is unknown
      */
@@ -30,7 +30,7 @@ public enum Guard {
         Set<Guard> guards = EnumSet.allOf(Guard.class);
         names.forEach(name -> guards.remove(named(name)));
         if (!guards.contains(REPEATED_END)) {
-            // Their aborts could meet those of the coordinators.
+            // The aborts of these two guards could meet the aborts of the coordinators.
             guards.removeAll(Set.of(LATE_ACK, ENDED_HOLDER));
         }
         return Collections.unmodifiableSet(guards);

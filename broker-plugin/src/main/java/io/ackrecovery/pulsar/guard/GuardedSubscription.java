@@ -43,7 +43,7 @@ public record GuardedSubscription(
             Compatibility.ofBroker().supports(Feature.CHECKPOINTS);
 
     /**
-     * Puts the active guards in front of the log. The last one here sees a request first.
+     * Puts the active guards in front of the log. The last guard here sees a request first.
      *
      * @param repairsSeek whether the log has had, or will get, the repair of a seek since its load
      */
@@ -96,7 +96,7 @@ public record GuardedSubscription(
         }
     }
 
-    /** Whether a redelivery of any message sends all unacknowledged ones again. Locks the subscription. */
+    /** Whether a redelivery of any message sends all unacknowledged messages again. Locks the subscription. */
     boolean redeliversAll() {
         return owner.getDispatcher() instanceof PersistentDispatcherSingleActiveConsumer;
     }

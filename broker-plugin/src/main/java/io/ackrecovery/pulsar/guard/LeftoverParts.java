@@ -15,8 +15,8 @@ import org.apache.pulsar.client.api.transaction.TxnID;
 
 /**
  * Until the next load, the handle refuses parts of batches because of transactions that have ended before a seek. The
- * repair of the seek deletes those from the log, so a replay would accept such a request, with its whole list. This
- * does not write it. It belongs to the repair, and has no switch of its own.
+ * repair of the seek deletes those transactions from the log, so a replay would accept such a request, with its whole
+ * list. This guard does not write the request. The guard belongs to the repair, and has no switch of its own.
  */
 final class LeftoverParts extends AppendGuard {
     private final BooleanSupplier repairsSeek;

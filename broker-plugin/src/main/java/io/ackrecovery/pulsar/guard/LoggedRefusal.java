@@ -14,7 +14,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class LoggedRefusal extends AppendGuard {
 
-    /** The last holder whose end was requested. It may be gone at any moment. Belongs to the handle's thread. */
+    /**
+     * The last holder whose end was requested. That holder may be gone at any moment. Belongs to the handle's thread.
+     */
     private @Nullable TxnID ending;
 
     /** Counts the cumulative aborts in progress, whose transactions may still become the holder. Same thread. */

@@ -95,7 +95,10 @@ final class RepeatedEnd extends AppendGuard {
                 txn.equals(subscription.holder()) ? endOnce(abort) : abort.get(), RepeatedEnd::applyAbort);
     }
 
-    /** The handle throws if the holder has ended meanwhile. It takes no lock, so an earlier check could miss that. */
+    /**
+     * The handle throws if the holder has ended meanwhile. The handle takes no lock, so an earlier check could miss
+     * that end.
+     */
     private static void applyAbort(Runnable callback) {
         try {
             callback.run();

@@ -31,7 +31,7 @@ public final class Cursors {
         return AckSetStateUtil.hasAckSet(last) ? cursor.getManagedLedger().getPreviousPosition(last) : last;
     }
 
-    /** Deletes the entries of a log up to this one. If that fails, the next trim or replay deletes them. */
+    /** Deletes the entries of a log up to this position. If that fails, the next trim or replay deletes them. */
     public static void trim(ManagedCursor log, Position last) {
         if (last.compareTo(log.getMarkDeletedPosition()) > 0) {
             log.asyncMarkDelete(last, IGNORED, null);

@@ -44,8 +44,8 @@ public final class OpenTransactions {
     }
 
     /**
-     * All of them, the oldest first. Takes the lock only if the map keeps changing, which shows that the lock is not
-     * stuck.
+     * All open transactions, the oldest first. Takes the lock only if the map keeps changing, which shows that the lock
+     * is not stuck.
      */
     public static <K, V> Map<K, V> all(Map<K, V> changing, Object lock) {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {

@@ -42,7 +42,7 @@ final class DeferredAcks {
 
     private Set<Position> waitingEntries = new HashSet<>();
 
-    /** The open transactions that the handle knows. It gets all their further records. */
+    /** The open transactions that the handle knows. The handle gets all their further records. */
     private Set<TxnId> flushed = new HashSet<>();
 
     private boolean isDeferring = true;
@@ -181,7 +181,10 @@ final class DeferredAcks {
         return subscription.getDispatcher() == null;
     }
 
-    /** What a subscription without a dispatcher does. Its method for this differs between Pulsar's lines. */
+    /**
+     * Commits as a subscription without a dispatcher does. The subscription's method for this differs between Pulsar's
+     * lines.
+     */
     private void commit(List<Position> entries) {
         Position before = cursor.getMarkDeletedPosition();
         cursor.updateLastActive();

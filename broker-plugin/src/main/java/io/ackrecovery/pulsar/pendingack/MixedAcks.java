@@ -7,7 +7,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Warns once of a defect that no guard can correct. While the handle has a cumulative acknowledgement, it ignores the
- * individual ones of transactions that end, and does not pass their commits to the store. Not thread-safe.
+ * individual acknowledgements of transactions that end, and does not pass their commits to the store. Not thread-safe.
  */
 final class MixedAcks {
 

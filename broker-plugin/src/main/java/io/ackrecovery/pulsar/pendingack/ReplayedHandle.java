@@ -31,7 +31,10 @@ record ReplayedHandle(PendingAckHandleImpl handle, MLPendingAckReplyCallBack cal
         }
     }
 
-    /** Pulsar's callback drops it from a cumulative acknowledgement, which would then acknowledge the whole batch. */
+    /**
+     * Pulsar's callback drops the ack set from a cumulative acknowledgement, which would then acknowledge the whole
+     * batch.
+     */
     private void restoreAckSet(PendingAckMetadataEntry record) {
         Pair<TxnID, Position> cumulative = StockInternals.cumulativeAck(handle);
         if (cumulative != null) {

@@ -64,7 +64,7 @@ final class BrokerProperties {
         return new GivenSettings(reference, naming, warnings).clean(given);
     }
 
-    /** Of several spellings, one with a value wins, then the documented one. */
+    /** Of several spellings of a key, a spelling with a value wins, then the documented spelling. */
     private Map<String, String> namesByKey(Properties brokerConf) {
         List<String> byPrecedence = brokerConf.stringPropertyNames().stream()
                 .sorted(Comparator.comparing(
