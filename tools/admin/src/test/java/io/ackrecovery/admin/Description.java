@@ -2,6 +2,7 @@ package io.ackrecovery.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Locale;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -32,6 +33,44 @@ public final class Description {
                 .containsExactlyInAnyOrderElementsOf(Stream.of(view.getRecordComponents())
                         .map(RecordComponent::getName)
                         .toList());
+    }
+
+    /** Checks the types, constants and required fields of a successful answer of a path below {@code /api/v1/}. */
+    public static void assertDescribes(String path, JsonNode answer) {
+        JsonNode operation = ROOT.get("paths").get("/api/v1/" + path).elements().next();
+        assertThat(mismatches(operation.requiredAt("/responses/200/content/application~1json/schema"), answer))
+                .as("%s: %s", path, answer)
+                .isEmpty();
+    }
+
+    private static List<String> mismatches(JsonNode schema, JsonNode value) {
+        if (schema.has("$ref")) {
+            return mismatches(ROOT.requiredAt(schema.get("$ref").asText().substring(1)), value);
+        }
+        List<String> found = new ArrayList<>();
+        List<List<String>> alternatives = new ArrayList<>();
+        schema.path("anyOf").forEach(each -> alternatives.add(mismatches(each, value)));
+        if (!alternatives.contains(List.of())) {
+            alternatives.forEach(found::addAll);
+        }
+        schema.path("allOf").forEach(each -> found.addAll(mismatches(each, value)));
+        String type = value.isIntegralNumber() ? "integer" : value.getNodeType().name().toLowerCase(Locale.ROOT);
+        if (schema.has("type") && !schema.get("type").toString().contains(type)) {
+            found.add(value + " is no " + schema.get("type"));
+        }
+        if (schema.has("enum") && !schema.get("enum").toString().contains(value.toString())) {
+            found.add(value + " is not in " + schema.get("enum"));
+        }
+        for (JsonNode field : schema.path("required")) {
+            if (value.isObject() && !value.has(field.asText())) {
+                found.add(field + " is missing");
+            }
+        }
+        value.properties().forEach(field -> found.addAll(mismatches(schema.path("properties").path(field.getKey()), field.getValue())));
+        if (value.isArray()) {
+            value.forEach(item -> found.addAll(mismatches(schema.path("items"), item)));
+        }
+        return found;
     }
 
     public static List<String> fields(String schema) {

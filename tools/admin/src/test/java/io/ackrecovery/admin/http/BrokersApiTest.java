@@ -3,6 +3,16 @@ package io.ackrecovery.admin.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ackrecovery.admin.AdminContext;
+import io.ackrecovery.admin.Description;
+import io.ackrecovery.admin.RecoveryFeed;
+import io.ackrecovery.admin.ScriptedPeers;
+import io.ackrecovery.admin.SubscriptionNames.Name;
+import io.ackrecovery.admin.recoveries.Request;
+import java.util.ArrayList;
+import java.util.TreeMap;
+import org.junit.jupiter.params.provider.ValueSource;
+import io.ackrecovery.supervisor.status.LossPreviews;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ackrecovery.admin.ScriptedRecoveries;
 import io.ackrecovery.admin.Settings;
@@ -46,6 +56,8 @@ class BrokersApiTest {
     private final Queue<String> sent = new ConcurrentLinkedQueue<>();
     private GatherSettings limits = new GatherSettings(Duration.ofMinutes(1), 16, 1 << 20, 1 << 20, 100);
     private boolean listed = true;
+    private String settings = "";
+    private Optional<ScriptedPeers> cluster = Optional.empty();
 
     private final class Broker implements BrokerLink {
         final String id;
@@ -55,13 +67,16 @@ class BrokersApiTest {
         Checks checks = Checks.AUTHORIZATION;
         boolean authorizesReads;
         boolean hangs;
+        boolean failsAfterFirstPage;
 
         Broker(String id, int stopped) {
             this.id = id;
             IntStream.range(0, stopped).forEach(number -> recoveries.add(number + id, RecoveryPhase.STOPPED));
             api = new Api(
-                    Settings.read(""),
-                    TestNode.of(recoveries),
+                    Settings.read(settings),
+new AdminContext("here", recoveries, new RecoveryFeed(), TestNode.history(),
+log -> Optional.of(new Name("persistent://" + log, "s")).filter(name -> log.contains("/")),
+LossPreviews.NONE, Optional.empty(), cluster.map(peers -> peers.at(id))),
                     Optional.empty(),
                     Optional.empty(),
                     local -> Optional.of(new Brokers(this, timer, local)),
@@ -110,6 +125,9 @@ class BrokersApiTest {
                 other.unanswered.add(never);
                 return never;
             }
+            if (other.failsAfterFirstPage && target.contains("after=")) {
+                return CompletableFuture.failedFuture(new IOException("closed"));
+            }
             URI uri = URI.create(target);
             return other.api
                     .answer(TestRequests.request(method, uri.getPath().substring(1), uri.getQuery(), ""))
@@ -125,6 +143,14 @@ class BrokersApiTest {
                     .toCompletableFuture();
         }
 
+        /** A {@code ~} in the path stands for a slash within a segment. */
+        Answer askAsTenant(String path, String parameters) {
+            Request plain = TestRequests.get("api/v1/" + path, parameters);
+            List<String> segments = plain.path().stream().map(each -> each.replace('~', '/')).toList();
+            return api.answer(new Request("GET", segments, plain.parameters(), plain.body(), new TenantReadsTest.Tenant(), false))
+                    .toCompletableFuture().join();
+        }
+
         JsonNode get(String path, String parameters) {
             return Json.tree(ask("GET", path, parameters).join().body());
         }
@@ -133,6 +159,129 @@ class BrokersApiTest {
     @AfterEach
     void stop() {
         timer.shutdownNow();
+    }
+
+    /** The brokers a, b and c in a cluster. Only a and b have recoveries of the tenant, and one id is on both. */
+    private Broker strictBrokers() {
+        settings = "max-scan = 10, max-page-size = 10";
+        cluster = Optional.of(new ScriptedPeers());
+        Stream.of("a", "b", "c").forEach(id -> new Broker(id, 0).authorizesReads = true);
+        Stream.of(1, 3, 5).forEach(number -> brokers.get("a").recoveries.add("own/n/" + number, RecoveryPhase.STOPPED));
+        Stream.of(2, 3, 4, 6).forEach(number -> brokers.get("b").recoveries.add("own/n/" + number, RecoveryPhase.STOPPED));
+        return brokers.get("a");
+    }
+
+    private void addUnreadable(String prefix, String... owners) {
+        for (String owner : owners) {
+            IntStream.range(10, 35).forEach(number -> brokers.get(owner).recoveries.add(prefix + number, RecoveryPhase.STOPPED));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"before/n/", "own/n/0closed", "own/n/3closed", "own/n/closed", "past/n/"})
+    void noPageOfATenantDependsOnWhatItMayNotRead(String unreadable) {
+        Broker a = strictBrokers();
+        Map<String, JsonNode> alone = pagesOfTheTenant(a, unreadable);
+
+        addUnreadable(unreadable, "a", "b", "c");
+
+        pagesOfTheTenant(a, unreadable).forEach((request, page) -> assertThat(page.toString()).as(request).isEqualTo(alone.get(request).toString()));
+    }
+
+    private static Map<String, JsonNode> pagesOfTheTenant(Broker asked, String unreadable) {
+        List<String> requests = new ArrayList<>(List.of("recoveries?scope=brokers"));
+        for (String after : List.of("", unreadable + "2", unreadable + "3", "own/n/2", "own/n/5")) {
+            Stream.of("recoveries?", "recoveries?scope=cluster&", "brokers/b/recoveries?")
+                    .forEach(start -> requests.add(start + "after=" + after));
+        }
+        Map<String, JsonNode> pages = new TreeMap<>();
+        for (String request : requests) {
+            for (String filter : List.of("&topic=own/n/4", "&namespace=own/n", "&namespace=own/n&query=closed")) {
+                for (String limit : List.of("", "&limit=1", "&limit=3")) {
+                    String[] parts = (request + filter + limit).split("[?]", 2);
+                    pages.put(request + filter + limit, Json.tree(asked.askAsTenant(parts[0], parts[1]).body()));
+                }
+            }
+        }
+        return pages;
+    }
+
+    @Test
+    void aTenantCanPageThroughAllOfItsRecoveries() {
+        limits = new GatherSettings(Duration.ofMinutes(1), 16, 1 << 20, 1 << 20, 9);
+        Broker a = strictBrokers();
+        addUnreadable("own/n/2closed", "a", "b", "c");
+
+        JsonNode gathered = Json.tree(a.askAsTenant("recoveries", "namespace=own/n&scope=brokers").body());
+        assertThat(gathered.findValuesAsText("node")).containsExactly("a", "b", "a", "b", "b", "a");
+        assertThat(gathered.toString()).contains("\"next\":{\"b\":\"own/n/4\"}", "\"answered\":[\"a\",\"b\"]", "\"complete\":true");
+        JsonNode rest = Json.tree(a.askAsTenant("brokers/b/recoveries", "namespace=own/n&after=own/n/4").body());
+        assertThat(rest.findValuesAsText("id")).containsExactly("own/n/6");
+        assertThat(rest.get("next").isNull()).isTrue();
+        JsonNode merged = Json.tree(a.askAsTenant("recoveries", "namespace=own/n&scope=cluster&limit=3").body());
+        assertThat(merged.findValuesAsText("id")).containsExactly("own/n/1", "own/n/2", "own/n/3", "own/n/3");
+        assertThat(merged.get("next").asText()).isEqualTo("own/n/3");
+    }
+
+    @Test
+    void aBrokerThatFailsDuringTheSearchOfATenantMakesThePageIncomplete() {
+        Broker a = strictBrokers();
+        addUnreadable("before/n/", "b");
+        brokers.get("b").failsAfterFirstPage = true;
+
+        assertThat(Json.tree(a.askAsTenant("recoveries", "namespace=own/n&scope=brokers").body()).toString())
+                .contains("own/n/5", "\"complete\":false", "\"unresponsive\":[\"*\"]");
+        assertThat(a.askAsTenant("brokers/b/recoveries", "namespace=own/n").status()).isEqualTo(502);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"own/n/closed, a", "own/n/closed, b", "own/n/closed, b c", "past/n/, a", "past/n/, b c"})
+    void anUnreadableRecoveryLooksLikeAMissingOne(String unreadable, String owners) {
+        Broker a = strictBrokers();
+        String path = "recoveries/" + unreadable.replace('/', '~') + "10";
+        List<String> paths = List.of(path, path + "/preview", "brokers/b/" + path);
+        List<Answer> missing = paths.stream().map(each -> a.askAsTenant(each, "")).toList();
+
+        addUnreadable(unreadable, owners.split(" "));
+
+        assertThat(paths.stream().map(each -> a.askAsTenant(each, ""))).isEqualTo(missing);
+    }
+
+    @Test
+    void theClusterIsNoWayAroundABrokerThatAuthorizesReads() {
+        Broker strict = strictBrokers();
+        brokers.get("b").recoveries.add("secret", RecoveryPhase.STOPPED);
+        Broker lax = new Broker("lax", 1);
+        new Broker("other", 1);
+
+        JsonNode page = lax.get("recoveries", "scope=cluster");
+        assertThat(page.findValuesAsText("id")).containsExactly("0lax", "0other");
+        assertThat(page.get("total").asInt()).isEqualTo(2);
+        assertThat(page.get("unresponsive")).extracting(JsonNode::asText).containsExactly("a", "b", "c");
+        for (String node : List.of("", "node=b")) {
+            assertThat(lax.get("recoveries/secret", node)).isEqualTo(lax.get("recoveries/missing", node));
+            assertThat(lax.get("recoveries/secret/preview", node)).isEqualTo(lax.get("recoveries/missing/preview", node));
+        }
+        assertThat(lax.ask("POST", "recoveries/0other/retry", "").join().status()).isEqualTo(202);
+        assertThat(lax.ask("POST", "recoveries/secret/retry", "node=b").join().status()).isEqualTo(202);
+        assertThat(strict.get("recoveries", "scope=cluster").findValuesAsText("id")).contains("secret", "0lax");
+    }
+
+    @Test
+    void theAnswersForTenantsAndOperatorsFitTheDescription() {
+        Broker a = strictBrokers();
+        for (String scope : List.of("node", "cluster", "brokers")) {
+            String parameters = "namespace=own/n&limit=1&scope=" + scope;
+            Description.assertDescribes("recoveries", Json.tree(a.askAsTenant("recoveries", parameters).body()));
+            Description.assertDescribes("recoveries", a.get("recoveries", parameters));
+        }
+        for (String below : List.of("", "/preview")) {
+            Description.assertDescribes("recoveries/{id}" + below, Json.tree(a.askAsTenant("recoveries/own~n~2" + below, "").body()));
+        }
+        for (String path : List.of("cluster", "history", "hanging")) {
+            Description.assertDescribes(path, a.get(path, "scope=brokers"));
+        }
+        Description.assertDescribes("recoveries/retry", Json.tree(a.ask("POST", "recoveries/retry", "scope=brokers&limit=1").join().body()));
     }
 
     @Test

@@ -20,12 +20,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
-/** What a role gets that may list the namespace own/n, and read its topics but one. */
+/** What a role gets that may list the namespace own/n, and read its topics except the closed ones. */
 class TenantReadsTest {
 
     private static final String CLOSED = "own/n/closed";
 
-    private static final class Tenant implements Caller {
+    static final class Tenant implements Caller {
         @Override
         public String name() {
             return "tenant";
@@ -43,7 +43,7 @@ class TenantReadsTest {
 
         @Override
         public CompletionStage<Boolean> mayReadTopic(String topic) {
-            return CompletableFuture.completedStage(topic.contains("own/n/") && !topic.endsWith(CLOSED));
+            return CompletableFuture.completedStage(topic.contains("own/n/") && !topic.contains("closed"));
         }
 
         @Override
@@ -89,11 +89,23 @@ class TenantReadsTest {
     }
 
     @Test
-    void aNamespaceIsRefusedIfOneOfItsTopicsIs() {
+    void aNamespaceListsOnlyTheReadableTopics() {
         recoveries.add("own/n/open", RecoveryPhase.STOPPED).add(CLOSED, RecoveryPhase.STOPPED);
 
-        assertThat(get("api/v1/recoveries", "namespace=own/n").status()).isEqualTo(403);
+        assertThat(Json.tree(get("api/v1/recoveries", "namespace=own/n").body()).findValuesAsText("id"))
+                .containsExactly("own/n/open");
+        assertThat(get("api/v1/recoveries", "topic=" + CLOSED).status()).isEqualTo(403);
         assertThat(get("api/v1/recoveries", "topic=own/n/open").status()).isEqualTo(200);
+    }
+
+    @Test
+    void aPageSearchesLittleOutsideItsNamespace() {
+        for (int number = 0; number < 500; number++) {
+            recoveries.add("before/n/" + number, RecoveryPhase.STOPPED).add("past/n/" + number, RecoveryPhase.STOPPED);
+        }
+
+        assertThat(get("api/v1/recoveries", "namespace=own/n").status()).isEqualTo(200);
+        assertThat(recoveries.commands).hasSizeLessThanOrEqualTo(2);
     }
 
     private Answer get(String path, String parameters) {
