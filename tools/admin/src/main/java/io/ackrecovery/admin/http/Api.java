@@ -52,8 +52,9 @@ final class Api {
             Connector connector,
             EventHub events) {
         brokers = connector.connect(this::route);
-        operations.peers().ifPresent(others -> others.answer(new LocalRecoveries(operations)::answerNode));
-        routes = Routes.of(settings, operations, new HangingRequests(hanging), diagnoses, brokers, events);
+AdminContext node = brokers.map(others -> AuthorizedPeers.addTo(operations, others.link())).orElse(operations);
+        node.peers().ifPresent(others -> others.answer(new LocalRecoveries(node)::answerNode));
+        routes = Routes.of(settings, node, new HangingRequests(hanging), diagnoses, brokers, events);
         answerTimeout = settings.answerTimeout();
         transactionTimeout = hanging.map(HangingTransactions::timeout).orElse(answerTimeout);
     }

@@ -81,7 +81,7 @@ final class Routes {
         routes.add(read("metrics", (request, none) -> done(metrics(operations))));
         routes.add(read("api/v1/version", (request, none) -> done(version(request))));
         routes.add(read("api/v1/recoveries", scoped(all, GatheredRequests::page, recoveries::page))
-                .forTenants(TenantReads::page));
+                .forTenants(new TenantPages(settings, brokers)));
         routes.add(read("api/v1/recoveries/{id}", only(recoveries, Type.find)).forTenants(TenantReads::recovery));
         routes.add(read("api/v1/recoveries/{id}/preview", only(recoveries, Type.preview))
                 .forTenants(TenantReads::preview));

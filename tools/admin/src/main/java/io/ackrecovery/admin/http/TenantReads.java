@@ -2,36 +2,27 @@ package io.ackrecovery.admin.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.ackrecovery.admin.brokers.Gathered;
 import io.ackrecovery.admin.recoveries.Answer;
 import io.ackrecovery.admin.recoveries.Caller;
 import io.ackrecovery.admin.recoveries.Json;
 import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.admin.recoveries.Request;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * The {@link TenantRule}s. They run in the broker that the client has reached, because the others see only that
- * broker's role. They name the fields that stay in a page or recovery, so a new one is hidden until it is added here.
+ * The {@link TenantRule}s other than {@link TenantPages}. The rules run in the broker that the client has reached,
+ * because the other brokers see only that broker's role. A new field of a recovery is hidden until it is added here.
  */
 final class TenantReads {
 
     private static final String OR_MONITOR = ", or ask an operator to add the role to ackRecoveryAccessMonitoringRoles";
     private static final String TOPIC = "topic";
-    private static final String NEXT = "next";
-    private static final String ANSWERED = "answered";
-    private static final String UNRESPONSIVE = "unresponsive";
 
-    private static final List<String> PAGE = List.of("recoveries", NEXT, UNRESPONSIVE, "complete", ANSWERED);
-
-    /** Without the history, which names operators and their addresses. */
-    private static final List<String> RECOVERY = List.of(
+    /** The fields of a recovery that a tenant gets. The history is left out: it names operators and their addresses. */
+    static final List<String> RECOVERY = List.of(
             "id",
             "kind",
             TOPIC,
@@ -52,7 +43,7 @@ final class TenantReads {
 
     private TenantReads() {}
 
-    /** The rule of each route that names no other. */
+    /** The rule of each route that names no other rule. */
     static CompletionStage<Answer> refuse(Request request, String id, Function<Request, CompletionStage<Answer>> api) {
         return CompletableFuture.failedStage(aboutAllTenants());
     }
@@ -70,67 +61,23 @@ final class TenantReads {
         return requireTopic(request.caller(), request.parameter(TOPIC)).thenCompose(allowed -> api.apply(request));
     }
 
-    /** An authorization provider may allow a role to list a namespace without the statistics of each of its topics. */
-    static CompletionStage<Answer> page(Request request, String id, Function<Request, CompletionStage<Answer>> api) {
+    /** Checks the right to the topic or namespace by which a page is filtered, and returns the namespace. */
+    static CompletionStage<String> requireFilter(Request request) {
         String topic = request.parameter(TOPIC);
         String namespace = request.parameter("namespace");
-        Caller caller = request.caller();
         if (topic.isEmpty() && namespace.isEmpty()) {
             throw aboutAllTenants();
         }
-        CompletionStage<Void> allowed =
-                topic.isEmpty() ? requireNamespace(caller, namespace) : requireTopic(caller, topic);
-        return allowed.thenCompose(passed -> api.apply(request)).thenCompose(answer -> {
-            if (answer.error().isPresent()) {
-                return CompletableFuture.completedStage(answer);
-            }
-            ObjectNode page = reduced(
-                    (ObjectNode) Json.tree(answer.body()), (topic.isEmpty() ? namespace : namespaceOf(topic)) + "/");
-            return CompletableFuture.allOf(page.path("recoveries").findValuesAsText(TOPIC).stream()
-                            .distinct()
-                            .map(each -> requireTopic(caller, each).toCompletableFuture())
-                            .toArray(CompletableFuture<?>[]::new))
-                    .thenApply(all -> Answer.ok(page));
-        });
+        return topic.isEmpty()
+                ? requireNamespace(request.caller(), namespace).thenApply(allowed -> namespace)
+                : requireTopic(request.caller(), topic).thenApply(allowed -> namespaceOf(topic));
     }
 
-    /** Drops the counts of all tenants, and the brokers that have nothing of this one. */
-    private static ObjectNode reduced(ObjectNode page, String prefix) {
-        page.retain(PAGE);
-        Set<String> owners = new TreeSet<>(page.path("recoveries").findValuesAsText("node"));
-        if (page.path(NEXT).isObject()) {
-            ObjectNode next = page.objectNode();
-            page.path(NEXT)
-                    .properties()
-                    .forEach(
-                            each -> within(prefix, each.getValue()).ifPresent(after -> next.put(each.getKey(), after)));
-            next.fieldNames().forEachRemaining(owners::add);
-            page.set(NEXT, next.isEmpty() ? page.nullNode() : next);
-        } else {
-            page.put(NEXT, within(prefix, page.path(NEXT)).orElse(null));
-        }
-        boolean isIncomplete = !page.path(UNRESPONSIVE).isEmpty();
-        if (isIncomplete) {
-            page.putArray(UNRESPONSIVE).add(Gathered.UNLISTED);
-        }
-        if (page.has(ANSWERED)) {
-            owners.forEach(page.putArray(ANSWERED)::add);
-            ObjectNode missing = page.putObject("missing");
-            if (isIncomplete) {
-                missing.put(Gathered.UNLISTED, "some brokers did not answer; an operator can see which");
-            }
-        }
-        return page;
-    }
-
-    /**
-     * A page continues after the last id that was searched, which can be another tenant's. All ids that match have the
-     * prefix, so the search may jump to it, and ends behind it.
-     */
-    private static Optional<String> within(String prefix, JsonNode next) {
-        return Optional.ofNullable(next.textValue())
-                .filter(id -> id.startsWith(prefix) || id.compareTo(prefix) < 0)
-                .map(id -> id.startsWith(prefix) ? id : prefix);
+    /** False for a recovery whose topic is unknown, because the right cannot be checked. */
+    static CompletionStage<Boolean> mayRead(Caller caller, JsonNode recovery) {
+        return recovery.hasNonNull(TOPIC)
+                ? caller.mayReadTopic(recovery.get(TOPIC).asText())
+                : CompletableFuture.completedStage(false);
     }
 
     /** The name of a log fits several topics, so the recovery must be found before the right can be checked. */
@@ -138,18 +85,26 @@ final class TenantReads {
             Request request, String id, Function<Request, CompletionStage<Answer>> api) {
         return api.apply(request).thenCompose(answer -> {
             ObjectNode found = (ObjectNode) Json.tree(answer.body());
-            CompletionStage<Void> allowed = found.hasNonNull(TOPIC)
-                    ? requireTopic(request.caller(), found.get(TOPIC).asText())
-                    : requireNamespace(request.caller(), namespaceOf(id));
-            return allowed.thenApply(passed -> answer.error().isPresent() ? answer : Answer.ok(found.retain(RECOVERY)));
+            return mayRead(request.caller(), found).thenCompose(isAllowed -> isAllowed
+                    ? CompletableFuture.completedStage(Answer.ok(found.retain(RECOVERY)))
+                    : requireNamespace(request.caller(), namespaceOf(id)).thenCompose(allowed -> asMissing(answer, request, api)));
         });
+    }
+
+    /** Replaces an answer that shows a recovery on one node or several with the answer for an id that no log has. */
+    private static CompletionStage<Answer> asMissing(Answer answer, Request request, Function<Request, CompletionStage<Answer>> api) {
+        return answer.status() == 200 || answer.status() == 409
+                ? api.apply(withPath(request, List.of("api", "v1", "recoveries", "-")))
+                : CompletableFuture.completedStage(answer);
+    }
+
+    private static Request withPath(Request request, List<String> path) {
+        return new Request(request.method(), path, request.parameters(), request.body(), request.caller(), request.forgeable());
     }
 
     static CompletionStage<Answer> preview(Request request, String id, Function<Request, CompletionStage<Answer>> api) {
         List<String> path = request.path().subList(0, request.path().size() - 1);
-        Request find = new Request(
-                request.method(), path, request.parameters(), request.body(), request.caller(), request.forgeable());
-        return recovery(find, id, api)
+        return recovery(withPath(request, path), id, api)
                 .thenCompose(found ->
                         found.error().isPresent() ? CompletableFuture.completedStage(found) : api.apply(request));
     }

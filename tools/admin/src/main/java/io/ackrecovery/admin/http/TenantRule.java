@@ -7,7 +7,7 @@ import io.ackrecovery.admin.recoveries.Request;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** How a route answers a caller that may read only some topics. {@link TenantReads} has the rules. */
+/** How a route answers a caller that may read only some topics. See {@link TenantReads}. */
 interface TenantRule {
 
     /**
