@@ -2,7 +2,7 @@ package io.ackrecovery.pulsar.diagnose;
 
 import io.ackrecovery.admin.AdminContext;
 import io.ackrecovery.admin.brokers.Brokers;
-import io.ackrecovery.admin.diagnose.ClusterDiagnosis;
+import io.ackrecovery.admin.internal.ClusterDiagnosis;
 import io.ackrecovery.admin.diagnose.Diagnoses;
 import io.ackrecovery.admin.diagnose.Diagnosis;
 import io.ackrecovery.admin.diagnose.HeldBackMetric;

@@ -2,7 +2,7 @@ package io.ackrecovery.pulsar.diagnose;
 
 import static io.ackrecovery.pulsar.diagnose.Draft.count;
 
-import io.ackrecovery.admin.diagnose.ClusterDiagnosis;
+import io.ackrecovery.admin.internal.ClusterDiagnosis;
 import io.ackrecovery.admin.diagnose.Diagnosis;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -4,7 +4,7 @@ import static io.ackrecovery.pulsar.diagnose.FakeSources.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ackrecovery.admin.brokers.Gathered;
-import io.ackrecovery.admin.diagnose.ClusterDiagnosis;
+import io.ackrecovery.admin.internal.ClusterDiagnosis;
 import io.ackrecovery.admin.diagnose.Diagnosis.Finding;
 import io.ackrecovery.admin.diagnose.Diagnosis.Step;
 import io.ackrecovery.admin.hanging.HangingReport.NotKnown;

@@ -19,8 +19,8 @@ public interface Diagnoses {
     /** The same for the coordinators of this broker. */
     CompletionStage<?> coordinatorFacts(List<String> transactions);
 
-    /** Asks all brokers for {@link #brokerFacts}. */
-    default CompletionStage<ClusterDiagnosis> diagnoseCluster(Brokers brokers, Caller caller) {
+    /** Asks all brokers for {@link #brokerFacts}. openapi.json describes the result as ClusterDiagnosis. */
+    default CompletionStage<?> diagnoseCluster(Brokers brokers, Caller caller) {
         throw unsupported();
     }
 

@@ -11,7 +11,7 @@ import io.ackrecovery.admin.Settings;
 import io.ackrecovery.admin.SubscriptionNames;
 import io.ackrecovery.admin.TestNode;
 import io.ackrecovery.admin.TestRequests;
-import io.ackrecovery.admin.diagnose.ClusterDiagnosis;
+import io.ackrecovery.admin.internal.ClusterDiagnosis;
 import io.ackrecovery.admin.diagnose.Diagnosis;
 import io.ackrecovery.admin.recoveries.Answer;
 import io.ackrecovery.admin.recoveries.HangingRequests;

@@ -1,5 +1,6 @@
-package io.ackrecovery.admin.diagnose;
+package io.ackrecovery.admin.internal;
 
+import io.ackrecovery.admin.diagnose.Diagnosis;
 import java.util.List;
 
 /**
