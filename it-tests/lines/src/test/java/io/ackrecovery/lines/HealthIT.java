@@ -5,6 +5,9 @@ import static io.ackrecovery.it.support.SecuredBrokers.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.io.File;
+import java.nio.file.Files;
+import io.ackrecovery.it.support.JavaProcess;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ackrecovery.it.support.BrokerCluster;
@@ -215,7 +218,7 @@ class HealthIT {
     }
 
     @Test
-    @Order(Integer.MAX_VALUE - 1)
+    @Order(Integer.MAX_VALUE - 2)
     void aStoppedCoordinator() throws Exception {
         Coordinators coordinators = Coordinators.of(first.broker());
         // It keeps the log from being trimmed, and has no topic.
@@ -238,7 +241,7 @@ class HealthIT {
     }
 
     @Test
-    @Order(Integer.MAX_VALUE)
+    @Order(Integer.MAX_VALUE - 1)
     void twoOfThreeBookiesAreDown() throws Exception {
         String bookie = brokers.cluster().bookies().get(0).getBookieId().getId();
         brokers.cluster().stopBookie(0);
@@ -252,6 +255,22 @@ class HealthIT {
         } finally {
             brokers.cluster().startBookie(0);
             brokers.cluster().startBookie(1);
+        }
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void aRetiredBookieIsDownUntilItsCookieIsDeleted(@TempDir Path folder) throws Exception {
+        String bookie = brokers.cluster().bookies().get(2).getBookieId().getId();
+        brokers.cluster().stopBookie(2);
+        assertThat(awaitFinding("bookies_down", 1).toString()).contains(bookie, "cookie");
+
+        Path conf = Files.writeString(folder.resolve("bookkeeper.conf"),
+                "metadataServiceUri=" + brokers.cluster().metadataUrl().replace("zk:", "zk+null://") + "/ledgers");
+        String classPath = System.getProperty("java.class.path") + File.pathSeparator + Path.of("target", "broker-libraries", "*").toAbsolutePath();
+        List<String> command = List.of("org.apache.bookkeeper.bookie.BookieShell", "-conf", conf.toString(), "cookie_delete", bookie);
+        try (JavaProcess tool = JavaProcess.foreign(folder, List.of(), classPath, command)) {
+            assertThat(tool.awaitExit()).as("%s %s", tool.out(), tool.err()).isZero();
         }
     }
 

@@ -47,6 +47,8 @@ class TenantsIT {
     private static final String ORDERS = "persistent://shop/app/eu-orders";
     private static final String PAYMENTS = "persistent://bank/app/payments";
 
+    private static final int MAX_SCAN = 12;
+
     private static final String MONITOR = "monitor";
     private static final String SHOP_ADMIN = "shop-admin";
     private static final String BANK_ADMIN = "bank-admin";
@@ -95,6 +97,9 @@ class TenantsIT {
         brokers = new SecuredBrokers(folder, 1, conf -> {
             conf.getProperties().setProperty("ackRecoveryAccessReads", "authorized");
             conf.getProperties().setProperty("ackRecoveryAccessMonitoringRoles", "other, " + MONITOR);
+            conf.getProperties().setProperty("ackRecoveryClusterEnabled", "true");
+            conf.getProperties().setProperty("ackRecoveryClusterPort", "0");
+            conf.getProperties().setProperty("ackRecoveryApiMaxScan", Integer.toString(MAX_SCAN));
             // These would end or report the transaction that a test leaves in the coordinator.
             conf.getProperties().setProperty("ackRecoveryHangingInterval", "1h");
             conf.getProperties().setProperty("ackRecoveryBrokerDisabledGuards", "given-up-end");
@@ -266,6 +271,21 @@ class TenantsIT {
     }
 
     @Test
+    void aPageDoesNotEndAtAnUnreadableTopic() throws Exception {
+        Transaction transaction = brokers.second().client().begin();
+        for (int number = 0; number <= MAX_SCAN; number++) {
+            new HangingCases(brokers.second()).acknowledge("persistent://shop/app/secret-" + number, transaction);
+        }
+        transaction.commit().get();
+
+        for (String start : List.of("recoveries?scope=brokers&", "brokers/" + second.getBrokerId() + "/recoveries?")) {
+            String path = start + "topic=" + ORDERS;
+            assertThat(brokers.get(first, MONITOR, path).body()).contains("secret-");
+            assertThat(brokers.get(first, CONSUMER, path).body()).contains(ORDERS, "\"next\":null").doesNotContain("secret-");
+        }
+    }
+
+    @Test
     void theCommandsWorkForARoleWithOneTopic(@TempDir Path folder) throws Exception {
         OperatorShell shell = new OperatorShell(folder, brokers.clientConf(CONSUMER));
         String tool = "pulsar-admin ack-recovery ";
@@ -279,12 +299,17 @@ class TenantsIT {
 
     @Test
     void aBrokerWithoutAuthorizationIsNoWayAround() throws Exception {
+        Pause.until(() -> brokers.get(first, CONSUMER, "recoveries?scope=cluster&topic=" + ORDERS).body().contains(ORDERS));
         first.getConfiguration().setAuthorizationEnabled(false);
         try {
             assertThat(brokers.get(first, Roles.READER, "recoveries?scope=brokers")
                             .body())
                     .contains("the forwarding broker lets any role read")
                     .doesNotContain(ORDERS);
+            String page = brokers.get(first, Roles.READER, "recoveries?scope=cluster").body();
+            assertThat(page).contains(PAYMENTS).doesNotContain(ORDERS);
+            assertThat(JSON.readTree(page).get("unresponsive")).hasSize(1);
+            assertThat(brokers.get(first, Roles.READER, recovery(ORDERS)).statusCode()).isEqualTo(503);
         } finally {
             first.getConfiguration().setAuthorizationEnabled(true);
         }
