@@ -57,7 +57,7 @@ final class WebClient implements AutoCloseable {
         return thread;
     }
 
-    /** Completes the result. If the caller does so first, the request ends. */
+    /** Completes the result with the response. If the caller completes the result first, the request ends. */
     void send(String method, String url, byte[] body, CompletableFuture<Response> result) {
         step(result, () -> {
             PulsarAdminImpl client = admin();

@@ -34,7 +34,7 @@ public final class WebLink implements BrokerLink, AutoCloseable {
     private final BrokerDirectory directory;
     private final WebClient client;
 
-    /** By broker id, until a request fails. A registration includes the broker's load report, and can be large. */
+    /** Web addresses by broker id, kept until a request fails, because a registration has a large load report. */
     private final Map<String, String> urls = new ConcurrentHashMap<>();
 
     /** Starts no thread and opens no connection before the first request to another broker. */

@@ -9,9 +9,9 @@ import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.ServiceConfiguration;
 
 /**
- * The bookies as the metadata store lists them. One that hangs stays registered.
+ * The bookies as the metadata store lists them. A bookie that hangs stays registered.
  *
- * @param down those that have a cookie and are not registered
+ * @param down the bookies that have a cookie and are not registered
  * @param needed the writable bookies that a new ledger needs with the broker's defaults
  */
 record BookieFacts(int writable, List<String> readOnly, List<String> down, int needed) {

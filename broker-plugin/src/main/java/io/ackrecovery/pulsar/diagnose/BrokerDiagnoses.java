@@ -2,11 +2,11 @@ package io.ackrecovery.pulsar.diagnose;
 
 import io.ackrecovery.admin.AdminContext;
 import io.ackrecovery.admin.brokers.Brokers;
-import io.ackrecovery.admin.internal.ClusterDiagnosis;
 import io.ackrecovery.admin.diagnose.Diagnoses;
 import io.ackrecovery.admin.diagnose.Diagnosis;
 import io.ackrecovery.admin.diagnose.HeldBackMetric;
 import io.ackrecovery.admin.hanging.HangingReport;
+import io.ackrecovery.admin.internal.ClusterDiagnosis;
 import io.ackrecovery.admin.internal.OnBehalfOf;
 import io.ackrecovery.admin.recoveries.Caller;
 import io.ackrecovery.admin.recoveries.Refusal;
@@ -47,7 +47,7 @@ public final class BrokerDiagnoses implements Diagnoses, AutoCloseable {
     private final SnapshotScans scans = new SnapshotScans();
     private final Semaphore running = new Semaphore(MAX_RUNNING);
 
-    /** Its queue is limited by the requests that the admin API admits. */
+    /** The queue of this thread is limited by the requests that the admin API admits. */
     private final ThreadPoolExecutor thread = new ThreadPoolExecutor(
             0,
             1,

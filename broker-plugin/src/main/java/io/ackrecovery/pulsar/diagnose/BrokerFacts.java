@@ -7,7 +7,7 @@ import java.util.List;
  * What is wrong in one broker. Healthy logs and transactions are only counted. Brokers exchange this as JSON.
  *
  * @param coordinators the recoveries of coordinators that have failed or are slow
- * @param groups the same for topics and subscriptions
+ * @param groups the failed or slow recoveries of topics and subscriptions
  * @param recoveries the number of all recoveries, also of the finished ones
  */
 record BrokerFacts(
@@ -17,7 +17,7 @@ record BrokerFacts(
      * The transactions that hold back topics.
      *
      * @param isChecked whether the periodic check for hanging transactions is on and has a result
-     * @param old those that the coordinators of this broker have had open for long
+     * @param old the transactions that the coordinators of this broker have had open for long
      */
     record Transactions(
             int readyCoordinators,
@@ -29,7 +29,7 @@ record BrokerFacts(
         static final Transactions NONE = new Transactions(0, false, Sample.NONE, Sample.NONE, List.of());
     }
 
-    /** The oldest of some transactions. It has their ids, because several brokers can report the same one. */
+    /** The oldest of some transactions. Their ids are kept, because several brokers can report one transaction. */
     record Sample(List<Held> oldest, boolean hasMore) {
 
         static final int MAX = 100;

@@ -56,7 +56,7 @@ record BrokerSources(
                 .fetchPartitionedTopicMetadataAsync(TopicName.get(name.getPartitionedTopicName()))
                 .thenCompose(metadata -> {
                     if (name.getPartitionIndex() < metadata.partitions && metadata.partitions > 0) {
-                        // One more than is examined shows that some are left out.
+                        // One partition more than is examined shows that partitions are left out.
                         return CompletableFuture.completedFuture(
                                 name.isPartitioned()
                                         ? List.of(topic)

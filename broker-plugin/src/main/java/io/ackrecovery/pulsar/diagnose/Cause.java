@@ -24,7 +24,7 @@ enum Cause {
     NO_CONSUMER,
     SNAPSHOT_DAMAGED,
 
-    // Only about the Pulsar cluster, whose findings have the order of ClusterFindings.
+    // These causes concern only the Pulsar cluster, whose findings have the order of ClusterFindings.
     BROKERS_MISSING,
     BOOKIES_DOWN,
     TOO_FEW_BOOKIES,

@@ -2,8 +2,8 @@ package io.ackrecovery.pulsar.diagnose;
 
 import static io.ackrecovery.pulsar.diagnose.Draft.count;
 
-import io.ackrecovery.admin.internal.ClusterDiagnosis;
 import io.ackrecovery.admin.diagnose.Diagnosis;
+import io.ackrecovery.admin.internal.ClusterDiagnosis;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -11,10 +11,10 @@ import java.util.TreeMap;
 /**
  * All that was collected about the Pulsar cluster.
  *
- * @param brokers the answers
+ * @param brokers the facts of each broker that has answered
  * @param missing see {@link Gathered#missing}
  * @param bookies empty if the metadata store has not answered, like {@code coordinators}
- * @param coordinators how many are configured
+ * @param coordinators the number of configured coordinators
  */
 record ClusterFacts(
         List<BrokerFacts> brokers,
@@ -40,7 +40,7 @@ record ClusterFacts(
         return bookies.map(BookieFacts::down).orElse(List.of());
     }
 
-    /** What the metadata store has not told, as clauses. */
+    /** The facts that could not be read from the metadata store, as clauses. */
     List<String> omitted() {
         List<String> omitted = new ArrayList<>();
         if (bookies.isEmpty()) {

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 record ClusterFindings(ClusterFacts seen) {
 
     /**
-     * Those that can concern any topic.
+     * The findings that can concern any topic.
      *
      * @param isWanted selects the recoveries of coordinators
      */
@@ -200,7 +200,7 @@ record ClusterFindings(ClusterFacts seen) {
         return seen.brokers().stream().map(BrokerFacts::transactions);
     }
 
-    /** Each transaction once. */
+    /** The transactions of all brokers without duplicates, the oldest first. */
     private List<Held> oldest(Function<Transactions, Sample> kind) {
         Set<String> ids = new HashSet<>();
         return transactions()

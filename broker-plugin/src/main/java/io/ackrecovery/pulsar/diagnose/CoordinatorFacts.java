@@ -6,8 +6,8 @@ import java.util.List;
 /**
  * What the coordinators of one broker say. Brokers exchange this as JSON.
  *
- * @param recoveries the unfinished ones
- * @param transactions those of the question whose coordinator is ready
+ * @param recoveries the unfinished recoveries of the coordinators
+ * @param transactions the requested transactions whose coordinator is ready
  */
 record CoordinatorFacts(List<RecoveryFacts> recoveries, List<TransactionLookup.Known> transactions) {
 

@@ -51,7 +51,7 @@ final class Draft {
         return this;
     }
 
-    /** Makes it a finding about the Pulsar cluster, which so many things share. */
+    /** Marks the finding as one about the Pulsar cluster, with the number of affected logs, brokers or the like. */
     Draft inCluster(int count) {
         inCluster = count;
         return this;
@@ -77,7 +77,7 @@ final class Draft {
         return this;
     }
 
-    /** No detail, because partitions with equal details would merge without adding up. */
+    /** The number is kept apart from the details, because equal details of partitions merge without adding up. */
     Draft unacknowledged(long messages) {
         unacknowledged = Objects.requireNonNullElse(unacknowledged, 0L) + messages;
         return this;
@@ -139,7 +139,7 @@ final class Draft {
         return reduced;
     }
 
-    /** The same for findings that differ only in their partition. */
+    /** A key that is equal for findings that differ only in their partition. */
     List<Object> key() {
         return List.of(summary, details, steps);
     }
@@ -155,7 +155,7 @@ final class Draft {
         return in(topics.iterator().next(), same.entries);
     }
 
-    /** @param printed the steps of earlier findings; receives those of this one */
+    /** @param printed the steps of earlier findings; the steps of this finding are added */
     Diagnosis.Finding finish(String asked, long now, Set<Diagnosis.Step> printed) {
         List<String> lines = new ArrayList<>();
         String prefix = asked + "-partition-";
@@ -219,7 +219,7 @@ final class Draft {
         return Instant.ofEpochMilli(millis).truncatedTo(ChronoUnit.SECONDS).toString();
     }
 
-    /** Never negative, although the clocks of brokers and clients differ. */
+    /** The duration is never negative, although the clocks of brokers and clients differ. */
     static String span(long millis) {
         Duration span = Duration.ofMillis(Math.max(0, millis));
         if (span.toHours() > 0) {

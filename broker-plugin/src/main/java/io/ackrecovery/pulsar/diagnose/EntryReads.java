@@ -24,7 +24,7 @@ final class EntryReads {
 
     static final int MAX_READS = 32;
 
-    /** Well below the time for which another broker waits for the answer. */
+    /** The timeout of a read, well below the time for which another broker waits for the answer. */
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private final BookKeeper bookKeeper;
@@ -34,12 +34,12 @@ final class EntryReads {
         this.bookKeeper = bookKeeper;
     }
 
-    /** Empty if it is not known. */
+    /** Empty if the publish time is not known. */
     CompletableFuture<Optional<Long>> publishTime(ManagedLedger topic, Position position) {
         return read(topic, position).exceptionally(unreadable -> Optional.empty());
     }
 
-    /** Empty if the entry can be read, or the limit of reads is reached. */
+    /** The failure of the read. Empty if the entry can be read, or the limit of reads is reached. */
     CompletableFuture<Optional<TopicFacts.Unreadable>> failure(
             ManagedLedger topic, Position position, long backlogBefore) {
         return read(topic, position)

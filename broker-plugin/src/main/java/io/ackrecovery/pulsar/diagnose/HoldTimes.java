@@ -34,7 +34,7 @@ final class HoldTimes {
         return open;
     }
 
-    /** The longest time in milliseconds for which one of these has been in every sample. */
+    /** The longest time in milliseconds for which one of these transactions has been in every sample. */
     synchronized long longest(Set<TxnID> sample, long now) {
         Map<TxnID, Long> earlier = firstSeen;
         firstSeen = sample.stream().collect(Collectors.toMap(id -> id, id -> earlier.getOrDefault(id, now)));

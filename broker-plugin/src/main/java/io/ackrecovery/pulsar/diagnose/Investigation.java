@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * Follows the chain from a topic to its transactions, their coordinators and their other participants. Used once.
  *
  * <p>It looks at the topic before and after it asks the coordinators. A coordinator forgets a healthy transaction only
- * when the topic has ended it, so one that both looks find is not a healthy one that has just ended.
+ * when the topic has ended it, so a transaction that is open both times is no healthy one that has just ended.
  */
 final class Investigation {
 
@@ -122,7 +122,7 @@ final class Investigation {
                                 false)));
     }
 
-    /** A topic that is loaded no longer waits for its snapshot, so its diagnosis is complete without this. */
+    /** A topic that is loaded no longer waits for its snapshot, so its diagnosis is complete without the scan. */
     private CompletableFuture<Optional<SnapshotDamage>> snapshotDamage(List<TopicFacts> look) {
         return look.stream()
                 .filter(partition -> partition.state() != TopicFacts.State.LOADED)
@@ -209,7 +209,7 @@ final class Investigation {
         List<Participant> existing = transaction.participants().stream()
                 .filter(each -> !each.cannotEnd())
                 .toList();
-        // One at a time, because the transactions are examined at once.
+        // One topic after another, because the transactions are examined concurrently.
         return Stages.forEach(
                 limit(existing, MAX_PARTICIPANTS, "participants of transaction " + transaction.id()),
                 1,

@@ -33,10 +33,10 @@ import org.jspecify.annotations.Nullable;
 /** Reads the facts of a loaded topic from the fields behind Pulsar's statistics, because those take its locks. */
 record LoadedTopic(PersistentTopic topic) {
 
-    /** Later transactions appear when these have ended. */
+    /** The limit of reported transactions per log. Later transactions appear when the earlier ones have ended. */
     private static final int HOLDS_PER_LOG = 5;
 
-    /** All that applications use, unless one is named. */
+    /** The named subscription, or else all subscriptions that applications use. */
     List<PersistentSubscription> subscriptions(@Nullable String only) {
         return only != null
                 ? Stream.ofNullable(topic.getSubscription(only)).toList()
@@ -46,7 +46,7 @@ record LoadedTopic(PersistentTopic topic) {
                         .toList();
     }
 
-    /** The largest of these subscriptions. */
+    /** The largest backlog of these subscriptions. */
     long backlog(@Nullable String only) {
         return subscriptions(only).stream().mapToLong(this::backlogOf).max().orElse(0);
     }

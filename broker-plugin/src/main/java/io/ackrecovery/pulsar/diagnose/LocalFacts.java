@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 record LocalFacts(
         PulsarService broker, AdminContext node, UnfinishedRecoveries unfinished, TransactionLookup transactions) {
 
-    /** In one answer, for all partitions together. */
+    /** The limit of subscriptions in one answer, for all partitions together. */
     private static final int MAX_SUBSCRIPTIONS = Investigation.MAX_PARTITIONS;
 
     private record Log(String id, Name name) {}

@@ -37,7 +37,7 @@ record LocalSummary(
     /** The default operation timeout of Pulsar's clients, which fail if a recovery takes longer. */
     private static final Duration SLOW = Duration.ofSeconds(30);
 
-    /** Leaves room for other messages in the supervisor's mailbox. */
+    /** Limits concurrent requests, to leave room for other messages in the supervisor's mailbox. */
     private static final int AT_ONCE = 64;
 
     CompletableFuture<BrokerFacts> collect(boolean onlyCoordinators, long now) {
@@ -90,7 +90,7 @@ record LocalSummary(
                 .flatMap(coordinator -> coordinator.unfinished().values().stream())
                 .filter(each -> now - each.getOpenTimestamp()
                         >= settings.heldBackAfter().toMillis())
-                // The check reports the others.
+                // The periodic check reports the other transactions.
                 .filter(each ->
                         checkedAt == null || CoordinatorAnswer.Here.of(each).isRunning(now))
                 .flatMap(each -> held(each, now).stream());
@@ -102,7 +102,7 @@ record LocalSummary(
                 report.notKnown());
     }
 
-    /** Empty if it has not used a topic. Its beginning is 0 if its first record was skipped. */
+    /** Empty if the transaction has not used a topic. Its beginning is 0 if its first record was skipped. */
     private static Optional<Held> held(TxnMeta transaction, long now) {
         return Stream.concat(
                         transaction.producedPartitions().stream(),

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param earlier the first look at the partitions
  * @param partitions the second look, which came after the answers of the coordinators
- * @param transactions those that both looks have found
+ * @param transactions the transactions that were open at both looks
  * @param coordinators the unfinished recoveries of the coordinators that were asked
  * @param bookiesDown the bookies that have a cookie and are not registered
  * @param omitted what a limit or a failure has left out, as clauses

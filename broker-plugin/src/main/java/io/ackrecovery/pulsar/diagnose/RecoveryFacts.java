@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A recovery that has not succeeded yet. Brokers exchange this as JSON.
  *
- * @param topic for a coordinator, the partition that assigns it; empty if it is not known
+ * @param topic for a coordinator, the partition that assigns it; empty if the topic is not known
  * @param since milliseconds since 1970
- * @param entries the backlog that waits for it
+ * @param entries the backlog that waits for the recovery
  * @param waitingFor the bookie for which its current read has waited noticeably
  */
 record RecoveryFacts(
@@ -29,7 +29,7 @@ record RecoveryFacts(
     /**
      * The last failure.
      *
-     * @param bookies those that store the unavailable entries, if known
+     * @param bookies the bookies that store the unavailable entries, if known
      */
     record Failure(Problem problem, String text, @Nullable Long ledger, List<String> bookies, boolean skippable) {}
 }

@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Recoveries with the same cause, in a size that does not grow with their number. Brokers exchange this as JSON.
  *
- * @param problem null if they are slow, and have not failed
+ * @param problem null if the recoveries are slow, and have not failed
  * @param since the earliest beginning, in milliseconds since 1970
- * @param examples the first by the name of the log, so that each broker gives the same steps
- * @param bookies those that store the unavailable entries, if known
+ * @param examples the first recoveries by the name of the log, so that each broker gives the same steps
+ * @param bookies the bookies that store the unavailable entries, if known
  */
 record RecoveryGroup(
         boolean stopped,

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** Where an {@link Investigation} gets its facts. No method blocks or changes anything, and each stage has a timeout. */
 interface Sources {
 
-    /** The partitions, or the topic itself if it has none. Empty if it does not exist. */
+    /** The partitions, or the topic itself if it has none. Empty if the topic does not exist. */
     CompletableFuture<List<String>> partitions(String topic);
 
     /** The id of the broker that owns the topic's bundle now. */
@@ -32,6 +32,6 @@ interface Sources {
     /** Reads the snapshot topic of the topic's namespace from the bookies. */
     CompletableFuture<Optional<SnapshotDamage>> snapshotDamage(String topic);
 
-    /** Lasts longer than a healthy end of a transaction. */
+    /** The pause lasts longer than a healthy end of a transaction. */
     CompletableFuture<Void> pause();
 }

@@ -5,10 +5,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One look of its owner at a topic or partition. Brokers exchange this as JSON.
+ * A topic or partition as its owner sees it at one moment. Brokers exchange this as JSON.
  *
- * @param recoveries the unfinished ones of the topic and its subscriptions
- * @param holds the oldest of each log
+ * @param recoveries the unfinished recoveries of the topic and its subscriptions
+ * @param holds the oldest open transactions of each log
  * @param omitted what a limit has left out, as clauses
  */
 record TopicFacts(
@@ -24,7 +24,7 @@ record TopicFacts(
         LOADED,
         LOADING,
         CLOSING,
-        /** Also if the owner has not answered. */
+        /** The topic is not loaded, or its owner has not answered. */
         NOT_LOADED
     }
 
@@ -50,7 +50,7 @@ record TopicFacts(
      * The state of delivery.
      *
      * @param backlog the entries after the mark-delete position
-     * @param unread those after the read position that no transaction holds back
+     * @param unread the entries after the read position that no transaction holds back
      * @param progress changes whenever the subscription reads or delivers
      * @param unreadable null if the next entry can be read, or no consumer waits for it
      * @param untried whether the limit of reads has left it open if the next entry can be read
@@ -66,10 +66,10 @@ record TopicFacts(
             boolean untried) {}
 
     /**
-     * The consumers of a subscription. Those on standby count only as connected.
+     * The consumers of a subscription. Consumers on standby count only as connected.
      *
-     * @param ready those that have permits and are below their limit of unacknowledged messages
-     * @param atLimit those that have reached that limit
+     * @param ready the consumers that have permits and are below their limit of unacknowledged messages
+     * @param atLimit the consumers that have reached that limit
      * @param allAtLimit whether the limit of the subscription or the broker is reached
      * @param lastDelivery in milliseconds since 1970; 0 if it is not known
      */

@@ -188,7 +188,7 @@ record TransactionFindings(Observations seen, long now) {
                     .step("Send the messages again to another topic.");
         }
         if (transaction.hasHiddenTopics()) {
-            // A command without those topics could be the wrong one.
+            // A command without the hidden topics could be the wrong one.
             return draft.detail("It also has topics that your role may not read.")
                     .step(Advice.toAskAnOperator());
         }

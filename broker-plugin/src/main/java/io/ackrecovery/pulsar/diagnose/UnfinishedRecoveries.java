@@ -113,7 +113,7 @@ public final class UnfinishedRecoveries implements RecoveryObserver {
                 status.skippable());
     }
 
-    /** A broker reloads a log that has moved, and one of release 1.0.0 could not read that name. */
+    /** A broker reloads a log that has moved, and a broker of release 1.0.0 could not parse {@code MOVED}. */
     private static Problem problem(Throwable cause) {
         Problem problem = Problem.of(cause);
         return problem == Problem.MOVED ? Problem.OTHER : problem;

@@ -4,10 +4,10 @@ import static io.ackrecovery.pulsar.diagnose.FakeSources.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ackrecovery.admin.brokers.Gathered;
-import io.ackrecovery.admin.internal.ClusterDiagnosis;
 import io.ackrecovery.admin.diagnose.Diagnosis.Finding;
 import io.ackrecovery.admin.diagnose.Diagnosis.Step;
 import io.ackrecovery.admin.hanging.HangingReport.NotKnown;
+import io.ackrecovery.admin.internal.ClusterDiagnosis;
 import io.ackrecovery.admin.recoveries.Json;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.pulsar.diagnose.BrokerFacts.Held;

@@ -2,7 +2,6 @@ package io.ackrecovery.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Locale;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -11,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 
 /** The content of openapi.json. */
@@ -54,7 +54,9 @@ public final class Description {
             alternatives.forEach(found::addAll);
         }
         schema.path("allOf").forEach(each -> found.addAll(mismatches(each, value)));
-        String type = value.isIntegralNumber() ? "integer" : value.getNodeType().name().toLowerCase(Locale.ROOT);
+        String type = value.isIntegralNumber()
+                ? "integer"
+                : value.getNodeType().name().toLowerCase(Locale.ROOT);
         if (schema.has("type") && !schema.get("type").toString().contains(type)) {
             found.add(value + " is no " + schema.get("type"));
         }
@@ -66,7 +68,9 @@ public final class Description {
                 found.add(field + " is missing");
             }
         }
-        value.properties().forEach(field -> found.addAll(mismatches(schema.path("properties").path(field.getKey()), field.getValue())));
+        value.properties()
+                .forEach(field ->
+                        found.addAll(mismatches(schema.path("properties").path(field.getKey()), field.getValue())));
         if (value.isArray()) {
             value.forEach(item -> found.addAll(mismatches(schema.path("items"), item)));
         }

@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** A broker's connection to the others. Thread-safe; no method blocks, and {@link Brokers} limits the waits. */
+/** A broker's connection to the other brokers. Thread-safe; no method blocks, and {@link Brokers} limits waits. */
 public interface BrokerLink {
 
     /** An HTTP response with its size in bytes. */

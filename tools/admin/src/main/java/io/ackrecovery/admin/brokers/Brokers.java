@@ -35,7 +35,7 @@ public final class Brokers {
     private final Function<Request, CompletionStage<Answer>> local;
     private final RequestSlots slots;
 
-    /** Of the answers that wait for those of slower brokers. */
+    /** The total size of the answers that are held until slower brokers have answered. */
     private final AtomicLong heldBytes = new AtomicLong();
 
     /**

@@ -39,19 +39,19 @@ public record Forwarding(String broker, Request request, Optional<Origin> origin
     /** A second value of {@link #CHECKS}, which earlier versions ignore. They would refuse another parameter. */
     private static final String READS = "reads";
 
-    /** Leaves room for the sender in a line of the audit log. */
+    /** The longest name of a caller. It leaves room for the sender in a line of the audit log. */
     private static final int MAX_CALLER = 256;
 
     /** What the sender says about its caller. It can only reduce the sender's own rights. */
     public record Origin(String caller, Checks checks, boolean authorizesReads) {
 
-        /** Of a sender that lets any role read. */
+        /** The origin of a request from a broker that lets any role read. */
         public Origin(String caller, Checks checks) {
             this(caller, checks, false);
         }
     }
 
-    /** Empty for any other path. Throws a {@link Refusal} if the request is malformed. */
+    /** Empty unless the path addresses a broker. Throws a {@link Refusal} if the request is malformed. */
     public static Optional<Forwarding> parse(Request received) {
         List<String> path = received.path();
         if (path.size() > BROKERS.size() + 1 && Collections.indexOfSubList(path, BROKERS) == 0) {

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeoutException;
 /**
  * The answer of one broker, or why there is none: 502 if it cannot be asked, and 504 if it is too slow.
  *
- * @param bytes as received
+ * @param bytes the size of the answer as it was received
  */
 record Reply(Answer answer, int bytes) {
 

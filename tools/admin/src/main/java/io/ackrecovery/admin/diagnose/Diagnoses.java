@@ -16,7 +16,7 @@ public interface Diagnoses {
     /** What this broker has of a topic or its partitions, in a format for brokers only. */
     CompletionStage<?> topicFacts(String topic, @Nullable String subscription);
 
-    /** The same for the coordinators of this broker. */
+    /** What the coordinators of this broker have of these transactions, in a format for brokers only. */
     CompletionStage<?> coordinatorFacts(List<String> transactions);
 
     /** Asks all brokers for {@link #brokerFacts}. openapi.json describes the result as ClusterDiagnosis. */

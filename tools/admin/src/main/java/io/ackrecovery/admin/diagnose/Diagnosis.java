@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Why the consumers of a topic get nothing, as JSON; openapi.json explains the fields.
  *
- * @param findings those of the topic, the most urgent first, then those of the Pulsar cluster
+ * @param findings the findings of the topic, the most urgent first, then those of the Pulsar cluster
  * @param incomplete what should have been examined and was not, as sentences
  */
 public record Diagnosis(
@@ -21,10 +21,10 @@ public record Diagnosis(
      * One reason, which several partitions, logs, brokers or bookies can share.
      *
      * @param details sentences that follow the chain of causes, and repeat the fields after it for people
-     * @param entries an upper bound
+     * @param entries an upper bound of the entries that wait
      * @param endsByItself null if that is not known
      * @param scope "topic" or "cluster"
-     * @param count of the things that share it
+     * @param count the number of partitions, logs, transactions, brokers or bookies that share the reason
      */
     public record Finding(
             String cause,
@@ -74,7 +74,7 @@ public record Diagnosis(
     /**
      * What an operator can do. The steps of a finding can be alternatives.
      *
-     * @param text when to do it, and its consequence
+     * @param text when to take the step, and its consequence
      */
     public record Step(String text, @Nullable String command) {}
 }

@@ -21,7 +21,7 @@ public record EndPreview(
         boolean ownsCoordinator,
         boolean coordinatorUnloaded) {
 
-    /** Without facts. */
+    /** A preview without facts. */
     public EndPreview(
             String broker,
             String transaction,

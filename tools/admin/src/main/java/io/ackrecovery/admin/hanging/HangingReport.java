@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * What one broker has found, as JSON; openapi.json explains the fields.
  *
  * @param off why there is no check; null if there is one
- * @param count also of those that the list omits
+ * @param count the number of hanging transactions, including those that the list omits
  * @param transactions the oldest first
  */
 public record HangingReport(
@@ -20,7 +20,7 @@ public record HangingReport(
         int pending,
         List<String> notExamined) {
 
-    /** Of a check that has left nothing for later. */
+    /** The report of a check that has left nothing for later. */
     public HangingReport(
             @Nullable String off,
             @Nullable String checkedAt,
@@ -31,7 +31,7 @@ public record HangingReport(
         this(off, checkedAt, count, transactions, notKnown, incomplete, 0, List.of());
     }
 
-    /** Before the first check. */
+    /** The report before the first check. */
     public static final HangingReport EMPTY = new HangingReport(null, null, 0, List.of(), List.of(), false);
 
     /** A transaction that two looks have found hanging. */
@@ -45,7 +45,7 @@ public record HangingReport(
             List<String> facts,
             String reason) {
 
-        /** Without facts. */
+        /** A finding without facts. */
         public Hanging(
                 String transaction,
                 String kind,

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The hanging transactions of one broker. No method blocks. One that refuses a request throws or fails with a {@link
+ * The hanging transactions of one broker. No method blocks. A refusing method throws or fails with a {@link
  * io.ackrecovery.admin.recoveries.Refusal}.
  */
 public interface HangingTransactions {
@@ -32,9 +32,9 @@ public interface HangingTransactions {
      * Ends the transaction on this broker and, if its coordinator is here, in the participants that the coordinator
      * knows. Durable on success; may be repeated after any result.
      *
-     * @param unlisted where other brokers have it open; a coordinator of this broker ends it there too
-     * @param giveUp whether the coordinator may end it without the participants that were deleted
-     * @return the state before
+     * @param unlisted the transaction's participants on other brokers; a coordinator of this broker ends it there too
+     * @param giveUp whether the coordinator may end the transaction without the participants that were deleted
+     * @return the state of the transaction before the command
      */
     CompletionStage<EndPreview> end(
             String transaction, List<String> topics, List<Participant> unlisted, boolean commit, boolean giveUp);
@@ -49,7 +49,7 @@ public interface HangingTransactions {
         return CompletableFuture.completedStage(report());
     }
 
-    /** Reads nothing but its argument. */
+    /** Judges the facts of a transaction, and reads nothing else. */
     default RulingView rule(List<String> facts) {
         throw unsupported();
     }
@@ -69,7 +69,7 @@ public interface HangingTransactions {
     }
 
     /**
-     * Pulsar then aborts all transactions of that coordinator that have timed out.
+     * Loads the transaction's coordinator. Pulsar then aborts all of its transactions that have timed out.
      *
      * @param forCommit whether to refuse if the load could abort this transaction
      */

@@ -52,7 +52,8 @@ final class Api {
             Connector connector,
             EventHub events) {
         brokers = connector.connect(this::route);
-AdminContext node = brokers.map(others -> AuthorizedPeers.addTo(operations, others.link())).orElse(operations);
+        AdminContext node = brokers.map(others -> AuthorizedPeers.addTo(operations, others.link()))
+                .orElse(operations);
         node.peers().ifPresent(others -> others.answer(new LocalRecoveries(node)::answerNode));
         routes = Routes.of(settings, node, new HangingRequests(hanging), diagnoses, brokers, events);
         answerTimeout = settings.answerTimeout();

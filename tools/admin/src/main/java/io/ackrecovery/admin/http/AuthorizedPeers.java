@@ -27,8 +27,15 @@ record AuthorizedPeers(ClusterPeers peers, BrokerLink link) implements ClusterPe
             + " ackRecoveryAccessReads=authorized, and this node lets any role read; ask that broker directly\"}}";
 
     static AdminContext addTo(AdminContext node, BrokerLink link) {
-        return new AdminContext(node.name(), node.recoveries(), node.feed(), node.history(), node.subscriptions(),
-                node.previews(), node.metrics(), node.peers().map(peers -> new AuthorizedPeers(peers, link)));
+        return new AdminContext(
+                node.name(),
+                node.recoveries(),
+                node.feed(),
+                node.history(),
+                node.subscriptions(),
+                node.previews(),
+                node.metrics(),
+                node.peers().map(peers -> new AuthorizedPeers(peers, link)));
     }
 
     @Override
@@ -39,7 +46,8 @@ record AuthorizedPeers(ClusterPeers peers, BrokerLink link) implements ClusterPe
     @Override
     public CompletionStage<ClusterAnswers> ask(String node, String question) {
         ObjectNode fields = Json.read(question, ObjectNode.class).orElseThrow();
-        return peers.ask(node, fields.put(AUTHORIZES_READS, link.authorizesReads()).toString());
+        return peers.ask(
+                node, fields.put(AUTHORIZES_READS, link.authorizesReads()).toString());
     }
 
     @Override

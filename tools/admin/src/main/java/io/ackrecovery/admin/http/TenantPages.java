@@ -42,17 +42,22 @@ record TenantPages(AdminSettings settings, Optional<Brokers> brokers) implements
 
     @Override
     public CompletionStage<Answer> answer(Request request, String id, Function<Request, CompletionStage<Answer>> api) {
-        return TenantReads.requireFilter(request).thenCompose(namespace -> api.apply(request).thenCompose(first -> {
-            if (first.error().isPresent()) {
-                return CompletableFuture.completedStage(first);
-            }
-            if (GatheredRequests.isRequested(request)) {
-                return searchEachBroker(request, namespace, Json.tree(first.body()));
-            }
-            return new TenantSearch(request.caller(), namespace, limit(request), after -> api.apply(continued(request, after)))
-                    .from(first)
-                    .thenApply(result -> result.failure().orElseGet(() -> page(request, result)));
-        }));
+        return TenantReads.requireFilter(request)
+                .thenCompose(namespace -> api.apply(request).thenCompose(first -> {
+                    if (first.error().isPresent()) {
+                        return CompletableFuture.completedStage(first);
+                    }
+                    if (GatheredRequests.isRequested(request)) {
+                        return searchEachBroker(request, namespace, Json.tree(first.body()));
+                    }
+                    return new TenantSearch(
+                                    request.caller(),
+                                    namespace,
+                                    limit(request),
+                                    after -> api.apply(continued(request, after)))
+                            .from(first)
+                            .thenApply(result -> result.failure().orElseGet(() -> page(request, result)));
+                }));
     }
 
     /** The API has already refused an invalid limit. */
@@ -67,7 +72,13 @@ record TenantPages(AdminSettings settings, Optional<Brokers> brokers) implements
         parameters.remove(SCOPE, List.of("brokers"));
         parameters.remove(LIMIT);
         parameters.put("after", List.of(after));
-        return new Request(request.method(), request.path(), parameters, request.body(), new OnBehalfOf(request.caller()), request.forgeable());
+        return new Request(
+                request.method(),
+                request.path(),
+                parameters,
+                request.body(),
+                new OnBehalfOf(request.caller()),
+                request.forgeable());
     }
 
     private static Answer page(Request request, Result result) {
@@ -83,16 +94,23 @@ record TenantPages(AdminSettings settings, Optional<Brokers> brokers) implements
     private CompletionStage<Answer> searchEachBroker(Request request, String namespace, JsonNode first) {
         Brokers all = brokers.orElseThrow();
         JsonNode answered = first.get("answered");
-        int share = all.link().settings().maxPageSize() / (answered.size() + first.get("missing").size());
+        int share = all.link().settings().maxPageSize()
+                / (answered.size() + first.get("missing").size());
         int limit = Math.max(1, Math.min(limit(request), share));
         Map<String, List<JsonNode>> byBroker = first.get(RECOVERIES).findParents(NODE).stream()
                 .collect(Collectors.groupingBy(recovery -> recovery.get(NODE).asText()));
         Map<String, CompletableFuture<Result>> searches = new TreeMap<>();
         for (JsonNode each : answered) {
             String broker = each.asText();
-            TenantSearch search = new TenantSearch(request.caller(), namespace, limit, after -> all.ask(broker, continued(request, after), Duration.ZERO));
+            TenantSearch search = new TenantSearch(
+                    request.caller(),
+                    namespace,
+                    limit,
+                    after -> all.ask(broker, continued(request, after), Duration.ZERO));
             String next = first.get(NEXT).path(broker).textValue();
-            searches.put(broker, search.from(byBroker.getOrDefault(broker, List.of()), next).toCompletableFuture());
+            searches.put(
+                    broker,
+                    search.from(byBroker.getOrDefault(broker, List.of()), next).toCompletableFuture());
         }
         return CompletableFuture.allOf(searches.values().toArray(CompletableFuture<?>[]::new))
                 .thenApply(done -> gatheredPage(searches, first.get("complete").asBoolean()));

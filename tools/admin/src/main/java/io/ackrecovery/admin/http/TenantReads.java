@@ -85,21 +85,25 @@ final class TenantReads {
             Request request, String id, Function<Request, CompletionStage<Answer>> api) {
         return api.apply(request).thenCompose(answer -> {
             ObjectNode found = (ObjectNode) Json.tree(answer.body());
-            return mayRead(request.caller(), found).thenCompose(isAllowed -> isAllowed
-                    ? CompletableFuture.completedStage(Answer.ok(found.retain(RECOVERY)))
-                    : requireNamespace(request.caller(), namespaceOf(id)).thenCompose(allowed -> asMissing(answer, request, api)));
+            return mayRead(request.caller(), found)
+                    .thenCompose(isAllowed -> isAllowed
+                            ? CompletableFuture.completedStage(Answer.ok(found.retain(RECOVERY)))
+                            : requireNamespace(request.caller(), namespaceOf(id))
+                                    .thenCompose(allowed -> asMissing(answer, request, api)));
         });
     }
 
     /** Replaces an answer that shows a recovery on one node or several with the answer for an id that no log has. */
-    private static CompletionStage<Answer> asMissing(Answer answer, Request request, Function<Request, CompletionStage<Answer>> api) {
+    private static CompletionStage<Answer> asMissing(
+            Answer answer, Request request, Function<Request, CompletionStage<Answer>> api) {
         return answer.status() == 200 || answer.status() == 409
                 ? api.apply(withPath(request, List.of("api", "v1", "recoveries", "-")))
                 : CompletableFuture.completedStage(answer);
     }
 
     private static Request withPath(Request request, List<String> path) {
-        return new Request(request.method(), path, request.parameters(), request.body(), request.caller(), request.forgeable());
+        return new Request(
+                request.method(), path, request.parameters(), request.body(), request.caller(), request.forgeable());
     }
 
     static CompletionStage<Answer> preview(Request request, String id, Function<Request, CompletionStage<Answer>> api) {

@@ -47,7 +47,8 @@ final class TenantSearch {
 
     CompletionStage<Result> from(Answer answer) {
         if (answer.error().isPresent()) {
-            return CompletableFuture.completedStage(new Result(List.of(), Optional.empty(), false, Optional.of(answer)));
+            return CompletableFuture.completedStage(
+                    new Result(List.of(), Optional.empty(), false, Optional.of(answer)));
         }
         JsonNode page = Json.tree(answer.body());
         isComplete &= page.path("unresponsive").isEmpty();
@@ -58,14 +59,15 @@ final class TenantSearch {
         List<CompletableFuture<Boolean>> rights = recoveries.stream()
                 .map(recovery -> TenantReads.mayRead(tenant, recovery).toCompletableFuture())
                 .toList();
-        return CompletableFuture.allOf(rights.toArray(CompletableFuture<?>[]::new)).thenCompose(checked -> {
-            for (int index = 0; index < recoveries.size(); index++) {
-                if (rights.get(index).getNow(false) && !offer((ObjectNode) recoveries.get(index))) {
-                    return end(Optional.of(lastFound));
-                }
-            }
-            return continueAfter(next);
-        });
+        return CompletableFuture.allOf(rights.toArray(CompletableFuture<?>[]::new))
+                .thenCompose(checked -> {
+                    for (int index = 0; index < recoveries.size(); index++) {
+                        if (rights.get(index).getNow(false) && !offer((ObjectNode) recoveries.get(index))) {
+                            return end(Optional.of(lastFound));
+                        }
+                    }
+                    return continueAfter(next);
+                });
     }
 
     /** False if the page is full. Recoveries with the same id share a page, because the next page starts after an id. */

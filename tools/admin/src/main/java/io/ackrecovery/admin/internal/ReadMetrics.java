@@ -13,7 +13,7 @@ import java.util.function.ToLongFunction;
 public final class ReadMetrics {
     private static final AttributeKey<String> BOOKIE = AttributeKey.stringKey("ack_recovery.bookie");
 
-    /** Counts entries. */
+    /** The reads at one bookie, counted in entries. */
     public record Reads(String bookie, long inFlight, long waiting) {}
 
     private ReadMetrics() {}

@@ -30,7 +30,7 @@ public record GatheredRequests(Brokers brokers, AdminSettings settings) {
     private static final String LIMIT = "limit";
     private static final String RECOVERIES = "recoveries";
 
-    /** As in the report of one broker. */
+    /** The limit of listed transactions, as in the report of one broker. */
     private static final int MAX_HANGING = 1000;
 
     public static boolean isRequested(Request request) {
@@ -112,7 +112,7 @@ public record GatheredRequests(Brokers brokers, AdminSettings settings) {
         });
     }
 
-    /** The latest event first. */
+    /** The events of all brokers, the latest first. */
     public CompletionStage<Answer> history(Request request) {
         request.allowParameters(List.of(SCOPE, LIMIT));
         int limit = RecoveryRequests.historyLimit(request);
@@ -172,7 +172,7 @@ public record GatheredRequests(Brokers brokers, AdminSettings settings) {
         return Answer.ok(found.mark((ObjectNode) Json.tree(merged)));
     }
 
-    /** The request for one of so many brokers. */
+    /** The request for each of {@code count} brokers, whose limit is that broker's share of the page. */
     private Request share(Request request, int limit, int count) {
         int share = Math.max(1, Math.min(limit, brokers.link().settings().maxPageSize() / count));
         return with(with(request, SCOPE, List.of()), LIMIT, List.of(Integer.toString(share)));

@@ -3,19 +3,14 @@ package io.ackrecovery.admin.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.ackrecovery.admin.AdminContext;
 import io.ackrecovery.admin.Description;
 import io.ackrecovery.admin.RecoveryFeed;
 import io.ackrecovery.admin.ScriptedPeers;
-import io.ackrecovery.admin.SubscriptionNames.Name;
-import io.ackrecovery.admin.recoveries.Request;
-import java.util.ArrayList;
-import java.util.TreeMap;
-import org.junit.jupiter.params.provider.ValueSource;
-import io.ackrecovery.supervisor.status.LossPreviews;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ackrecovery.admin.ScriptedRecoveries;
 import io.ackrecovery.admin.Settings;
+import io.ackrecovery.admin.SubscriptionNames.Name;
 import io.ackrecovery.admin.TestNode;
 import io.ackrecovery.admin.TestRequests;
 import io.ackrecovery.admin.brokers.BrokerLink;
@@ -24,14 +19,18 @@ import io.ackrecovery.admin.brokers.Checks;
 import io.ackrecovery.admin.brokers.GatherSettings;
 import io.ackrecovery.admin.recoveries.Answer;
 import io.ackrecovery.admin.recoveries.Json;
+import io.ackrecovery.admin.recoveries.Request;
+import io.ackrecovery.supervisor.status.LossPreviews;
 import io.ackrecovery.supervisor.status.RecoveryPhase;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -46,6 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The APIs of several brokers, linked in memory. */
 @Timeout(60)
@@ -74,9 +74,16 @@ class BrokersApiTest {
             IntStream.range(0, stopped).forEach(number -> recoveries.add(number + id, RecoveryPhase.STOPPED));
             api = new Api(
                     Settings.read(settings),
-new AdminContext("here", recoveries, new RecoveryFeed(), TestNode.history(),
-log -> Optional.of(new Name("persistent://" + log, "s")).filter(name -> log.contains("/")),
-LossPreviews.NONE, Optional.empty(), cluster.map(peers -> peers.at(id))),
+                    new AdminContext(
+                            "here",
+                            recoveries,
+                            new RecoveryFeed(),
+                            TestNode.history(),
+                            log -> Optional.of(new Name("persistent://" + log, "s"))
+                                    .filter(name -> log.contains("/")),
+                            LossPreviews.NONE,
+                            Optional.empty(),
+                            cluster.map(peers -> peers.at(id))),
                     Optional.empty(),
                     Optional.empty(),
                     local -> Optional.of(new Brokers(this, timer, local)),
@@ -146,9 +153,12 @@ LossPreviews.NONE, Optional.empty(), cluster.map(peers -> peers.at(id))),
         /** A {@code ~} in the path stands for a slash within a segment. */
         Answer askAsTenant(String path, String parameters) {
             Request plain = TestRequests.get("api/v1/" + path, parameters);
-            List<String> segments = plain.path().stream().map(each -> each.replace('~', '/')).toList();
-            return api.answer(new Request("GET", segments, plain.parameters(), plain.body(), new TenantReadsTest.Tenant(), false))
-                    .toCompletableFuture().join();
+            List<String> segments =
+                    plain.path().stream().map(each -> each.replace('~', '/')).toList();
+            return api.answer(new Request(
+                            "GET", segments, plain.parameters(), plain.body(), new TenantReadsTest.Tenant(), false))
+                    .toCompletableFuture()
+                    .join();
         }
 
         JsonNode get(String path, String parameters) {
@@ -167,13 +177,15 @@ LossPreviews.NONE, Optional.empty(), cluster.map(peers -> peers.at(id))),
         cluster = Optional.of(new ScriptedPeers());
         Stream.of("a", "b", "c").forEach(id -> new Broker(id, 0).authorizesReads = true);
         Stream.of(1, 3, 5).forEach(number -> brokers.get("a").recoveries.add("own/n/" + number, RecoveryPhase.STOPPED));
-        Stream.of(2, 3, 4, 6).forEach(number -> brokers.get("b").recoveries.add("own/n/" + number, RecoveryPhase.STOPPED));
+        Stream.of(2, 3, 4, 6)
+                .forEach(number -> brokers.get("b").recoveries.add("own/n/" + number, RecoveryPhase.STOPPED));
         return brokers.get("a");
     }
 
     private void addUnreadable(String prefix, String... owners) {
         for (String owner : owners) {
-            IntStream.range(10, 35).forEach(number -> brokers.get(owner).recoveries.add(prefix + number, RecoveryPhase.STOPPED));
+            IntStream.range(10, 35)
+                    .forEach(number -> brokers.get(owner).recoveries.add(prefix + number, RecoveryPhase.STOPPED));
         }
     }
 
@@ -185,7 +197,10 @@ LossPreviews.NONE, Optional.empty(), cluster.map(peers -> peers.at(id))),
 
         addUnreadable(unreadable, "a", "b", "c");
 
-        pagesOfTheTenant(a, unreadable).forEach((request, page) -> assertThat(page.toString()).as(request).isEqualTo(alone.get(request).toString()));
+        pagesOfTheTenant(a, unreadable)
+                .forEach((request, page) -> assertThat(page.toString())
+                        .as(request)
+                        .isEqualTo(alone.get(request).toString()));
     }
 
     private static Map<String, JsonNode> pagesOfTheTenant(Broker asked, String unreadable) {
@@ -199,7 +214,9 @@ LossPreviews.NONE, Optional.empty(), cluster.map(peers -> peers.at(id))),
             for (String filter : List.of("&topic=own/n/4", "&namespace=own/n", "&namespace=own/n&query=closed")) {
                 for (String limit : List.of("", "&limit=1", "&limit=3")) {
                     String[] parts = (request + filter + limit).split("[?]", 2);
-                    pages.put(request + filter + limit, Json.tree(asked.askAsTenant(parts[0], parts[1]).body()));
+                    pages.put(
+                            request + filter + limit,
+                            Json.tree(asked.askAsTenant(parts[0], parts[1]).body()));
                 }
             }
         }
@@ -212,13 +229,17 @@ LossPreviews.NONE, Optional.empty(), cluster.map(peers -> peers.at(id))),
         Broker a = strictBrokers();
         addUnreadable("own/n/2closed", "a", "b", "c");
 
-        JsonNode gathered = Json.tree(a.askAsTenant("recoveries", "namespace=own/n&scope=brokers").body());
+        JsonNode gathered = Json.tree(
+                a.askAsTenant("recoveries", "namespace=own/n&scope=brokers").body());
         assertThat(gathered.findValuesAsText("node")).containsExactly("a", "b", "a", "b", "b", "a");
-        assertThat(gathered.toString()).contains("\"next\":{\"b\":\"own/n/4\"}", "\"answered\":[\"a\",\"b\"]", "\"complete\":true");
-        JsonNode rest = Json.tree(a.askAsTenant("brokers/b/recoveries", "namespace=own/n&after=own/n/4").body());
+        assertThat(gathered.toString())
+                .contains("\"next\":{\"b\":\"own/n/4\"}", "\"answered\":[\"a\",\"b\"]", "\"complete\":true");
+        JsonNode rest = Json.tree(a.askAsTenant("brokers/b/recoveries", "namespace=own/n&after=own/n/4")
+                .body());
         assertThat(rest.findValuesAsText("id")).containsExactly("own/n/6");
         assertThat(rest.get("next").isNull()).isTrue();
-        JsonNode merged = Json.tree(a.askAsTenant("recoveries", "namespace=own/n&scope=cluster&limit=3").body());
+        JsonNode merged = Json.tree(a.askAsTenant("recoveries", "namespace=own/n&scope=cluster&limit=3")
+                .body());
         assertThat(merged.findValuesAsText("id")).containsExactly("own/n/1", "own/n/2", "own/n/3", "own/n/3");
         assertThat(merged.get("next").asText()).isEqualTo("own/n/3");
     }
@@ -229,9 +250,12 @@ LossPreviews.NONE, Optional.empty(), cluster.map(peers -> peers.at(id))),
         addUnreadable("before/n/", "b");
         brokers.get("b").failsAfterFirstPage = true;
 
-        assertThat(Json.tree(a.askAsTenant("recoveries", "namespace=own/n&scope=brokers").body()).toString())
+        assertThat(Json.tree(a.askAsTenant("recoveries", "namespace=own/n&scope=brokers")
+                                .body())
+                        .toString())
                 .contains("own/n/5", "\"complete\":false", "\"unresponsive\":[\"*\"]");
-        assertThat(a.askAsTenant("brokers/b/recoveries", "namespace=own/n").status()).isEqualTo(502);
+        assertThat(a.askAsTenant("brokers/b/recoveries", "namespace=own/n").status())
+                .isEqualTo(502);
     }
 
     @ParameterizedTest
@@ -240,7 +264,8 @@ LossPreviews.NONE, Optional.empty(), cluster.map(peers -> peers.at(id))),
         Broker a = strictBrokers();
         String path = "recoveries/" + unreadable.replace('/', '~') + "10";
         List<String> paths = List.of(path, path + "/preview", "brokers/b/" + path);
-        List<Answer> missing = paths.stream().map(each -> a.askAsTenant(each, "")).toList();
+        List<Answer> missing =
+                paths.stream().map(each -> a.askAsTenant(each, "")).toList();
 
         addUnreadable(unreadable, owners.split(" "));
 
@@ -260,11 +285,15 @@ LossPreviews.NONE, Optional.empty(), cluster.map(peers -> peers.at(id))),
         assertThat(page.get("unresponsive")).extracting(JsonNode::asText).containsExactly("a", "b", "c");
         for (String node : List.of("", "node=b")) {
             assertThat(lax.get("recoveries/secret", node)).isEqualTo(lax.get("recoveries/missing", node));
-            assertThat(lax.get("recoveries/secret/preview", node)).isEqualTo(lax.get("recoveries/missing/preview", node));
+            assertThat(lax.get("recoveries/secret/preview", node))
+                    .isEqualTo(lax.get("recoveries/missing/preview", node));
         }
-        assertThat(lax.ask("POST", "recoveries/0other/retry", "").join().status()).isEqualTo(202);
-        assertThat(lax.ask("POST", "recoveries/secret/retry", "node=b").join().status()).isEqualTo(202);
-        assertThat(strict.get("recoveries", "scope=cluster").findValuesAsText("id")).contains("secret", "0lax");
+        assertThat(lax.ask("POST", "recoveries/0other/retry", "").join().status())
+                .isEqualTo(202);
+        assertThat(lax.ask("POST", "recoveries/secret/retry", "node=b").join().status())
+                .isEqualTo(202);
+        assertThat(strict.get("recoveries", "scope=cluster").findValuesAsText("id"))
+                .contains("secret", "0lax");
     }
 
     @Test
@@ -272,16 +301,24 @@ LossPreviews.NONE, Optional.empty(), cluster.map(peers -> peers.at(id))),
         Broker a = strictBrokers();
         for (String scope : List.of("node", "cluster", "brokers")) {
             String parameters = "namespace=own/n&limit=1&scope=" + scope;
-            Description.assertDescribes("recoveries", Json.tree(a.askAsTenant("recoveries", parameters).body()));
+            Description.assertDescribes(
+                    "recoveries",
+                    Json.tree(a.askAsTenant("recoveries", parameters).body()));
             Description.assertDescribes("recoveries", a.get("recoveries", parameters));
         }
         for (String below : List.of("", "/preview")) {
-            Description.assertDescribes("recoveries/{id}" + below, Json.tree(a.askAsTenant("recoveries/own~n~2" + below, "").body()));
+            Description.assertDescribes(
+                    "recoveries/{id}" + below,
+                    Json.tree(a.askAsTenant("recoveries/own~n~2" + below, "").body()));
         }
         for (String path : List.of("cluster", "history", "hanging")) {
             Description.assertDescribes(path, a.get(path, "scope=brokers"));
         }
-        Description.assertDescribes("recoveries/retry", Json.tree(a.ask("POST", "recoveries/retry", "scope=brokers&limit=1").join().body()));
+        Description.assertDescribes(
+                "recoveries/retry",
+                Json.tree(a.ask("POST", "recoveries/retry", "scope=brokers&limit=1")
+                        .join()
+                        .body()));
     }
 
     @Test
