@@ -5,9 +5,6 @@ import static io.ackrecovery.it.support.SecuredBrokers.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.io.File;
-import java.nio.file.Files;
-import io.ackrecovery.it.support.JavaProcess;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ackrecovery.it.support.BrokerCluster;
@@ -15,13 +12,16 @@ import io.ackrecovery.it.support.Browser;
 import io.ackrecovery.it.support.Coordinators;
 import io.ackrecovery.it.support.HangingCases;
 import io.ackrecovery.it.support.HangingResource;
+import io.ackrecovery.it.support.JavaProcess;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.Roles;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.SecuredBrokers;
 import io.ackrecovery.it.support.SimulatedBrokers;
 import io.ackrecovery.it.support.TransactionClient;
+import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -265,10 +265,14 @@ class HealthIT {
         brokers.cluster().stopBookie(2);
         assertThat(awaitFinding("bookies_down", 1).toString()).contains(bookie, "cookie");
 
-        Path conf = Files.writeString(folder.resolve("bookkeeper.conf"),
+        Path conf = Files.writeString(
+                folder.resolve("bookkeeper.conf"),
                 "metadataServiceUri=" + brokers.cluster().metadataUrl().replace("zk:", "zk+null://") + "/ledgers");
-        String classPath = System.getProperty("java.class.path") + File.pathSeparator + Path.of("target", "broker-libraries", "*").toAbsolutePath();
-        List<String> command = List.of("org.apache.bookkeeper.bookie.BookieShell", "-conf", conf.toString(), "cookie_delete", bookie);
+        String classPath = System.getProperty("java.class.path")
+                + File.pathSeparator
+                + Path.of("target", "broker-libraries", "*").toAbsolutePath();
+        List<String> command =
+                List.of("org.apache.bookkeeper.bookie.BookieShell", "-conf", conf.toString(), "cookie_delete", bookie);
         try (JavaProcess tool = JavaProcess.foreign(folder, List.of(), classPath, command)) {
             assertThat(tool.awaitExit()).as("%s %s", tool.out(), tool.err()).isZero();
         }

@@ -281,7 +281,9 @@ class TenantsIT {
         for (String start : List.of("recoveries?scope=brokers&", "brokers/" + second.getBrokerId() + "/recoveries?")) {
             String path = start + "topic=" + ORDERS;
             assertThat(brokers.get(first, MONITOR, path).body()).contains("secret-");
-            assertThat(brokers.get(first, CONSUMER, path).body()).contains(ORDERS, "\"next\":null").doesNotContain("secret-");
+            assertThat(brokers.get(first, CONSUMER, path).body())
+                    .contains(ORDERS, "\"next\":null")
+                    .doesNotContain("secret-");
         }
     }
 
@@ -299,17 +301,21 @@ class TenantsIT {
 
     @Test
     void aBrokerWithoutAuthorizationIsNoWayAround() throws Exception {
-        Pause.until(() -> brokers.get(first, CONSUMER, "recoveries?scope=cluster&topic=" + ORDERS).body().contains(ORDERS));
+        Pause.until(() -> brokers.get(first, CONSUMER, "recoveries?scope=cluster&topic=" + ORDERS)
+                .body()
+                .contains(ORDERS));
         first.getConfiguration().setAuthorizationEnabled(false);
         try {
             assertThat(brokers.get(first, Roles.READER, "recoveries?scope=brokers")
                             .body())
                     .contains("the forwarding broker lets any role read")
                     .doesNotContain(ORDERS);
-            String page = brokers.get(first, Roles.READER, "recoveries?scope=cluster").body();
+            String page =
+                    brokers.get(first, Roles.READER, "recoveries?scope=cluster").body();
             assertThat(page).contains(PAYMENTS).doesNotContain(ORDERS);
             assertThat(JSON.readTree(page).get("unresponsive")).hasSize(1);
-            assertThat(brokers.get(first, Roles.READER, recovery(ORDERS)).statusCode()).isEqualTo(503);
+            assertThat(brokers.get(first, Roles.READER, recovery(ORDERS)).statusCode())
+                    .isEqualTo(503);
         } finally {
             first.getConfiguration().setAuthorizationEnabled(true);
         }
