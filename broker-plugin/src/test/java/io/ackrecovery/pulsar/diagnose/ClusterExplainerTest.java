@@ -49,6 +49,18 @@ class ClusterExplainerTest {
     }
 
     @Test
+    void healthyBrokersAndRecoveriesChangeOnlyTheNumbers() {
+        add(QUIET, Stream.of(recovery(0, RecoveryPhase.BACKING_OFF, Problem.UNAVAILABLE)));
+        add(QUIET, Stream.of());
+        String few = Json.tree(explain()).toString().replaceAll("[0-9]+", "N");
+
+        IntStream.range(2, 100).forEach(broker -> add(QUIET, Stream.of()));
+
+        assertThat(explain().checked()).contains("Examined 100 brokers with 100000 recoveries.");
+        assertThat(Json.tree(explain()).toString().replaceAll("[0-9]+", "N")).isEqualTo(few);
+    }
+
+    @Test
     void logsBehindOneBookieAreOneFinding() {
         bookies = Optional.of(new BookieFacts(2, List.of(), List.of("down:1"), 2));
         for (int broker = 0; broker < 5; broker++) {

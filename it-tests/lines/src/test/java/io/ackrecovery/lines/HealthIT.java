@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.Browser;
 import io.ackrecovery.it.support.Coordinators;
+import io.ackrecovery.it.support.FreePort;
 import io.ackrecovery.it.support.HangingCases;
 import io.ackrecovery.it.support.HangingResource;
 import io.ackrecovery.it.support.JavaProcess;
@@ -27,6 +28,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -35,6 +37,7 @@ import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.Message;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.common.naming.SystemTopicNames;
+import org.apache.pulsar.metadata.api.MetadataStore;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -261,9 +264,18 @@ class HealthIT {
     @Test
     @Order(Integer.MAX_VALUE)
     void aRetiredBookieIsDownUntilItsCookieIsDeleted(@TempDir Path folder) throws Exception {
-        String bookie = brokers.cluster().bookies().get(2).getBookieId().getId();
+        // The bookies of this fixture have custom ids, which cookie_delete refuses. A copied cookie has the usual id.
+        String custom = brokers.cluster().bookies().get(2).getBookieId().getId();
+        String bookie = "127.0.0.1:" + FreePort.take();
+        String cookies = "/ledgers/cookies/";
+        MetadataStore metadata = first.broker().getLocalMetadataStore();
+        byte[] cookie = metadata.get(cookies + custom).get().orElseThrow().getValue();
+        metadata.put(cookies + bookie, cookie, Optional.empty()).get();
         brokers.cluster().stopBookie(2);
-        assertThat(awaitFinding("bookies_down", 1).toString()).contains(bookie, "cookie");
+        assertThat(awaitFinding("bookies_down", 2).toString()).contains(custom, bookie, "cookie");
+
+        metadata.delete(cookies + custom, Optional.empty()).get();
+        awaitFinding("bookies_down", 1);
 
         Path conf = Files.writeString(
                 folder.resolve("bookkeeper.conf"),
