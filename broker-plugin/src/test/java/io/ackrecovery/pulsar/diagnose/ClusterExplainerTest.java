@@ -4,10 +4,10 @@ import static io.ackrecovery.pulsar.diagnose.FakeSources.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ackrecovery.admin.brokers.Gathered;
-import io.ackrecovery.admin.diagnose.ClusterDiagnosis;
 import io.ackrecovery.admin.diagnose.Diagnosis.Finding;
 import io.ackrecovery.admin.diagnose.Diagnosis.Step;
 import io.ackrecovery.admin.hanging.HangingReport.NotKnown;
+import io.ackrecovery.admin.internal.ClusterDiagnosis;
 import io.ackrecovery.admin.recoveries.Json;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.pulsar.diagnose.BrokerFacts.Held;
@@ -46,6 +46,18 @@ class ClusterExplainerTest {
                 .hasSize(4)
                 .contains("Examined 2 brokers with 2000 recoveries.")
                 .anyMatch(line -> line.contains("2 of 2 are loaded"));
+    }
+
+    @Test
+    void healthyBrokersAndRecoveriesChangeOnlyTheNumbers() {
+        add(QUIET, Stream.of(recovery(0, RecoveryPhase.BACKING_OFF, Problem.UNAVAILABLE)));
+        add(QUIET, Stream.of());
+        String few = Json.tree(explain()).toString().replaceAll("[0-9]+", "N");
+
+        IntStream.range(2, 100).forEach(broker -> add(QUIET, Stream.of()));
+
+        assertThat(explain().checked()).contains("Examined 100 brokers with 100000 recoveries.");
+        assertThat(Json.tree(explain()).toString().replaceAll("[0-9]+", "N")).isEqualTo(few);
     }
 
     @Test

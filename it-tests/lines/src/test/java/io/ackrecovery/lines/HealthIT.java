@@ -10,20 +10,25 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.Browser;
 import io.ackrecovery.it.support.Coordinators;
+import io.ackrecovery.it.support.FreePort;
 import io.ackrecovery.it.support.HangingCases;
 import io.ackrecovery.it.support.HangingResource;
+import io.ackrecovery.it.support.JavaProcess;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.Roles;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.SecuredBrokers;
 import io.ackrecovery.it.support.SimulatedBrokers;
 import io.ackrecovery.it.support.TransactionClient;
+import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -32,6 +37,7 @@ import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.Message;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.common.naming.SystemTopicNames;
+import org.apache.pulsar.metadata.api.MetadataStore;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -215,7 +221,7 @@ class HealthIT {
     }
 
     @Test
-    @Order(Integer.MAX_VALUE - 1)
+    @Order(Integer.MAX_VALUE - 2)
     void aStoppedCoordinator() throws Exception {
         Coordinators coordinators = Coordinators.of(first.broker());
         // It keeps the log from being trimmed, and has no topic.
@@ -238,7 +244,7 @@ class HealthIT {
     }
 
     @Test
-    @Order(Integer.MAX_VALUE)
+    @Order(Integer.MAX_VALUE - 1)
     void twoOfThreeBookiesAreDown() throws Exception {
         String bookie = brokers.cluster().bookies().get(0).getBookieId().getId();
         brokers.cluster().stopBookie(0);
@@ -252,6 +258,35 @@ class HealthIT {
         } finally {
             brokers.cluster().startBookie(0);
             brokers.cluster().startBookie(1);
+        }
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void aRetiredBookieIsDownUntilItsCookieIsDeleted(@TempDir Path folder) throws Exception {
+        // The bookies of this fixture have custom ids, which cookie_delete refuses. A copied cookie has the usual id.
+        String custom = brokers.cluster().bookies().get(2).getBookieId().getId();
+        String bookie = "127.0.0.1:" + FreePort.take();
+        String cookies = "/ledgers/cookies/";
+        MetadataStore metadata = first.broker().getLocalMetadataStore();
+        byte[] cookie = metadata.get(cookies + custom).get().orElseThrow().getValue();
+        metadata.put(cookies + bookie, cookie, Optional.empty()).get();
+        brokers.cluster().stopBookie(2);
+        assertThat(awaitFinding("bookies_down", 2).toString()).contains(custom, bookie, "cookie");
+
+        metadata.delete(cookies + custom, Optional.empty()).get();
+        awaitFinding("bookies_down", 1);
+
+        Path conf = Files.writeString(
+                folder.resolve("bookkeeper.conf"),
+                "metadataServiceUri=" + brokers.cluster().metadataUrl().replace("zk:", "zk+null://") + "/ledgers");
+        String classPath = System.getProperty("java.class.path")
+                + File.pathSeparator
+                + Path.of("target", "broker-libraries", "*").toAbsolutePath();
+        List<String> command =
+                List.of("org.apache.bookkeeper.bookie.BookieShell", "-conf", conf.toString(), "cookie_delete", bookie);
+        try (JavaProcess tool = JavaProcess.foreign(folder, List.of(), classPath, command)) {
+            assertThat(tool.awaitExit()).as("%s %s", tool.out(), tool.err()).isZero();
         }
     }
 
