@@ -58,7 +58,7 @@ final class BrokerConfFile {
                 && !value.equalsIgnoreCase("false");
     }
 
-    /** In ISO 8859-1, as Pulsar reads it: otherwise a password with other letters than ASCII would differ. */
+    /** Reads the file in ISO 8859-1, as Pulsar does: otherwise a password with non-ASCII letters would differ. */
     static Properties properties(String option, Path file) {
         Properties conf = new Properties();
         try {
@@ -76,7 +76,7 @@ final class BrokerConfFile {
         if (!standalone || !(conf.getProperty(URL, "") + conf.getProperty("zookeeperServers", "")).isBlank()) {
             return;
         }
-        // Pulsar prefers this folder too. Its port is an option of the standalone, and another Pulsar may have 2181.
+        // Pulsar prefers this folder too. ZooKeeper's port is not in the file, and another Pulsar may have 2181.
         if (Files.isDirectory(home(file).resolve("data/standalone/zookeeper"))) {
             throw CommandFailed.usage(
                     OPTION + " " + file + ": this standalone Pulsar uses ZooKeeper; while it runs, name"

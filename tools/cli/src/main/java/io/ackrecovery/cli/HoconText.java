@@ -64,7 +64,9 @@ final class HoconText {
         return filled.append(text, copied, text.length()).toString();
     }
 
-    /** HOCON allows a value on a later line than its key, so the end of a line does not decide this. */
+    /**
+     * HOCON allows a value on a later line than its key, so the end of a line does not mean that a value is missing.
+     */
     private boolean lacksValue(int afterSeparator) {
         int next = afterLineEnds(afterSeparator);
         return switch (token(next)) {
@@ -91,7 +93,7 @@ final class HoconText {
         return index;
     }
 
-    /** Empty at the end of the text. */
+    /** The token at this index; empty at the end of the text. */
     private String token(int index) {
         return index < tokens.size() ? tokens.get(index).group() : "";
     }

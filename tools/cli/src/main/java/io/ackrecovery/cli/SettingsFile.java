@@ -24,7 +24,7 @@ final class SettingsFile implements ConfigIncluder, ConfigIncluderFile {
     private static final int MAX_DEPTH = 20;
     private static final int MAX_FILES = 100;
 
-    /** In all files together. The parser's time grows with the square of this number. */
+    /** The limit for the settings of all files together. The parser's time grows with the square of their number. */
     private static final int MAX_SETTINGS = 5_000;
 
     private static final List<String> EXTENSIONS = List.of("", ".conf", ".json", ".properties");

@@ -20,7 +20,9 @@ public final class TerminalText {
 
     private TerminalText() {}
 
-    /** One line. Characters that are invisible, or that the locale lacks, are escaped as in JSON. */
+    /**
+     * Returns the text as one line. Characters that are invisible, or that the locale lacks, are escaped as in JSON.
+     */
     public static String of(String text) {
         return of(text, ENCODING);
     }

@@ -25,7 +25,7 @@ public final class TextFile {
     public static final int KIB = 1024;
     public static final int MIB = 1024 * KIB;
 
-    /** The mark of UTF-32LE begins with that of UTF-16LE, so it is tried first. */
+    /** The byte-order mark of UTF-32LE begins with that of UTF-16LE, so UTF-32LE is tried first. */
     private static final List<Charset> MARKED = List.of(
             StandardCharsets.UTF_8,
             Charset.forName("UTF-32LE"),

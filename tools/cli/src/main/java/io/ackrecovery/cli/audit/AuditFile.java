@@ -25,16 +25,16 @@ import java.util.stream.Collectors;
 /** A file with the JSON document of an audit by this version, an earlier one, or a later one with more fields. */
 record AuditFile(Path file) {
 
-    /** The bytes and the report of such a file fit into the command's 1 GiB of heap. */
+    /** A file of this size and its parsed report fit into the command's 1 GiB of heap. */
     static final int MAX_BYTES = 128 * TextFile.MIB;
 
-    /** An audit writes far more than 64 bytes for an object. An empty one has 2, and needs up to 100 in memory. */
+    /** An audit writes far more than 64 bytes per object. An empty object has 2, and needs up to 100 in memory. */
     private static final int MAX_OBJECTS = MAX_BYTES / 64;
 
-    /** Likewise for a string with its key. The shortest one needs about 50 bytes in memory. */
+    /** An audit writes over 16 bytes for a string with its key. The shortest string needs about 50 in memory. */
     private static final int MAX_STRINGS = MAX_BYTES / 16;
 
-    /** Values in lists, which have no key. A log has few, such as its missing ledgers. */
+    /** The limit for values in lists, which have no key. A log has few such values, for example its missing ledgers. */
     private static final int MAX_ELEMENTS = MAX_OBJECTS;
 
     private static final long MAX_SECONDS = Duration.ofDays(365).toSeconds();

@@ -10,7 +10,7 @@ import java.util.TreeSet;
  * What an audit has examined; the components are fields of the JSON document, see {@code docs/json.md}.
  *
  * @param topics the filter as a pattern for full topic names, or {@link #UNKNOWN}
- * @param bookies those of {@code --bookie}, sorted
+ * @param bookies the ids that were passed with {@code --bookie}, sorted
  */
 record AuditScope(String topics, List<String> bookies, List<String> notExamined) {
 
@@ -20,11 +20,11 @@ record AuditScope(String topics, List<String> bookies, List<String> notExamined)
     private static final String SLASHES = "subscriptions of Pulsar 4.0 with a slash in their name";
     private static final String OTHER_TOPICS = "topics without a sign of transactions, and scalable topics";
 
-    /** Of a document with a shard, but without a scope. */
+    /** The scope of an older document that records its shard, but no scope. */
     static final AuditScope UNRECORDED =
             new AuditScope(UNKNOWN, List.of(), List.of(UNKNOWN_FILTER, SLASHES, OTHER_TOPICS));
 
-    /** Of a document with neither. */
+    /** The scope of an older document that records neither shard nor scope. */
     static final AuditScope SUBSCRIPTIONS_ONLY =
             new AuditScope(UNKNOWN, List.of(), List.of(UNKNOWN_FILTER, SLASHES, "transaction coordinators and topics"));
 
@@ -49,7 +49,7 @@ record AuditScope(String topics, List<String> bookies, List<String> notExamined)
         return topics.matches("persistent://[^/]+/[^/]+/\\*");
     }
 
-    /** Equal for the shards of one audit. */
+    /** The filter and the bookies as text, which is equal for all shards of one audit. */
     String selection() {
         return "topics " + topics + (bookies.isEmpty() ? "" : ", bookies " + String.join(", ", bookies));
     }

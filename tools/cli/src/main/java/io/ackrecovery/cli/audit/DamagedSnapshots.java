@@ -14,12 +14,12 @@ import java.util.Set;
  * A damaged snapshot topic and the next step of its repair; the components are fields of the JSON document, see {@code
  * docs/json.md}.
  *
- * @param affectedTopics how many of the examined topics depend on it
+ * @param affectedTopics how many of the examined topics depend on the snapshot topic
  */
 record DamagedSnapshots(
         String topic, long ledger, int affectedTopics, String effect, String remedy, List<String> commands) {
 
-    /** In any other case, a broker ignores the mark. */
+    /** Unless this condition holds, a broker ignores the property that marks a topic as having transactions. */
     private static final String PRECONDITION = "every broker has the plug-in's transaction buffer, none has logged"
             + " \"Ack Recovery is not active\", and none sets brokerEntryPayloadProcessors";
 

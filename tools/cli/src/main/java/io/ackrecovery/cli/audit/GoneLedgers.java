@@ -16,7 +16,7 @@ record GoneLedgers(LogKind kind, LogSurvey survey) {
         return ledgers().map(LedgerFacts::id).toList();
     }
 
-    /** For a log that loads. Null if no ledger is gone. */
+    /** Explains why a log loads without its missing ledgers. Null if no ledger is gone. */
     @Nullable
     String whyItLoads() {
         String reasons = ledgers().map(this::whyItLoads).distinct().collect(Collectors.joining("; "));

@@ -15,7 +15,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** A folder with Pulsar. Its own plug-in checks it, in a process with its own libraries and Java. Blocking. */
+/** A folder with Pulsar. The installed plug-in checks it, in a process with Pulsar's libraries and Java. Blocking. */
 record Installation(Path home, Path brokerConf, Path java) {
 
     private static final String MAIN = "io.ackrecovery.pulsar.InstallationCheck";
@@ -24,7 +24,7 @@ record Installation(Path home, Path brokerConf, Path java) {
     private static final int MAX_CONF_BYTES = 1024 * 1024;
     private static final int MAX_OUTPUT_BYTES = 1024 * 1024;
 
-    /** The broker archive's script chooses in the same way. */
+    /** The broker archive's script chooses the configuration file in the same way. */
     static Path defaultConf(Path home) {
         Path broker = home.resolve("conf/broker.conf");
         Path standalone = home.resolve("conf/standalone.conf");

@@ -16,9 +16,9 @@ import java.util.Set;
 /**
  * A transaction that has not ended in the log of its coordinator.
  *
- * @param first its first entry in that log
- * @param begun empty if the beginning was skipped
- * @param due its timeout if it is open, otherwise the time of the decision; empty if its records have no time
+ * @param first the transaction's first entry in that log
+ * @param begun when the transaction began; empty if its first record was skipped
+ * @param due when an open transaction times out, or else when it was decided; empty if its records have no time
  */
 record CoordinatedTransaction(
         TxnId id,

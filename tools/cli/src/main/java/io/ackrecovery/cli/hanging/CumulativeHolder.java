@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the transaction whose cumulative acknowledgement a subscription holds. A broker logs the acknowledgements of
- * other transactions before it refuses them, and may log no end for those.
+ * other transactions before it refuses them, and may log no end for those transactions.
  */
 final class CumulativeHolder {
 
@@ -23,7 +23,7 @@ final class CumulativeHolder {
     /** Whether the real holder may be a transaction whose acknowledgement was trimmed. */
     private boolean isAtStart = true;
 
-    /** Whether such a transaction has aborted, so that the next acknowledgement was accepted. */
+    /** Whether a holder whose acknowledgement was trimmed has aborted, so that the next one was accepted. */
     private boolean mayBeFree;
 
     CumulativeHolder(LogPosition markDelete) {

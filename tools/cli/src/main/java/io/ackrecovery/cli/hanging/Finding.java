@@ -20,9 +20,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * What one look has seen of a transaction that may hang.
+ * What one comparison of the logs has found about a transaction that may hang.
  *
- * @param logged empty if its coordinator does not have it
+ * @param logged the transaction in its coordinator's log; empty if that log does not have it
  * @param ofOperator the decision that a command has stored
  */
 record Finding(

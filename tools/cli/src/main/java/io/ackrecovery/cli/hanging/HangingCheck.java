@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Reports the suspects that hang in the same way at two looks. Blocks. */
+/** Reports the transactions that hang in the same way in two comparisons of the logs. Blocks. */
 public final class HangingCheck {
 
     private static final int MAX_REPORTED = 10_000;
@@ -84,7 +84,7 @@ public final class HangingCheck {
         if (suspects.coordinators().isEmpty()) {
             return List.of();
         }
-        // Before the reads, so that the time they take makes no transaction late.
+        // The clock is read before the logs, so that slow reads make no transaction late.
         Instant late = clock.instant().minus(grace);
         try (TransactionLogs logs = source.connect()) {
             return new Look(logs, parallelism, timeout, notKnown).at(suspects, late);

@@ -18,7 +18,7 @@ public record HangingReport(List<HangingTransaction> transactions, List<String> 
 
     public static final HangingReport NONE = new HangingReport(List.of(), List.of());
 
-    /** Of a document without this report. */
+    /** The report for an older document, which has no field {@code hanging}. */
     public static final HangingReport UNRECORDED = new HangingReport(
             List.of(), List.of("transactions in a document of an earlier version, which did not compare the logs"));
 
@@ -27,7 +27,7 @@ public record HangingReport(List<HangingTransaction> transactions, List<String> 
         notKnown = List.copyOf(new TreeSet<>(notKnown));
     }
 
-    /** @param shards the latest last */
+    /** @param shards the reports of the shards, from the earliest to the latest */
     public static HangingReport merge(List<HangingReport> shards) {
         Map<TxnId, List<HangingTransaction>> reports = shards.stream()
                 .flatMap(shard -> shard.transactions.stream())
@@ -47,7 +47,7 @@ public record HangingReport(List<HangingTransaction> transactions, List<String> 
                 notKnown);
     }
 
-    /** Pulsar's own command cannot abort these, or may contradict a decision. */
+    /** The ids of the hanging transactions. Pulsar's own command cannot abort them, or may contradict a decision. */
     public Set<String> ids() {
         return transactions.stream().map(HangingTransaction::transaction).collect(Collectors.toSet());
     }

@@ -25,13 +25,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transaction that two looks have found hanging; the components are fields of the JSON document.
+ * A transaction that was hanging in two comparisons of the logs; the components are fields of the JSON document.
  *
  * @param atLeastSeconds and {@code atMostSeconds} bound the age of its first remaining record
- * @param coordinatorEntry from which it keeps the log of its coordinator from being trimmed
+ * @param coordinatorEntry the entry from which the transaction keeps its coordinator's log from being trimmed
  * @param decision the only right end; null if the logs do not show it
- * @param commands one for each end that may be right
- * @param facts from which the decision follows
+ * @param commands one command for each end that may be right
+ * @param facts the facts from which the decision follows
  */
 public record HangingTransaction(
         String transaction,
@@ -64,7 +64,7 @@ public record HangingTransaction(
         facts = facts == null ? impliedFacts(kind, participants, decision) : List.copyOf(facts);
     }
 
-    /** With the facts that the other fields imply. */
+    /** Creates a transaction with the facts that its other fields imply. */
     public HangingTransaction(
             String transaction,
             HangingKind kind,
@@ -141,7 +141,7 @@ public record HangingTransaction(
         return ruling.commands(id, topics, giveUp);
     }
 
-    /** @param reports of one transaction by several shards, the latest last */
+    /** @param reports what several shards report about one transaction, from the earliest to the latest */
     static HangingTransaction merge(List<HangingTransaction> reports) {
         Map<Participant, ParticipantReport> participants = new TreeMap<>();
         reports.forEach(report -> report.participants.forEach(one -> participants.put(one.participant(), one)));
@@ -167,7 +167,7 @@ public record HangingTransaction(
         return Ruling.of(knownFacts().collect(Collectors.toSet()));
     }
 
-    /** A document of a later version may have others. */
+    /** Omits unknown facts, which a document of a later version may have. */
     private Stream<Fact> knownFacts() {
         return facts.stream().map(Fact::named).flatMap(Optional::stream);
     }

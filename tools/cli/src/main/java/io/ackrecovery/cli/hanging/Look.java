@@ -37,7 +37,7 @@ final class Look {
     private final Set<Long> nonexistentCoordinators = ConcurrentHashMap.newKeySet();
 
     /**
-     * @param timeout of {@code logs}, for one log
+     * @param timeout the time that {@code logs} may take to read one log
      * @param notKnown receives what could not be compared; must be thread-safe
      */
     Look(TransactionLogs logs, int parallelism, Duration timeout, Set<String> notKnown) {
@@ -82,7 +82,7 @@ final class Look {
                 : Finding.Absence.FORGOTTEN;
     }
 
-    /** Omits those that cannot be read. Their transactions count as forgotten, for which the rule is stricter. */
+    /** Omits unreadable counters. Their coordinators' transactions count as forgotten, which has the stricter rule. */
     private Map<Long, TransactionCounter> counters(List<Candidate> candidates) throws InterruptedException {
         Map<Long, TransactionCounter> counters = new ConcurrentHashMap<>();
         forEach(
@@ -118,7 +118,7 @@ final class Look {
         }
     }
 
-    /** Omits those that cannot be read. */
+    /** Omits the coordinators whose logs cannot be read. */
     private Map<Long, Map<TxnId, CoordinatedTransaction>> coordinators(Suspects suspects, Instant late)
             throws InterruptedException {
         Map<Long, Map<TxnId, CoordinatedTransaction>> read = new ConcurrentHashMap<>();

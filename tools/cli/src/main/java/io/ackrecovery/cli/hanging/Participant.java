@@ -14,7 +14,7 @@ record Participant(String topic, @Nullable String subscription) implements Compa
     private static final Comparator<Participant> ORDER = Comparator.comparing(Participant::topic)
             .thenComparing(Participant::subscription, Comparator.nullsFirst(Comparator.naturalOrder()));
 
-    /** A client may give its coordinator a short name, or one that is not a persistent topic. */
+    /** A client may give its coordinator a short topic name, or the name of a topic that is not persistent. */
     static Participant named(String topic, @Nullable String subscription) {
         try {
             return new Participant(TopicNames.fullName(topic), subscription);

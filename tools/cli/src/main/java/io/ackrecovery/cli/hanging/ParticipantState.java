@@ -9,10 +9,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** What a look has found in a topic or subscription. */
+/** What one comparison of the logs has found in a topic or subscription. */
 sealed interface ParticipantState {
 
-    /** @param markers the ends that the log has; a transaction can still hold what it has done after its end */
+    /** @param markers the commits and aborts in the log; a transaction still holds what it has written after its end */
     record Read(Map<TxnId, Hold> holds, Map<TxnId, Set<Decision>> markers, boolean isTerminated)
             implements ParticipantState {
 
@@ -28,8 +28,8 @@ sealed interface ParticipantState {
     /**
      * What one transaction holds back.
      *
-     * @param position the first in the topic; the last for a cumulative acknowledgement
-     * @param earliest and {@code latest} bound the time of its first record
+     * @param position the first held position in the topic; the last one for a cumulative acknowledgement
+     * @param earliest and {@code latest} bound the time of the transaction's first record
      */
     record Hold(String position, String text, Optional<Instant> earliest, Optional<Instant> latest) {}
 }

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 /** Replays the logs over a new connection, because a connection keeps snapshots and its copy of a RocksDB store. */
 final class StoredTransactionLogs implements TransactionLogs {
 
-    /** Has the number of coordinators. Absent if the Pulsar cluster has a separate configuration store. */
+    /** The metadata path with the number of coordinators. Absent if the configuration store is separate. */
     private static final String COORDINATORS =
             "/admin/partitioned-topics/pulsar/system/persistent/transaction_coordinator_assign";
 

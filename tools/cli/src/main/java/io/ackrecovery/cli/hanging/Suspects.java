@@ -59,7 +59,7 @@ public final class Suspects {
                 .map(Long::valueOf);
     }
 
-    /** Returns false at the limit. */
+    /** Returns false if the transaction does not fit within {@link #LIMIT}. */
     synchronized boolean add(TxnId transaction, List<Participant> openIn) {
         if (size >= limit) {
             notKnown.add(
@@ -71,7 +71,7 @@ public final class Suspects {
         return true;
     }
 
-    /** Whether a transaction in a coordinator's log is a suspect. A late one becomes one if that log was added. */
+    /** Whether a transaction is a suspect. A late transaction becomes one if its coordinator's log was added. */
     synchronized boolean admit(TxnId transaction, boolean isLate) {
         return open.containsKey(transaction)
                 || isLate && searched.contains(transaction.mostBits()) && add(transaction, List.of());

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
 /**
- * The logs of a Pulsar cluster for one look. A result includes everything that was written before this object was
+ * The logs of a Pulsar cluster for one comparison. A result includes all that was written before this object was
  * created. Each stage completes within a time limit, and fails unless the log was read to its end.
  */
 interface TransactionLogs extends AutoCloseable {
@@ -26,15 +26,15 @@ interface TransactionLogs extends AutoCloseable {
         private static final long serialVersionUID = 1L;
     }
 
-    /** Fails with {@link NoSuchCoordinator} only if that is certain. */
+    /** Fails with {@link NoSuchCoordinator} only if the coordinator is known not to exist. */
     CompletionStage<List<CoordinatedTransaction>> coordinator(long id, Predicate<CoordinatedTransaction> wanted);
 
-    /** The counter that a broker would load. */
+    /** The transaction counter that a broker would load for this coordinator. */
     CompletionStage<TransactionCounter> counter(long coordinator);
 
     CompletionStage<ParticipantState> participant(Participant participant, Set<TxnId> wanted);
 
-    /** What an operator has decided. */
+    /** The decision that an operator has stored for this transaction. */
     CompletionStage<Optional<Decision>> decision(TxnId transaction);
 
     @Override

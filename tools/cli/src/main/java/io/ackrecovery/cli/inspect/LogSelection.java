@@ -17,7 +17,7 @@ import java.util.Set;
  * The logs that the arguments of {@code inspect} name.
  *
  * @param names the possible names of a single log
- * @param topic the full name, which may be that of a partitioned topic; empty if a log was named
+ * @param topic the topic's full name, which may be that of a partitioned topic; empty if a log was named
  */
 record LogSelection(List<String> names, Optional<String> topic, Optional<String> subscription) {
 
@@ -64,7 +64,7 @@ record LogSelection(List<String> names, Optional<String> topic, Optional<String>
                 .toList();
     }
 
-    /** A name of another Pulsar line can be the log of another subscription of the same topic. */
+    /** The log name that another Pulsar line would use can belong to another subscription of the same topic. */
     private boolean belongsToSibling(FoundLog log) {
         return subscription.isPresent()
                 && log.topic().equals(topic)
