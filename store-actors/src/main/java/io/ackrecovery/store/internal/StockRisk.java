@@ -10,7 +10,8 @@ public enum StockRisk {
             "widens a cumulative acknowledgement to its whole batch, and LOSES the rest of that batch",
             "Let the consumers acknowledge the rest of the batch, then stop them"),
     REFUSED_ACK(
-            "can commit a cumulative acknowledgement that was refused, and LOSE the messages before it",
+            "can commit a cumulative acknowledgement that was refused, and LOSE the messages before it, or drop the"
+                    + " accepted one",
             "Let the consumers acknowledge their backlog, then stop them"),
     PART_OF_HELD_BATCH(
             "fails to replay the acknowledgement of a part of a batch that another one holds whole",

@@ -46,7 +46,7 @@ public record TransactionReplay(LogRecovery recovery, Supplier<List<OpenTransact
     public static TransactionReplay of(String log, StoredCursor cursor, RecordObserver observer) {
         return LogKind.of(log) == LogKind.COORDINATOR
                 ? ofCoordinator(log, cursor, observer, List.of(), unfinished -> {})
-                : ofTopic(log, observer);
+                : ofTopic(log, new BufferTransactions(aborted -> false), observer);
     }
 
     /** Collects the transactions of a coordinator without changing its log. */
@@ -109,8 +109,8 @@ public record TransactionReplay(LogRecovery recovery, Supplier<List<OpenTransact
         return new OpenTransaction(transaction, List.of(), Optional.empty(), first, last);
     }
 
-    private static TransactionReplay ofTopic(String log, RecordObserver observer) {
-        BufferTransactions transactions = new BufferTransactions(aborted -> false);
+    /** The replay of a topic's messages into {@code transactions}. */
+    public static TransactionReplay ofTopic(String log, BufferTransactions transactions, RecordObserver observer) {
         Map<TxnId, LogPosition> last = new HashMap<>();
         Consumer<MessageRecord> seen = record -> {
             if (record.txnId() != null) {

@@ -99,6 +99,8 @@ class HangingCommandsTest {
         subscription("broken/n/damaged", new byte[] {0});
         subscription("unknown/n/in", ack(1, 1), ack(2, 1));
         subscription("foreign/n/in", ack(3, 1));
+        subscription("shared/n/orders-eu");
+        append(TopicNames.managedLedgerOf("shared/n/orders"), "eu-s");
         bookKeeper
                 .metadataStore()
                 .put(
@@ -151,7 +153,7 @@ class HangingCommandsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"t, 2", "healthy, 0", "unknown, 3"})
+    @CsvSource({"t, 2", "healthy, 0", "unknown, 3", "shared, 2"})
     void onlyTheFlagChangesTheExitCode(String tenant, int code) throws Exception {
         Ran ran = run("audit", "--tenant=" + tenant, "--fail-on-hanging", "--output=json");
 

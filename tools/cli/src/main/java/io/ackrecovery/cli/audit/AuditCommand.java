@@ -53,7 +53,8 @@ import picocli.CommandLine.Spec;
         exitCodeList = {
             "0:every examined log would load",
             "1:invalid option or setting, not a Pulsar cluster, or no log matches; nothing was examined",
-            "2:at least one log would stop or be partial; with --fail-on-hanging, also a hanging transaction",
+            "2:at least one log would stop or be partial; with --fail-on-hanging, also a hanging transaction, or a"
+                    + " log that two subscriptions share",
             "3:metadata unreachable, or some logs could not be read and no other log has a problem; with"
                     + " --fail-on-hanging, also if it is not known whether transactions hang",
             "4:only with --for-stock: a stock broker would hang, or lose or deliver the wrong messages",
@@ -119,7 +120,8 @@ public final class AuditCommand implements Callable<Integer> {
 
     @Option(
             names = "--fail-on-hanging",
-            description = "Exit with 2 if a transaction is hanging, and with 3 if that is not known.")
+            description = "Exit with 2 if a transaction is hanging or two subscriptions share a log, and with 3 if it"
+                    + " is not known whether transactions hang.")
     private boolean failOnHanging;
 
     @Option(

@@ -107,9 +107,13 @@ record AuditReport(
         return unknown > 0 ? ExitCode.UNREACHABLE : ExitCode.OK;
     }
 
-    /** With {@code --fail-on-hanging}. */
+    /**
+     * With {@code --fail-on-hanging}. A shared log counts as one that would not load: the plug-in refuses it to one
+     * subscription, and a stock broker can hang on it. The other risks for a stock broker must not count, because they
+     * also occur in a healthy Pulsar cluster.
+     */
     ExitCode exitCodeWithHanging() {
-        if (!hanging.transactions().isEmpty()) {
+        if (!hanging.transactions().isEmpty() || logs.stream().anyMatch(LogReport::shared)) {
             return ExitCode.UNHEALTHY;
         }
         return exitCode() == ExitCode.OK && !hanging.notKnown().isEmpty() ? ExitCode.UNREACHABLE : exitCode();

@@ -17,6 +17,7 @@ import io.ackrecovery.log.survey.FoundLog.Subscription;
 import io.ackrecovery.log.survey.LedgerFacts;
 import io.ackrecovery.log.survey.LogSurvey;
 import io.ackrecovery.log.survey.ReadOnlyCluster;
+import io.ackrecovery.store.BufferTransactions;
 import io.ackrecovery.store.PendingAckRecovery;
 import io.ackrecovery.store.internal.StockRisk;
 import io.ackrecovery.store.record.CoordinatorRecord.Status;
@@ -116,9 +117,10 @@ final class LogExamination {
 
     /** The replay comes first, because it retries snapshots that are unavailable. */
     private CompletionStage<LogReport> replayTopic(FoundLog log, LogSurvey survey) {
+        BufferTransactions transactions = new BufferTransactions(aborted -> false);
         AtomicBoolean hasTransactions = new AtomicBoolean();
         TransactionReplay replay =
-                TransactionReplay.of(log.name(), survey.cursor(), (entry, records) -> hasTransactions.set(true));
+                TransactionReplay.ofTopic(log.name(), transactions, (entry, records) -> hasTransactions.set(true));
         return replay(log, replay, false, open -> null).thenCompose(replayed -> {
             if (replayed.meter().size() < 0 && LogVerdict.of(replayed.outcome()) == LogVerdict.UNKNOWN) {
                 return CompletableFuture.completedFuture(report(log, survey, replayed, null, Set::of));
@@ -127,23 +129,23 @@ final class LogExamination {
                 SnapshotReport found = SnapshotReport.of(
                         snapshot, hasTransactions.get() || !(replayed.outcome() instanceof Outcome.Complete));
                 return snapshot.isReplayed()
-                        ? report(
-                                log, survey, replayed, found, () -> stockRisks(snapshot, survey, hasTransactions.get()))
+                        ? report(log, survey, replayed, found, () -> stockRisks(snapshot, survey, transactions))
                         : notReplayed(log, LogVerdict.LOADS, null, survey, found);
             });
         });
     }
 
-    /** @param hasTransactions whether the replay has met any */
-    private static Set<StockRisk> stockRisks(TopicSnapshot snapshot, LogSurvey survey, boolean hasTransactions) {
+    /** @param transactions those that the replay has found after the snapshot */
+    private static Set<StockRisk> stockRisks(
+            TopicSnapshot snapshot, LogSurvey survey, BufferTransactions transactions) {
         List<LedgerFacts> ledgers = survey.ledgers();
-        if (hasTransactions
+        if (!transactions.aborted().isEmpty()
                 && snapshot.terminated()
                 && !ledgers.isEmpty()
                 && ledgers.get(ledgers.size() - 1).entries() <= 0) {
             return Set.of(StockRisk.TERMINATED);
         }
-        return hasTransactions && snapshot.position().isEmpty() ? Set.of(StockRisk.NO_SNAPSHOT) : Set.of();
+        return transactions.foundAny() && snapshot.position().isEmpty() ? Set.of(StockRisk.NO_SNAPSHOT) : Set.of();
     }
 
     private List<String> onStock(FoundLog log, Set<StockRisk> risks) {
@@ -241,7 +243,8 @@ final class LogExamination {
                 null,
                 replayed.outcome() instanceof Outcome.Complete ? gone.whyItLoads() : null,
                 snapshot,
-                onStock(log, risks));
+                onStock(log, risks),
+                shared.containsKey(log.name()));
     }
 
     /**
@@ -300,7 +303,8 @@ final class LogExamination {
                 null,
                 verdict == LogVerdict.LOADS ? gone.whyItLoads() : null,
                 snapshot,
-                onStock(log, Set.of()));
+                onStock(log, Set.of()),
+                shared.containsKey(log.name()));
     }
 
     private List<Long> dependent(LogSurvey survey) {

@@ -27,6 +27,7 @@ import java.util.Optional;
  * @param goneNote why the log loads despite {@code goneLedgers}; otherwise null
  * @param snapshot null unless this is a topic whose snapshot is missing or may be lost
  * @param onStock what a stock broker would do worse, with the remedies; null in documents of earlier versions
+ * @param shared whether several subscriptions have this log name; false in documents of earlier versions
  */
 record LogReport(
         String log,
@@ -51,7 +52,8 @@ record LogReport(
         String skipCommand,
         String goneNote,
         SnapshotReport snapshot,
-        List<String> onStock) {
+        List<String> onStock,
+        boolean shared) {
 
     /** What the log belongs to. */
     enum Kind {
@@ -104,7 +106,8 @@ record LogReport(
                 skip().orElse(null),
                 goneNote,
                 snapshot,
-                onStock);
+                onStock,
+                shared);
     }
 
     private Optional<String> skip() {

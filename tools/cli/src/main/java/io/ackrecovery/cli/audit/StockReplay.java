@@ -1,6 +1,7 @@
 package io.ackrecovery.cli.audit;
 
 import io.ackrecovery.store.internal.StockRisk;
+import io.ackrecovery.store.record.AckType;
 import io.ackrecovery.store.record.AckedPosition;
 import io.ackrecovery.store.record.PendingAckRecord;
 import io.ackrecovery.store.record.TopicPosition;
@@ -51,9 +52,18 @@ final class StockReplay {
             if (ended != null && record instanceof PendingAckRecord.Commit) {
                 endsInBatch = !ended.isWholeEntry();
             }
+            // Pulsar's replay applies a cumulative end to the acknowledgement that it holds, of whichever transaction.
+            if (isCumulativeEnd(record) && !cumulative.isEmpty()) {
+                risks.add(StockRisk.REFUSED_ACK);
+            }
             wholeEntries.getOrDefault(record.txnId(), List.of()).forEach(heldWhole::remove);
             wholeEntries.remove(record.txnId());
         }
+    }
+
+    private static boolean isCumulativeEnd(PendingAckRecord record) {
+        return (record instanceof PendingAckRecord.Commit commit && commit.ackType() == AckType.CUMULATIVE)
+                || (record instanceof PendingAckRecord.Abort abort && abort.ackType() == AckType.CUMULATIVE);
     }
 
     private boolean isNeeded(AckedPosition position) {

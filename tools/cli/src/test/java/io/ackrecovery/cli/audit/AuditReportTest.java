@@ -62,7 +62,8 @@ class AuditReportTest {
                 null,
                 null,
                 null,
-                List.of());
+                List.of(),
+                false);
     }
 
     private static AuditReport report(LogReport... logs) {
@@ -129,7 +130,8 @@ class AuditReportTest {
                 null,
                 null,
                 null,
-                onStock);
+                onStock,
+                false);
     }
 
     @Test
@@ -198,7 +200,8 @@ class AuditReportTest {
                     null,
                     null,
                     null,
-                    List.of()));
+                    List.of(),
+                    false));
             LogReport log = report.logs().get(0);
             String warnings = String.join(" ", Advice.beforeSkip(logKind, false));
 

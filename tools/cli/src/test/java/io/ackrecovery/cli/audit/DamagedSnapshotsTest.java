@@ -135,6 +135,7 @@ class DamagedSnapshotsTest {
                 null,
                 null,
                 snapshot,
-                List.of());
+                List.of(),
+                false);
     }
 }

@@ -144,6 +144,7 @@ class ShardMergeTest {
                 null,
                 null,
                 null,
-                List.of());
+                List.of(),
+                false);
     }
 }

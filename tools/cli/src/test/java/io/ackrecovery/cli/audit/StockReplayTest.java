@@ -49,6 +49,24 @@ class StockReplayTest {
     }
 
     @Test
+    void aRefusalCountsAfterTheAcceptedAcknowledgementIsPassedOrTrimmed() {
+        CumulativeAck accepted = new CumulativeAck(A, PASSED);
+        CumulativeAck other = new CumulativeAck(B, WHOLE);
+
+        assertThat(risks(accepted, other, commit(A))).containsOnly(StockRisk.REFUSED_ACK);
+        assertThat(risks(other, commit(A))).containsOnly(StockRisk.REFUSED_ACK);
+        assertThat(risks(accepted, commit(A), other)).isEmpty();
+    }
+
+    @Test
+    void onlyACumulativeAbortDropsTheAcknowledgementOfAnotherTransaction() {
+        CumulativeAck held = new CumulativeAck(B, WHOLE);
+
+        assertThat(risks(held, new Abort(A, AckType.CUMULATIVE))).containsOnly(StockRisk.REFUSED_ACK);
+        assertThat(risks(held, new Abort(A, AckType.INDIVIDUAL))).isEmpty();
+    }
+
+    @Test
     void aPartOfABatchCountsOnlyWhileTheBatchIsHeldWhole() {
         IndividualAck whole = new IndividualAck(A, List.of(WHOLE));
         IndividualAck part = new IndividualAck(B, List.of(PART));
