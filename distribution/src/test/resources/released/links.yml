@@ -15,3 +15,18 @@
 - docs/operations.md#ackrecoverystopped
 - docs/operations.md#ackrecoverystuck
 - docs/operations.md#ackrecoveryunforeseenfailure
+# What f582c965 and efd829a0 (1.0.0) refer to in addition.
+- docs/changes-to-pulsar.md
+- docs/diagnose.md
+- docs/differential.md
+- docs/install.md
+- docs/json.md
+- docs/kubernetes.md
+- docs/monitoring.md
+- docs/operations.md#a-ledger-stays-unavailable
+- docs/operations.md#ackrecoveryhangingnotknown
+- docs/operations.md#ackrecoveryhangingtransactions
+- docs/operations.md#ackrecoverynotactive
+- docs/operations.md#ackrecoverytopicheldback
+- docs/performance.md
+- docs/upgrading.md

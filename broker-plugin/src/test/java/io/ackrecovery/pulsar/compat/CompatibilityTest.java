@@ -39,7 +39,7 @@ class CompatibilityTest {
     @ParameterizedTest
     @EnumSource
     void aRemovedOrRetypedMemberHasTheReactionThatTheManualStates(Member member) throws IOException {
-        String row = Files.readAllLines(Path.of("../docs/changes-to-pulsar.md")).stream()
+        String row = Files.readAllLines(Path.of("../docs/development/corrections.md")).stream()
                 .filter(line -> line.startsWith("| " + member + " | " + member.feature + " |"))
                 .findFirst()
                 .orElseThrow();
@@ -82,7 +82,7 @@ class CompatibilityTest {
     @Test
     void theErrorAndTheManualNameTheOldestReleases() throws IOException {
         assertThat(start(new ChangedPulsar(Member.WRITER).remove()).get(0)).contains(UnsupportedPulsar.OLDEST);
-        assertThat(Path.of("../docs/changes-to-pulsar.md")).content().contains(UnsupportedPulsar.OLDEST);
+        assertThat(Path.of("../docs/development/corrections.md")).content().contains(UnsupportedPulsar.OLDEST);
     }
 
     @Test

@@ -22,7 +22,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.pulsar.PulsarVersion;
 
-/** Runs seeds on a stock broker and on one with the plug-in, and prints the verdicts. See docs/differential.md. */
+/** Runs seeds on a stock broker and on one with the plug-in, and prints the verdicts. See docs/development/differential.md. */
 public final class DifferentialRun {
 
     private static final int SHRINK_ROUNDS = 8;

@@ -3,6 +3,7 @@ package io.ackrecovery.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.typesafe.config.Config;
@@ -44,7 +45,8 @@ class DocumentationTest {
 
     @Test
     void theConfigurationPageMatchesTheReferenceFiles() throws IOException {
-        assertGenerated("docs/configuration.md", ConfigurationPage.text());
+        assertGenerated("docs/configuration.md", ConfigurationPage.forOperators());
+        assertGenerated("docs/development/tuning.md", ConfigurationPage.forTuning());
     }
 
     @Test
@@ -131,15 +133,13 @@ class DocumentationTest {
     }
 
     @Test
-    void theManualListsEveryRoute() throws IOException {
-        String page = Project.read("docs/http.md");
+    void everyRouteThatTheManualNamesExists() throws IOException {
         String description = Project.read("tools/admin/src/main/resources/io/ackrecovery/admin/openapi.json");
+        JsonNode paths = new ObjectMapper().readTree(description).get("paths");
 
-        assertThat(new ObjectMapper().readTree(description).get("paths").fieldNames())
-                .toIterable()
-                .filteredOn(path -> path.startsWith("/api/v1/"))
-                .isNotEmpty()
-                .filteredOn(path -> !page.contains(path.replace("/api/v1", " ") + "`"))
+        assertThat(inPages("(?:(?:GET|POST) (?:/api/v1)?|\\$API)(/[\\w./${}-]+)"))
+                .hasSizeGreaterThan(5)
+                .filteredOn(route -> !paths.has("/api/v1" + route.replace("$ID", "{id}")))
                 .isEmpty();
     }
 

@@ -16,7 +16,7 @@ final class Project {
 
     /** The pages of the manual, relative to {@link #ROOT}. */
     static List<String> pages() throws IOException {
-        try (Stream<Path> files = Stream.concat(Files.list(ROOT), Files.list(ROOT.resolve("docs")))) {
+        try (Stream<Path> files = Stream.concat(Files.list(ROOT), Files.walk(ROOT.resolve("docs")))) {
             return files.map(file -> ROOT.relativize(file).toString())
                     .filter(file -> file.endsWith(".md"))
                     .toList();
