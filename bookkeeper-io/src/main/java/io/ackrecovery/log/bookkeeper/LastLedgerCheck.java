@@ -104,7 +104,8 @@ record LastLedgerCheck(StoredMetadata stored, Set<Long> knownLost) {
                         "log " + log + ": cannot open ledger " + ledger.id() + ": it has no metadata, and bookies "
                                 + copies.keySet()
                                 + " did not answer whether they have entries of it; start these bookies or, if they are gone"
-                                + " for good, delete their cookies with bookkeeper shell cookie_delete",
+                                + " for good, delete their cookies with bookkeeper shell cookie_delete, or in the"
+                                + " metadata store if an id is not HOST:PORT",
                         lost.getCause()));
             }
             LOG.warn(

@@ -250,7 +250,9 @@ public record Advice(List<Step> steps) {
                 Step.of("If one is gone for good, list the logs that depend on it with 'audit --bookie ID', then"
                         + " decommission it, which deletes its cookie."),
                 Step.of("If a bookie is retired and no ledger needs it, delete its cookie with"
-                        + " 'bookkeeper shell cookie_delete ID'. Until then, the bookie counts as down.")));
+                        + " 'bookkeeper shell cookie_delete HOST:PORT'. For an id of another form, delete"
+                        + " /ledgers/cookies/ID in BookKeeper's metadata store. Until then,"
+                        + " the bookie counts as down.")));
     }
 
     public static Step forTooFewBookies() {
