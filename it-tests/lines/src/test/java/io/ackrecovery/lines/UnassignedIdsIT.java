@@ -218,7 +218,7 @@ class UnassignedIdsIT {
     }
 
     @Test
-    void theAbortOfAnIdInDoubtAlsoMovesTheCounter() throws Exception {
+    void anIdInDoubtIsNotAbortedWithoutAJump() throws Exception {
         TxnID foreign = failOver(6).get(0);
         broker.unload(OUT);
         broker.client().produce(OUT, 1);
@@ -230,8 +230,14 @@ class UnassignedIdsIT {
         shell().paste("pulsar-admin ack-recovery skip --topic " + OUT + " --kind transaction_buffer --yes");
         broker.client().subscribe(OUT).close();
 
-        assertThat(shell().paste("pulsar-admin ack-recovery end-transaction --abort --transaction '" + foreign + "'"))
-                .contains("has ended");
+        assertThat(shell().pasteRefused(
+                                "pulsar-admin ack-recovery end-transaction --abort --transaction '" + foreign + "'"))
+                .contains("find-hanging");
+        assertThat(shell().paste(new HangingResource(broker)
+                        .awaitHanging(foreign)
+                        .at("/commands/1")
+                        .asText()))
+                .contains("is aborted");
 
         assertThat(broker.client().begin().getTxnID().getLeastSigBits())
                 .isGreaterThan(foreign.getLeastSigBits() + WORKERS);

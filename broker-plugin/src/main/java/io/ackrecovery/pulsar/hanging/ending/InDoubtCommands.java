@@ -138,11 +138,16 @@ public record InDoubtCommands(
                 List.of(),
                 decision);
         ending.refuseIfRuledOut();
+        if (decision == Decision.ABORT && found.coordinatorAnswer().isUnassigned()) {
+            // The counter must jump first, which has consequences that this command has no preview for.
+            throw new Refusal(
+                    409,
+                    "the coordinator has not assigned " + found.transaction()
+                            + " yet, and this abort would also hide the messages of"
+                            + " the transaction that gets the id; use the command that find-hanging prints");
+        }
         boolean hasEnded = facts.contains(Fact.FORGOTTEN) || facts.contains(Fact.ERASED);
-        // The topic would also hide the messages of a future transaction with an aborted id.
-        boolean mustRetire =
-                decision == Decision.ABORT && found.coordinatorAnswer().isUnassigned();
-        return (hasEnded || mustRetire ? ending.store(clock.millis()) : CompletableFuture.completedFuture(null))
+        return (hasEnded ? ending.store(clock.millis()) : CompletableFuture.completedFuture(null))
                 .thenCompose(stored -> search.doubts()
                         .end(log, found.transaction().toString(), decision == Decision.COMMIT)
                         .exceptionally(failure -> {
