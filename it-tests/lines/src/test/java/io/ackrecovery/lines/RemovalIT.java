@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.Coordinators;
+import io.ackrecovery.it.support.Interception;
 import io.ackrecovery.it.support.JavaProcess;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RecoveryResource;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
 import org.apache.pulsar.broker.ServiceConfiguration;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.Message;
@@ -198,6 +200,9 @@ class RemovalIT {
         conf.setTransactionLogBatchedWriteMaxDelayInMillis(500);
         Coordinators ours = Coordinators.of(broker.broker());
         ours.load(COORDINATOR);
+        // A cursor stores the deleted records of only this many batches.
+        ManagedLedgerConfig log = ours.managedLedger(COORDINATOR).getConfig();
+        Interception.setField(ManagedLedgerConfig.class, "maxBatchDeletedIndexToPersist", log, 0);
         CompletableFuture<TxnID> first = broker.broker()
                 .getTransactionMetadataStoreService()
                 .newTransaction(TransactionCoordinatorID.get(COORDINATOR), HOUR_MILLIS, null);
