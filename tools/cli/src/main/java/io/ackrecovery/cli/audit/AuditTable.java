@@ -240,8 +240,11 @@ final class AuditTable {
         if (report.loads() == 0) {
             return paint.waiting("Nothing was examined: no log in use was found.");
         }
-        return report.logs().stream().anyMatch(AuditTable::isAtRisk)
-                ? paint.waiting(every + " would load now, but some need these bookies.")
+        if (report.logs().stream().anyMatch(AuditTable::isAtRisk)) {
+            return paint.waiting(every + " would load now, but some need these bookies.");
+        }
+        return report.logs().stream().anyMatch(LogReport::isWorseOnStock)
+                ? paint.waiting(every + " would load with the plug-in.")
                 : paint.good(every + " would load.");
     }
 

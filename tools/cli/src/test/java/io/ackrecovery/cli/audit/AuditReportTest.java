@@ -100,6 +100,7 @@ class AuditReportTest {
         assertThat(worse.exitCodeWithHanging()).isEqualTo(ExitCode.OK);
         assertThat(worse.exitCodeForStock()).isEqualTo(ExitCode.WORSE_ON_STOCK);
         assertThat(table(worse, false)).contains("stock:    A stock broker hangs.", "Do not remove the plug-in yet");
+        assertThat(table(worse, false)).contains("would load with the plug-in.");
         assertThat(report(loading(List.of())).exitCodeForStock()).isEqualTo(ExitCode.OK);
         assertThat(report(loading(null)).exitCodeForStock())
                 .as("a document of an earlier version")
