@@ -51,13 +51,17 @@ class ClusterNodesTest {
             nodes.get(i).recover(bookies, "n" + i, logs);
         }
         await().atMost(TIMEOUT).until(() -> bookies.failed.get() >= 10);
-        await().pollDelay(Duration.ofSeconds(1)).atMost(TIMEOUT).until(() -> true);
-        int detected = bookies.failed.get();
-        long start = System.nanoTime();
-        await().atMost(TIMEOUT).until(() -> bookies.failed.get() >= detected + 6);
-        assertThat(Duration.ofNanos(System.nanoTime() - start))
-                .as("time of 6 probes")
-                .isGreaterThan(Duration.ofSeconds(1));
+        // Until the governor has detected the outage, the nodes make 30 probes a second by themselves.
+        await().atMost(TIMEOUT).untilAsserted(() -> {
+            for (int round = 0; round < 2; round++) {
+                int before = bookies.failed.get();
+                long start = System.nanoTime();
+                await().atMost(TIMEOUT).until(() -> bookies.failed.get() >= before + 6);
+                assertThat(Duration.ofNanos(System.nanoTime() - start))
+                        .as("time of 6 probes")
+                        .isGreaterThan(Duration.ofSeconds(1));
+            }
+        });
         bookies.out = false;
         await().atMost(TIMEOUT).until(() -> bookies.recovered.get() == 3 * logs);
         // Nodes that each use the whole cap would reach three times the cap. The simulation checks the exact cap.
