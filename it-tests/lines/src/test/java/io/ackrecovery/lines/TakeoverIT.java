@@ -16,6 +16,7 @@ import io.ackrecovery.it.support.RecoveryResource;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.SubscriptionLogs;
 import io.ackrecovery.it.support.Takeover;
+import java.net.http.HttpTimeoutException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.bookkeeper.proto.BookieServer;
 import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -112,6 +114,8 @@ class TakeoverIT {
         Takeover.Log log = takeover.logs().get(0);
         RunningBroker owner = takeover.owner(log);
         takeover.unload();
+        // Pulsar's first scrape of an idle topic reads its last entry, and waits for that read.
+        Metrics.ofPlugin(owner.broker().getWebServiceAddress());
         limitReads(20);
 
         List<CompletableFuture<Double>> loading = takeover.load();
@@ -123,7 +127,10 @@ class TakeoverIT {
         }
         Pause.until(() -> bookies.contains(
                 recovery(takeover, log).get().path("waitingFor").asText()));
-        Pause.until(() -> sum(owner, "ack_recovery_reads_waiting{ack_recovery_bookie=") > 0);
+        Awaitility.await()
+                .atMost(Pause.TIMEOUT)
+                .ignoreException(HttpTimeoutException.class)
+                .until(() -> sum(owner, "ack_recovery_reads_waiting{ack_recovery_bookie=") > 0);
         limitReads(BookieLoad.UNLIMITED);
         awaitAll(loading);
         assertThat(recovery(takeover, log).get().has("waitingFor")).isFalse();
