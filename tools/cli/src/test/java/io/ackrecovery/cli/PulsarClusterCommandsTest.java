@@ -353,7 +353,7 @@ class PulsarClusterCommandsTest {
                         "persistent://shop/n/sold (transactions)",
                         "Examined: 0 subscriptions, 0 coordinators, 1 topics; filter: persistent://shop/*/*",
                         "Not examined: logs outside the filter",
-                        "Every examined log would load.");
+                        "Every examined log would load with the plug-in.");
     }
 
     @Test
