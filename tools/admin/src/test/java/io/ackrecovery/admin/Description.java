@@ -38,9 +38,13 @@ public final class Description {
     /** Checks the types, constants and required fields of a successful answer of a path below {@code /api/v1/}. */
     public static void assertDescribes(String path, JsonNode answer) {
         JsonNode operation = ROOT.get("paths").get("/api/v1/" + path).elements().next();
-        assertThat(mismatches(operation.requiredAt("/responses/200/content/application~1json/schema"), answer))
+        JsonNode content = operation.requiredAt("/responses/200/content/application~1json");
+        // The released schema stays the only "schema", so that generated clients keep their types.
+        List<JsonNode> schemas = new ArrayList<>(List.of(content.get("schema")));
+        content.path("x-variants").forEach(schemas::add);
+        assertThat(schemas)
                 .as("%s: %s", path, answer)
-                .isEmpty();
+                .anySatisfy(schema -> assertThat(mismatches(schema, answer)).isEmpty());
     }
 
     private static List<String> mismatches(JsonNode schema, JsonNode value) {
