@@ -2,7 +2,7 @@
 # What the scripts of this folder share. Source it in the project's root.
 
 # The tests of it-tests/lines that .ci/run has. .ci/long has all others.
-short_set=AcknowledgementsIT,AutoSkipIT,CompatibilityTableIT,FixturesLinkIT,LostLedgerIT,OutageIT,ParityIT,StandaloneIT,TakeoverIT,UnloadIT,WebPortIT
+short_set=AcknowledgementsIT,AutoSkipIT,CompatibilityTableIT,FixturesLinkIT,LostLedgerIT,OutageIT,ParityIT,UnloadIT,WebPortIT
 
 maven() {
   mvn -B --no-transfer-progress "$@"
