@@ -1,6 +1,7 @@
 package io.ackrecovery.pulsar.pendingack;
 
 import io.ackrecovery.log.LogNaming;
+import io.ackrecovery.pulsar.logs.LogProperties;
 import io.ackrecovery.pulsar.logs.LogUsers;
 import io.ackrecovery.pulsar.logs.SubscriptionName;
 import java.util.List;
@@ -8,9 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import org.apache.bookkeeper.mledger.AsyncCallbacks.UpdatePropertiesCallback;
 import org.apache.bookkeeper.mledger.ManagedLedger;
-import org.apache.bookkeeper.mledger.ManagedLedgerException;
 import org.apache.bookkeeper.mledger.ManagedLedgerFactory;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
@@ -132,19 +131,6 @@ record LogClaims(PulsarService broker, LogUsers users) {
                 || name.withSameLog().isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
-        CompletableFuture<Void> stored = new CompletableFuture<>();
-        UpdatePropertiesCallback callback = new UpdatePropertiesCallback() {
-            @Override
-            public void updatePropertiesComplete(Map<String, String> properties, Object context) {
-                stored.complete(null);
-            }
-
-            @Override
-            public void updatePropertiesFailed(ManagedLedgerException failure, Object context) {
-                stored.completeExceptionally(failure);
-            }
-        };
-        log.asyncSetProperty(PROPERTY, name.topic(), callback, null);
-        return stored;
+        return LogProperties.set(log, PROPERTY, name.topic());
     }
 }
