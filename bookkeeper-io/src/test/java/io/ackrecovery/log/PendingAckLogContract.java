@@ -9,11 +9,15 @@ import org.junit.jupiter.api.Test;
 /** The contract of the port for the owner of a log, tested for every implementation. */
 public abstract class PendingAckLogContract extends PendingAckReadContract {
 
+    protected void trim(PendingAckLog log, LogPosition upTo) {
+        Answers.of(log.trim(upTo));
+    }
+
     @Test
     void aTrimmedLogStartsAfterTheTrimPosition() {
         List<LogPosition> written = write(3, 10);
         PendingAckLog log = open();
-        Answers.of(log.trim(written.get(14)));
+        trim(log, written.get(14));
         close(log);
 
         PendingAckLog reopened = open();
@@ -29,9 +33,9 @@ public abstract class PendingAckLogContract extends PendingAckReadContract {
         List<LogPosition> written = write(1, 10);
         PendingAckLog log = open();
 
-        Answers.of(log.trim(written.get(5)));
-        Answers.of(log.trim(written.get(5)));
-        Answers.of(log.trim(written.get(2)));
+        trim(log, written.get(5));
+        trim(log, written.get(5));
+        trim(log, written.get(2));
         close(log);
 
         PendingAckLog reopened = open();
@@ -43,7 +47,7 @@ public abstract class PendingAckLogContract extends PendingAckReadContract {
     void aLogTrimmedToItsEndIsEmpty() {
         List<LogPosition> written = write(2, 5);
         PendingAckLog log = open();
-        Answers.of(log.trim(written.get(9)));
+        trim(log, written.get(9));
         close(log);
 
         PendingAckLog reopened = open();
@@ -83,9 +87,9 @@ public abstract class PendingAckLogContract extends PendingAckReadContract {
         close(log);
         PendingAckLog next = Answers.of(logsOfAnotherOwner().open(name, Set.of()));
         assertThat(next.approved()).isEqualTo(entry.and(ledger));
-        Answers.of(next.trim(written.get(12)));
+        trim(next, written.get(12));
         assertThat(next.approved()).isEqualTo(ledger);
-        Answers.of(next.trim(written.get(25)));
+        trim(next, written.get(25));
         assertThat(next.approved()).isEqualTo(ApprovedGaps.NONE);
         close(next);
     }
@@ -107,7 +111,7 @@ public abstract class PendingAckLogContract extends PendingAckReadContract {
     void skipsALedgerThatIsTrimmedDuringTheReplay() {
         List<LogPosition> written = write(3, 10);
         PendingAckLog log = open();
-        Answers.of(log.trim(written.get(12)));
+        trim(log, written.get(12));
 
         List<LogPosition> read = Answers.positions(Answers.readAll(log, log.first(), 100));
 

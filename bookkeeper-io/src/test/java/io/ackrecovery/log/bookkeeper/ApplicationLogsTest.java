@@ -42,7 +42,7 @@ class ApplicationLogsTest {
         ManagedLedger own = real.factory.open("rest", real.config());
         ManagedCursor cursor = own.openCursor("mine");
         List<LogPosition> written = append(own, 5);
-        cursor.markDelete(Positions.toManagedLedger(written.get(1)));
+        Cursors.withLedger(cursor).markDelete(Positions.toManagedLedger(written.get(1)));
         own.close();
 
         assertThat(read(logs.after("mine"), "rest")).isEqualTo(written.subList(2, 5));

@@ -48,7 +48,7 @@ class CompressedMetadataTest {
             for (int entry = 0; entry < 10; entry++) {
                 written.add(writer.append(new byte[100]));
             }
-            writer.cursor().markDelete(Positions.toManagedLedger(written.get(4)));
+            writer.markDelete(written.get(4));
         } finally {
             factory.shutdown();
         }

@@ -102,7 +102,7 @@ class LossEvidenceTest {
             for (int entry = 0; entry < 5; entry++) {
                 written.add(writer.append(new byte[1]));
             }
-            writer.cursor().delete(Positions.toManagedLedger(written.get(2)));
+            Cursors.withLedger(writer.cursor()).delete(Positions.toManagedLedger(written.get(2)));
             PendingAckLog log = logs.over(writer);
 
             assertThat(Answers.of(log.evidenceAgainst(written.get(1)))).isPresent();

@@ -1,6 +1,7 @@
 package io.ackrecovery.log.bookkeeper;
 
 import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.PendingAckLogContract;
 import io.ackrecovery.log.PendingAckLogs;
 import org.apache.bookkeeper.mledger.impl.ManagedLedgerFactoryImpl;
@@ -36,6 +37,13 @@ class ManagedLedgerLogContractTest extends PendingAckLogContract {
     @Override
     protected LogPosition append(String log, byte[] payload, int perLedger) {
         return logs.append(log, payload, perLedger);
+    }
+
+    @Override
+    protected void trim(PendingAckLog log, LogPosition upTo) {
+        Cursors.createLedgers(logs.factory, name);
+        Cursors.createLedgers(otherFactory, name);
+        super.trim(log, upTo);
     }
 
     @Override

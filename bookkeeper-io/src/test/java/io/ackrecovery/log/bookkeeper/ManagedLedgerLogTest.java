@@ -68,7 +68,7 @@ class ManagedLedgerLogTest {
         List<LogPosition> written;
         try (Writer owner = logs.writer(name)) {
             written = owner.append(20);
-            owner.cursor().markDelete(Positions.toManagedLedger(written.get(18)));
+            owner.markDelete(written.get(18));
             assertThat(isIdle(true, written.get(19))).as("still open").isFalse();
         }
         assertThat(isIdle(true, written.get(19))).isTrue();
@@ -96,8 +96,8 @@ class ManagedLedgerLogTest {
         List<LogPosition> written;
         try (Writer owner = logs.writer(name)) {
             written = owner.append(20);
-            owner.cursor().markDelete(Positions.toManagedLedger(written.get(2)));
-            owner.cursor().markDelete(Positions.toManagedLedger(written.get(3)));
+            owner.markDelete(written.get(2));
+            owner.markDelete(written.get(3));
             assertThat(isIdle(false, written.get(19))).as("still open").isFalse();
         }
         assertThat(isIdle(true, written.get(19))).as("needed").isFalse();
@@ -108,6 +108,7 @@ class ManagedLedgerLogTest {
         assertThat(isIdle(true, written.get(19))).as("trimmed").isTrue();
         PendingAckLog log = logs.open(name);
         assertThat(Answers.positions(Answers.readAll(log))).containsExactly(written.get(19));
+        Cursors.createLedgers(logs.factory, name);
         Answers.of(log.trim(written.get(19)));
         Answers.of(log.close());
     }
@@ -117,7 +118,7 @@ class ManagedLedgerLogTest {
         List<LogPosition> written;
         try (Writer owner = logs.writer(name)) {
             written = owner.append(20);
-            owner.cursor().markDelete(Positions.toManagedLedger(written.get(18)));
+            owner.markDelete(written.get(18));
         }
 
         CompletableFuture<Void> move = StoredMetadata.FORMAT.move(

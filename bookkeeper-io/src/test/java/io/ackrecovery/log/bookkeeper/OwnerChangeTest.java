@@ -32,10 +32,11 @@ class OwnerChangeTest {
         String name = "tenant/ns/persistent/trimmed";
         List<LogPosition> written = logs.write(name, 2, 10);
         PendingAckLog earlier = open(name);
-        PendingAckLog later = open(name);
+        PendingAckLog later = logs.open(name);
         Answers.failure(earlier.close(), LogException.class);
 
         LogUnavailable first = Answers.failure(later.trim(written.get(5)), LogUnavailable.class);
+        Cursors.createLedgers(logs.factory, name);
         Answers.of(later.trim(written.get(5)));
 
         assertThat(first).hasCauseInstanceOf(BadVersionException.class);

@@ -85,8 +85,8 @@ class ReadOnlyLogsTest {
     void startsAfterTheTrimPositionOfTheOwner() throws Exception {
         try (Writer owner = logs.writer("trimmed")) {
             List<LogPosition> written = owner.append(20);
-            owner.cursor().markDelete(Positions.toManagedLedger(written.get(4)));
-            owner.cursor().markDelete(Positions.toManagedLedger(written.get(11)));
+            owner.markDelete(written.get(4));
+            owner.markDelete(written.get(11));
 
             PendingAckLog log = open("trimmed");
 
@@ -158,7 +158,8 @@ class ReadOnlyLogsTest {
         List<LogPosition> other = logs.write("t/n/persistent/other", 1, 10);
         long compacted = compactedLedger("persistent://t/n/idle", idle.get(4));
         try (Writer snapshots = logs.writer("t/n/persistent/__transaction_buffer_snapshot")) {
-            ManagedCursor compaction = snapshots.managedLedger().openCursor("__compaction");
+            ManagedCursor compaction =
+                    Cursors.withLedger(snapshots.managedLedger().openCursor("__compaction"));
             compaction.markDelete(
                     Positions.toManagedLedger(snapshots.append(
                             ByteBufUtil.getBytes(SnapshotMessages.snapshot("persistent://t/n/idle", idle.get(4))))),
@@ -247,8 +248,7 @@ class ReadOnlyLogsTest {
 
     private static void compact(String topic, LogPosition upTo, long ledger) throws Exception {
         try (Writer owner = logs.writer(topic)) {
-            owner.managedLedger()
-                    .openCursor("__compaction", InitialPosition.Earliest)
+            Cursors.withLedger(owner.managedLedger().openCursor("__compaction", InitialPosition.Earliest))
                     .markDelete(Positions.toManagedLedger(upTo), Map.of("CompactedTopicLedger", ledger));
         }
     }
@@ -307,8 +307,8 @@ class ReadOnlyLogsTest {
     void usesTheStoredPositionIfTheCursorLedgerIsLost() throws Exception {
         try (Writer owner = logs.writer("cursor-lost")) {
             List<LogPosition> written = owner.append(20);
-            owner.cursor().markDelete(Positions.toManagedLedger(written.get(4)));
-            owner.cursor().markDelete(Positions.toManagedLedger(written.get(11)));
+            owner.markDelete(written.get(4));
+            owner.markDelete(written.get(11));
             Cursor cursor = storedCursor("cursor-lost");
             logs.client.deleteLedger(cursor.ledgerId());
 
@@ -331,12 +331,12 @@ class ReadOnlyLogsTest {
         ManagedLedgerConfig config = logs.config().setMetadataMaxEntriesPerLedger(3);
         try (Writer owner = new Writer(logs.factory, name, config)) {
             List<LogPosition> written = owner.append(20);
-            owner.cursor().markDelete(Positions.toManagedLedger(written.get(4)));
+            owner.markDelete(written.get(4));
             long cursorLedger = storedCursor(name).ledgerId();
 
             StoredMetadata stored = afterTheFirstCursorRead(() -> {
                 for (LogPosition position : written.subList(5, 12)) {
-                    owner.cursor().markDelete(Positions.toManagedLedger(position));
+                    owner.markDelete(position);
                 }
                 await().until(() -> isDeleted(cursorLedger));
             });
@@ -353,7 +353,7 @@ class ReadOnlyLogsTest {
             List<LogPosition> written = owner.append(10);
             PendingAckLog log = open("trimmed-during-read");
 
-            owner.cursor().markDelete(Positions.toManagedLedger(written.get(3)));
+            owner.markDelete(written.get(3));
             await().until(() -> isDeleted(log.first().ledgerId()));
 
             assertThat(Answers.positions(Answers.readAll(log))).isEqualTo(written);
@@ -374,7 +374,7 @@ class ReadOnlyLogsTest {
             List<LogPosition> written = owner.append(10);
             PendingAckLog log = open("retained");
 
-            owner.cursor().markDelete(Positions.toManagedLedger(written.get(3)));
+            owner.markDelete(written.get(3));
             logs.client.deleteLedger(log.first().ledgerId());
 
             assertThat(Answers.positions(Answers.readAll(log))).isEqualTo(written);

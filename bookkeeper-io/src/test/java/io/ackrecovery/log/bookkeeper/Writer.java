@@ -43,6 +43,10 @@ public final class Writer implements AutoCloseable {
         }
     }
 
+    void markDelete(LogPosition upTo) throws Exception {
+        Cursors.withLedger(cursor).markDelete(Positions.toManagedLedger(upTo));
+    }
+
     /** The id of the last entry in the current ledger; -1 before the first. */
     public long lastEntry() {
         return lastEntry;

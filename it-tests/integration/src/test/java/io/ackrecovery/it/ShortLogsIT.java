@@ -10,6 +10,7 @@ import io.ackrecovery.it.support.TappedLogs;
 import io.ackrecovery.it.support.TestSupervisor;
 import io.ackrecovery.it.support.WrittenEntries;
 import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.bookkeeper.Cursors;
 import io.ackrecovery.log.bookkeeper.ManagedLedgerLogs;
 import io.ackrecovery.log.bookkeeper.ReadSettings;
 import io.ackrecovery.log.memory.Call;
@@ -111,7 +112,7 @@ class ShortLogsIT {
             ManagedLedger ledger = factory.open(written.log(), bookies.config());
             ManagedCursor cursor = ledger.openCursor(ManagedLedgerLogs.CURSOR, InitialPosition.Earliest);
             LogPosition upTo = written.positions().get(101);
-            cursor.markDelete(PositionFactory.create(upTo.ledgerId(), upTo.entryId()));
+            Cursors.withLedger(cursor).markDelete(PositionFactory.create(upTo.ledgerId(), upTo.entryId()));
             Pause.until(() -> !ledger.getLedgersInfo().containsKey(gone));
             trimmed.complete(null);
 
@@ -149,7 +150,7 @@ class ShortLogsIT {
                 .newManagedLedgerFactory(bookies.bookKeeper().newClient());
         ManagedLedger ledger = factory.open(written.log(), bookies.config());
         ManagedCursor cursor = ledger.openCursor(ManagedLedgerLogs.CURSOR, InitialPosition.Earliest);
-        cursor.markDelete(PositionFactory.create(upTo.ledgerId(), upTo.entryId()));
+        Cursors.withLedger(cursor).markDelete(PositionFactory.create(upTo.ledgerId(), upTo.entryId()));
         cursor.close();
         ledger.close();
     }
