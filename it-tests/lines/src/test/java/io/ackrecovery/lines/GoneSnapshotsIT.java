@@ -57,11 +57,14 @@ class GoneSnapshotsIT {
         assertThat(ledgers).hasSize(1);
         assertThat(cluster.bookiesOf(ledgers.get(0))).hasSameElementsAs(GONE);
         broker.unload(TOPIC);
-        broker.unload(SNAPSHOTS);
+        // Otherwise Pulsar's reader could load the snapshot topic again before the bookies have stopped.
+        broker.setBundleActive(SNAPSHOTS, false);
+        broker.loaded(SNAPSHOTS).close(true).get();
         if (crashed) {
             reopen(ledgers.get(0));
         }
         cluster.inject(Fault.STOP, GONE);
+        broker.setBundleActive(SNAPSHOTS, true);
         assertThat(SnapshotNamespace.load(broker, TOPIC).getManagedLedger().getProperties())
                 .doesNotContainKey("ackRecoveryTransactions");
         // Pulsar closes a topic whose snapshot writer does not connect.
