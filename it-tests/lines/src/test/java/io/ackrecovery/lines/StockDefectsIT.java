@@ -10,6 +10,7 @@ import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.SubscriptionRequests;
 import io.ackrecovery.it.support.TransactionClient;
+import io.ackrecovery.log.bookkeeper.Cursors;
 import io.netty.channel.Channel;
 import java.util.List;
 import java.util.Queue;
@@ -198,13 +199,13 @@ class StockDefectsIT {
         ManagedCursor former = stock.subscription(topic).getCursor();
         long ledger = stock.ledgersOf(topic).get(0);
         former.setThrottleMarkDelete(0);
-        former.markDelete(PositionFactory.create(ledger, 0));
+        Cursors.withLedger(former).markDelete(PositionFactory.create(ledger, 0));
 
         try (ForeignOwner owner = new ForeignOwner(stock.broker())) {
             ManagedCursor current =
                     owner.take(former.getManagedLedger().getName()).openCursor(TransactionClient.SUBSCRIPTION);
             Position second = PositionFactory.create(ledger, 1);
-            current.markDelete(second);
+            Cursors.withLedger(current).markDelete(second);
             // The broker still takes itself for the owner, so it adopts the new version of the cursor's metadata.
             assertThatThrownBy(() -> former.markDelete(second)).isInstanceOf(ManagedLedgerException.class);
             stock.unload(topic);
