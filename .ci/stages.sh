@@ -1,8 +1,12 @@
 # shellcheck shell=bash
 # What the scripts of this folder share. Source it in the project's root.
 
+# The releases whose public classes are compared, the oldest first.
+# shellcheck disable=SC2034
+releases=(89fa5b84 f582c965 efd829a0)
+
 # The tests of it-tests/lines that .ci/run has. .ci/long has all others.
-short_set=AcknowledgementsIT,AutoSkipIT,CompatibilityTableIT,FixturesLinkIT,LostLedgerIT,OutageIT,ParityIT,UnloadIT,WebPortIT
+short_set=AcknowledgementsIT,AutoSkipIT,CompatibilityTableIT,FixturesLinkIT,LostLedgerIT,OutageIT,ParityIT,WebPortIT
 
 maven() {
   mvn -B --no-transfer-progress "$@"

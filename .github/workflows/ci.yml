@@ -16,14 +16,14 @@ jobs:
         # A pull request gets only .ci/run. The stages of .ci/long together need more than the time limit of one job.
         script: >-
           ${{ fromJSON(github.event_name == 'pull_request' && '["run"]' || '["run",
-          "long install build tagged seeds peer", "long install build pulsar-4.0 pulsar-4.2 pulsar-5.0",
+          "long install build compatibility tagged seeds peer", "long install build pulsar-4.0 pulsar-4.2 pulsar-5.0",
           "long install build faults-4.0 faults-4.2 faults-5.0 applications upgrade"]') }}
     runs-on: ubuntu-24.04
     # The scripts install what they need from Debian's packages.
     container:
       image: debian:12
       options: --shm-size=1g
-    timeout-minutes: 120
+    timeout-minutes: 150
     steps:
       # Without git, the checkout has no history, from which .ci/compatibility builds the last release.
       - run: apt-get update -q && apt-get install -q -y --no-install-recommends git ca-certificates procps

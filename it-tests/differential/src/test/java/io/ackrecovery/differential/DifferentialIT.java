@@ -19,8 +19,9 @@ class DifferentialIT {
 
     @Test
     void thePluginPassesAndTheAnswersOfStockWouldFail() {
-        // Three rounds: the defaults, all checkpoints without batch indexes, and replay only with them.
-        Options options = Options.parse("--seed", "0", "--sequences", "150", "--shrink", "0");
+        // Rounds of 50: the defaults, all checkpoints without batch indexes, and replay only with them.
+        String sequences = Boolean.getBoolean("long.tests") ? "150" : "50";
+        Options options = Options.parse("--seed", "0", "--sequences", sequences, "--shrink", "0");
 
         Summary summary = new DifferentialRun(options, System.out).run();
 

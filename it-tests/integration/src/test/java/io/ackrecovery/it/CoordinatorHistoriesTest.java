@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 class CoordinatorHistoriesTest {
 
-    private static final int HISTORIES = 10_000;
+    private static final int HISTORIES = Boolean.getBoolean("long.tests") ? 10_000 : 2_000;
     private static final TransactionCoordinatorID ID = TransactionCoordinatorID.get(3);
 
     /**

@@ -16,10 +16,12 @@ import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.remote.RemoteActorRefProvider;
 import org.apache.pekko.remote.transport.ThrottlerTransportAdapter;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The node that runs the governor loses its connections to the other nodes. */
 @SuppressWarnings("deprecation")
+@Tag("long")
 class CutOffTest {
     private static final int CAP = 12;
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** Equal seeds produce identical traces, including timestamps. */
 class DeterminismSimulationTest {
 
-    private static final int SEEDS = 150;
+    private static final int SEEDS = Boolean.getBoolean("long.tests") ? 150 : 50;
 
     @Test
     void tracesAreEqualInRepeatedRunsAndInAnotherProcess() throws Exception {
