@@ -1,6 +1,7 @@
 package io.ackrecovery.benchmark;
 
 import io.ackrecovery.it.support.BookieLoad;
+import io.ackrecovery.it.support.ClientLog;
 import io.ackrecovery.it.support.ProductionCluster;
 import io.ackrecovery.it.support.ProductionCluster.Fault;
 import io.ackrecovery.it.support.ProductionCluster.Quorums;
@@ -16,15 +17,19 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
 import org.apache.pulsar.broker.transaction.pendingack.TransactionPendingAckStoreProvider;
+import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleDisabled;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.policies.data.RetentionPolicies;
 
 /** The time to replay one long log, on each of two {@link Sides}. */
 final class LongReplayBenchmark implements Sides.Workload {
 
-    private static final List<String> CASES = List.of("small", "small-striped", "large", "parts");
+    private static final List<String> CASES = List.of("small", "small-striped", "large", "parts", "client", "holes");
+    private static final int CLIENT_RECORDS = 55_000;
+    private static final int RECORDS_WITH_HOLES = 10_000;
     private static final int LARGE_ENTRIES = 1_500;
     private static final int LARGE_BYTES = 128_000;
     private static final int LARGE_AT_ONCE = 50;
@@ -51,7 +56,7 @@ final class LongReplayBenchmark implements Sides.Workload {
             for (String name : cases) {
                 sides.prepare("write " + name);
                 Samples samples = sides.measure("replay", rounds).withRatio("ours/stock speed", "stock s", "ours s");
-                if (name.startsWith("small")) {
+                if (name.startsWith("small") && withBareReads(options)) {
                     samples.withRatio("ours/bare speed", "ours bare s", "ours s");
                 }
                 findings.add(name, samples.medians());
@@ -60,25 +65,75 @@ final class LongReplayBenchmark implements Sides.Workload {
         findings.write();
     }
 
+    /** Bare reads also warm up the JVM of the plug-in's side. */
+    private static boolean withBareReads(Options options) {
+        return Boolean.parseBoolean(options.text("--bare", "false"));
+    }
+
     @Override
     public Map<String, Double> run(List<String> command) throws Exception {
         if (command.get(0).equals("replay")) {
             return replay.call();
         }
         String name = command.get(1);
-        Quorums quorums = name.endsWith("striped") ? Quorums.STRIPED : Quorums.MIRRORED;
+        Quorums quorums = switch (name) {
+            case "small-striped" -> Quorums.STRIPED;
+            case "holes" -> Quorums.TRIPLED;
+            default -> Quorums.MIRRORED;
+        };
         String namespace = cluster.createNamespace(broker, name, quorums);
         broker.broker().getAdminClient().namespaces().setRetention("public/" + name, new RetentionPolicies(-1, -1));
         PersistentTopic topic = load(namespace + "topic");
-        replay = name.equals("large") ? largeMessages(topic) : pendingAcks(topic, name.equals("parts"));
+        replay = switch (name) {
+            case "large" -> largeMessages(topic);
+            case "client" -> replayOf(topic, writeWithClient(topic, CLIENT_RECORDS));
+            case "holes" -> replayOf(topic, withHoles(writeWithClient(topic, RECORDS_WITH_HOLES)));
+            default -> pendingAcks(topic, name.equals("parts"));
+        };
         return Map.of();
+    }
+
+    private ClientLog writeWithClient(PersistentTopic topic, int records) throws Exception {
+        return ClientLog.write(broker, topic.getName(), options.number("--records", records));
+    }
+
+    /** Each of the three copies lacks every third entry. */
+    private ClientLog withHoles(ClientLog log) throws Exception {
+        for (long ledger : log.ledgers()) {
+            List<Integer> bookies = cluster.bookiesOf(ledger);
+            for (int bookie : bookies) {
+                cluster.loads().get(bookie).hide(ledger, entry -> entry % bookies.size() == bookies.indexOf(bookie));
+            }
+        }
+        return log;
+    }
+
+    private Callable<Map<String, Double>> replayOf(PersistentTopic topic, ClientLog log) throws Exception {
+        PersistentSubscription subscription = broker.subscription(topic.getName());
+        subscription.getPendingAckHandle().closeAsync().get(1, TimeUnit.MINUTES);
+        return () -> {
+            // A subscription whose own handle is closed counts as unloaded.
+            RealLog.install(subscription, new PendingAckHandleDisabled());
+            try (Loading loading = Loading.of(List.of(new BrokerLog(subscription, log.entries(), log.ledgers())))) {
+                RealLog.install(subscription, loading.handles().get(0));
+                double seconds = loading.untilReplayed(TimeUnit.MINUTES.toSeconds(10));
+                requireOneOpen(loading.handles().get(0).getStats(false).ongoingTxnSize);
+                return Map.of("s", seconds, "entries", (double) log.entries());
+            }
+        };
+    }
+
+    private static void requireOneOpen(long transactions) {
+        if (transactions != 1) {
+            throw new IllegalStateException(transactions + " open transactions");
+        }
     }
 
     /** @param hasParts whether messages and writes are batched, and the subscription's cursor is lost */
     private Callable<Map<String, Double>> pendingAcks(PersistentTopic topic, boolean hasParts) throws Exception {
         RealLog log = RealLog.write(new BenchmarkBroker(topic), options.number("--records", 100_000), hasParts);
         TransactionPendingAckStoreProvider provider = broker.broker().getTransactionPendingAckStoreProvider();
-        boolean withBareReads = !hasParts && provider instanceof ActorPendingAckStoreProvider;
+        boolean withBareReads = withBareReads(options) && !hasParts && provider instanceof ActorPendingAckStoreProvider;
         return () -> withBareReads
                 ? Map.of("s", log.seconds(provider, false), "bare s", log.bareSeconds())
                 : Map.of("s", log.seconds(provider, hasParts));
@@ -103,10 +158,7 @@ final class LongReplayBenchmark implements Sides.Workload {
                 new Thread(() -> stall(ledger, stall)).start();
             }
             long began = System.nanoTime();
-            long open = load(topic.getName()).getTransactionBuffer().getOngoingTxnCount();
-            if (open != 1) {
-                throw new IllegalStateException(open + " open transactions");
-            }
+            requireOneOpen(load(topic.getName()).getTransactionBuffer().getOngoingTxnCount());
             return Map.of("s", (System.nanoTime() - began) / 1e9 - stall);
         };
     }

@@ -146,19 +146,20 @@ final class RealLog {
         PendingAckHandle unused = log.subscription().getPendingAckHandle();
         try (Loading loading = broker.begin(provider, List.of(log))) {
             PendingAckHandleImpl handle = loading.handles().get(0);
-            install(handle);
+            install(log.subscription(), handle);
             double seconds = loading.untilReplayed(TIMEOUT_SECONDS);
             check("held", handle.getIndividualAckPositions().size(), AT_ONCE * ACKS / batchSize);
             checkAcknowledged(committed * ACKS / batchSize, !(provider instanceof ActorPendingAckStoreProvider));
             return seconds;
         } finally {
-            install(unused);
+            install(log.subscription(), unused);
         }
     }
 
     /** A commit releases its entries only in the subscription's own handle. */
-    private void install(PendingAckHandle handle) throws ReflectiveOperationException {
-        Interception.setField(PersistentSubscription.class, "pendingAckHandle", log.subscription(), handle);
+    static void install(PersistentSubscription subscription, PendingAckHandle handle)
+            throws ReflectiveOperationException {
+        Interception.setField(PersistentSubscription.class, "pendingAckHandle", subscription, handle);
     }
 
     /** Stock 5.0 can miss a few, which does not change its speed. */

@@ -10,12 +10,13 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** Brokers load many healthy logs at once while a neighbour reads other ledgers, on each of two {@link Sides}. */
 final class TakeoverBenchmark implements Sides.Workload {
-    private static final List<String> CASES = List.of("small", "large", "long", "hanging");
+    private static final List<String> CASES = List.of("small", "large", "long", "hanging", "busy-small", "busy-large");
     private static final int SUBSCRIPTIONS = 10;
     private static final int RECORDS = 400;
     private static final int LONG_LOGS = 10;
@@ -24,16 +25,20 @@ final class TakeoverBenchmark implements Sides.Workload {
     private static final int LARGE_ENTRIES = 30;
     private static final int LARGE_BYTES = 128_000;
     private static final int HANGING_BOOKIE = 0;
+    private static final List<Integer> BUSY_BOOKIES = List.of(0, 1);
+    private static final int BUSY_LOGS = 32;
+    private static final int BUSY_TOPICS = 8;
+    private static final int BUSY_ENTRIES = 200;
 
     private final ProductionCluster cluster;
     private final Options options;
-    private final OtherReads neighbour;
+    private OtherReads neighbour;
+    private boolean isBusy;
     private Takeover takeover;
 
-    TakeoverBenchmark(ProductionCluster cluster, Options options) throws Exception {
+    TakeoverBenchmark(ProductionCluster cluster, Options options) {
         this.cluster = cluster;
         this.options = options;
-        neighbour = new OtherReads(cluster.brokers().get(0).broker().getBookKeeperClient());
     }
 
     static void compare(Options options) throws Exception {
@@ -72,7 +77,9 @@ final class TakeoverBenchmark implements Sides.Workload {
     @Override
     public Map<String, Double> run(List<String> command) throws Exception {
         if (command.get(0).equals("write")) {
-            write(command.get(1), Integer.parseInt(command.get(2)));
+            isBusy = command.get(1).startsWith("busy");
+            Callable<Takeover> write = () -> write(command.get(1), Integer.parseInt(command.get(2)));
+            takeover = isBusy ? cluster.writeOn(BUSY_BOOKIES, write) : write.call();
             return Map.of();
         }
         int rate = Integer.parseInt(command.get(1));
@@ -87,21 +94,25 @@ final class TakeoverBenchmark implements Sides.Workload {
         return figures;
     }
 
-    private void write(String name, int brokers) throws Exception {
-        takeover = new Takeover(cluster, name + brokers, brokers, Quorums.MIRRORED);
-        if (name.equals("large")) {
-            takeover.withMessages(LARGE_TOPICS, LARGE_ENTRIES, LARGE_BYTES);
-        } else {
-            takeover.withSubscriptions(options.number("--logs", 300) / SUBSCRIPTIONS, SUBSCRIPTIONS, RECORDS);
+    private Takeover write(String name, int brokers) throws Exception {
+        neighbour = new OtherReads(cluster.brokers().get(0).broker().getBookKeeperClient());
+        Takeover written = new Takeover(cluster, name + brokers, brokers, Quorums.MIRRORED);
+        switch (name) {
+            case "large" -> written.withMessages(LARGE_TOPICS, LARGE_ENTRIES, LARGE_BYTES);
+            case "busy-large" -> written.withMessages(BUSY_TOPICS, BUSY_ENTRIES, LARGE_BYTES);
+            case "busy-small" -> written.withClientLogs(BUSY_LOGS, RECORDS);
+            default -> written.withSubscriptions(options.number("--logs", 300) / SUBSCRIPTIONS, SUBSCRIPTIONS, RECORDS);
         }
         if (name.equals("long")) {
-            takeover.withSubscriptions(LONG_LOGS, 1, LONG_RECORDS);
+            written.withSubscriptions(LONG_LOGS, 1, LONG_RECORDS);
         }
-        takeover.unload();
+        written.unload();
+        return written;
     }
 
     private Map<String, Double> withNeighbour() throws Exception {
-        OtherReads.Seen<List<Double>> seen = neighbour.during(this::load);
+        OtherReads.Seen<List<Double>> seen =
+                neighbour.during(() -> isBusy ? neighbour.withBacklogs(this::load) : load());
         List<Double> seconds = seen.result().stream().sorted().toList();
         Map<String, Double> figures = new LinkedHashMap<>();
         figures.put("half s", seconds.get(seconds.size() / 2));

@@ -13,6 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongPredicate;
+import org.apache.bookkeeper.bookie.Bookie;
 import org.apache.bookkeeper.conf.ServerConfiguration;
 import org.apache.bookkeeper.proto.BookieProtocol;
 import org.apache.bookkeeper.proto.BookieRequestProcessor;
@@ -29,6 +31,7 @@ public final class BookieLoad {
     private static final long BURST_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final Map<Long, AtomicInteger> reads = new ConcurrentHashMap<>();
+    private final Map<Long, LongPredicate> hidden = new ConcurrentHashMap<>();
     private final AtomicInteger refused = new AtomicInteger();
     private final AtomicInteger pending = new AtomicInteger();
     private final AtomicInteger mostPending = new AtomicInteger();
@@ -57,6 +60,11 @@ public final class BookieLoad {
         mostPending.set(0);
     }
 
+    /** From now on, the bookie answers that it lacks these entries of the ledger. */
+    public void hide(long ledger, LongPredicate entries) {
+        hidden.put(ledger, entries);
+    }
+
     /** How many entries of this ledger the bookie has read. */
     public int reads(long ledger) {
         return reads.getOrDefault(ledger, new AtomicInteger()).get();
@@ -73,6 +81,10 @@ public final class BookieLoad {
     }
 
     private Object onStorageCall(Object real, Method method, Object[] arguments) throws Throwable {
+        if (method.getName().equals("readEntry")
+                && hidden.getOrDefault((Long) arguments[0], entry -> false).test((Long) arguments[1])) {
+            throw new Bookie.NoEntryException((Long) arguments[0], (Long) arguments[1]);
+        }
         Object result = Interception.proceed(real, method, arguments);
         if (method.getName().equals("readEntry")) {
             reads.computeIfAbsent((Long) arguments[0], first -> new AtomicInteger())

@@ -10,7 +10,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.bookkeeper.client.api.DigestType;
 import org.apache.bookkeeper.client.api.ReadHandle;
@@ -19,6 +21,7 @@ import org.apache.bookkeeper.client.api.WriteHandle;
 /** A neighbour of the recoveries: reads other ledgers through a broker's client, as its consumers do. Blocking. */
 public final class OtherReads {
     private static final int LEDGERS = 16;
+    private static final int ENTRIES = 100;
     private static final int COPIES = 2;
     private static final int INTERVAL_MILLIS = 50;
 
@@ -40,7 +43,10 @@ public final class OtherReads {
                     .withPassword(new byte[0])
                     .execute()
                     .get(1, TimeUnit.MINUTES);
-            ledger.append(new byte[100]);
+            CompletableFuture.allOf(Stream.generate(() -> ledger.appendAsync(new byte[100]))
+                            .limit(ENTRIES)
+                            .toArray(CompletableFuture<?>[]::new))
+                    .get(1, TimeUnit.MINUTES);
             ledger.close();
             ledgers.add(ledger);
         }
@@ -52,7 +58,7 @@ public final class OtherReads {
         AtomicInteger next = new AtomicInteger();
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
         ScheduledFuture<?> reading = timer.scheduleAtFixedRate(
-                () -> reads.add(read(ledgers.get(next.getAndIncrement() % LEDGERS))),
+                () -> reads.add(read(ledgers.get(next.getAndIncrement() % LEDGERS), 1)),
                 0,
                 INTERVAL_MILLIS,
                 TimeUnit.MILLISECONDS);
@@ -71,9 +77,31 @@ public final class OtherReads {
                 answered.stream().mapToLong(Read::nanos).max().orElse(0) / 1e9);
     }
 
-    private static CompletableFuture<Read> read(ReadHandle ledger) {
+    /** Keeps the bookies busy until the work is done: each ledger is read again and again, as a backlog is. */
+    public <T> T withBacklogs(Callable<T> work) throws Exception {
+        AtomicBoolean done = new AtomicBoolean();
+        List<CompletableFuture<Void>> readers =
+                ledgers.stream().map(ledger -> readUntil(done, ledger)).toList();
+        try {
+            return work.call();
+        } finally {
+            done.set(true);
+            readers.forEach(CompletableFuture::join);
+        }
+    }
+
+    private static CompletableFuture<Void> readUntil(AtomicBoolean done, ReadHandle ledger) {
+        return read(ledger, ENTRIES).thenCompose(read -> {
+            if (read.failed()) {
+                throw new IllegalStateException("a read of ledger " + ledger.getId() + " has failed");
+            }
+            return done.get() ? CompletableFuture.completedFuture(null) : readUntil(done, ledger);
+        });
+    }
+
+    private static CompletableFuture<Read> read(ReadHandle ledger, int count) {
         long began = System.nanoTime();
-        return ledger.readAsync(0, 0).handle((entries, failure) -> {
+        return ledger.readAsync(0, count - 1).handle((entries, failure) -> {
             if (failure == null) {
                 entries.close();
             }

@@ -40,14 +40,18 @@ public final class ProductionCluster implements AutoCloseable {
     /** Ensemble, write quorum and ack quorum. */
     public enum Quorums {
         /** 2/2/2, the default. */
-        MIRRORED(2),
+        MIRRORED(2, COPIES),
         /** 3/2/2. */
-        STRIPED(3);
+        STRIPED(3, COPIES),
+        /** 3/3/2, with which a bookie may lack entries. */
+        TRIPLED(3, 3);
 
         private final int ensemble;
+        private final int copies;
 
-        Quorums(int ensemble) {
+        Quorums(int ensemble, int copies) {
             this.ensemble = ensemble;
+            this.copies = copies;
         }
     }
 
@@ -168,7 +172,7 @@ public final class ProductionCluster implements AutoCloseable {
         owner.broker()
                 .getAdminClient()
                 .namespaces()
-                .setPersistence(namespace, new PersistencePolicies(quorums.ensemble, COPIES, COPIES, 1));
+                .setPersistence(namespace, new PersistencePolicies(quorums.ensemble, quorums.copies, COPIES, 1));
         return "persistent://" + namespace + "/";
     }
 

@@ -80,6 +80,19 @@ public final class Takeover {
         return new Log(topic, subscription, records, ledgersOf(written));
     }
 
+    /** Adds topics with one {@link ClientLog} each. */
+    public Takeover withClientLogs(int topics, int records) throws Exception {
+        List<Callable<Log>> writes = new ArrayList<>();
+        for (int i = 0; i < topics; i++) {
+            String topic = newTopic();
+            writes.add(() -> {
+                ClientLog log = ClientLog.write(owners.get(topic), topic, records);
+                return new Log(topic, TransactionClient.SUBSCRIPTION, log.entries(), Set.copyOf(log.ledgers()));
+            });
+        }
+        return write(writes);
+    }
+
     /** Adds topics whose messages follow an open transaction, so that each load reads them all. */
     public Takeover withMessages(int topics, int messagesEach, int bytes) throws Exception {
         ByteBuf message = TopicWriter.message(null, bytes);
