@@ -34,6 +34,11 @@ public abstract class ForwardingLog implements PendingAckLog {
     }
 
     @Override
+    public boolean isHeldBack() {
+        return log.isHeldBack();
+    }
+
+    @Override
     public Optional<String> awaitedStorage() {
         return log.awaitedStorage();
     }

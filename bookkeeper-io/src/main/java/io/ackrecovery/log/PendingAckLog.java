@@ -63,12 +63,12 @@ public interface PendingAckLog {
 
     /**
      * Looks for evidence that this entry alone cannot be read, although its bookies work. Returns the evidence as text
-     * for operators; empty if there is none, or in case of doubt. Does not read the entry itself. With evidence,
-     * reading can resume at {@code position.next()}.
+     * for operators; empty if there is none, or in case of doubt. Every copy must have been asked for the entry, and
+     * a timeout is no answer. With evidence, reading can resume at {@code position.next()}.
      *
-     * <p>Call this only for an entry whose reads keep failing, and while no read is outstanding: it reads metadata and
-     * another entry. Fails with {@link LogUnavailable} if the other entry cannot be read either; treat that as a failed
-     * read.
+     * <p>Call this only for an entry whose reads keep failing, and while no read is outstanding: it reads metadata, the
+     * entry and another one. Fails with {@link LogUnavailable} if a bookie does not answer, or cannot read the other
+     * entry either; treat that as a failed read.
      *
      * @param position of an entry of this log; the result is empty for any other position
      */
@@ -89,6 +89,14 @@ public interface PendingAckLog {
      * failure, and should not count towards a timeout. Makes no remote call.
      */
     default boolean isQueued() {
+        return false;
+    }
+
+    /**
+     * Whether the latest read still waits in this process to be sent to one of its servers. A timeout of such a read says
+     * nothing about its entries. Makes no remote call.
+     */
+    default boolean isHeldBack() {
         return false;
     }
 

@@ -122,6 +122,11 @@ abstract class BookKeeperLog implements PendingAckLog {
     }
 
     @Override
+    public final boolean isHeldBack() {
+        return Optional.ofNullable(awaited.get()).filter(LedgerRead::isHeldBack).isPresent();
+    }
+
+    @Override
     public final CompletionStage<LogBatch> read(LogPosition from, int maxEntries, int maxBytes) {
         if (maxEntries < 1 || maxBytes < 1) {
             return CompletableFuture.failedFuture(
@@ -145,7 +150,7 @@ abstract class BookKeeperLog implements PendingAckLog {
     /** A read from a deleted entry starts at a later one, so its failure says nothing about this entry. */
     private CompletableFuture<Optional<String>> findEvidence(LogPosition position) {
         return skipDeleted(position).equals(position)
-                ? new LossEvidence(opener.client(), chain, this::stillNeeded).against(position)
+                ? new LossEvidence(opener, chain, this::stillNeeded).against(position)
                 : CompletableFuture.completedFuture(Optional.empty());
     }
 

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Collects consecutive entries of one ensemble from its bookies. Each copy is asked only for what the others have not
  * delivered, since with an ack quorum below the write quorum no bookie needs to have every entry. An entry fails only
- * when all its copies have, and then with the code that BookKeeper's own client would report.
+ * when all its copies have, and then with the code that leaves the most hope.
  *
  * <p>Thread-safe. Its monitor may be taken while the monitor of the windows is held, so it takes no lock while it holds
  * its own.
@@ -109,7 +109,7 @@ final class BookieRange implements EntrySource.Range {
         }
         Part part = (Part) failed;
         for (int offset : part.missing()) {
-            if (failedCopies[offset] == part.bookies.size()) {
+            if (failedCopies[offset] >= part.bookies.size()) {
                 throw part.hasMoved.getAsBoolean() ? EntrySource.abandoned() : BKException.create(codes[offset]);
             }
         }
@@ -149,19 +149,12 @@ final class BookieRange implements EntrySource.Range {
         receivedBytes += bytes;
     }
 
-    /** "Missing" is reported only if every copy says so, and a lost connection only if no bookie has said more. */
+    /** Unlike in BookKeeper's client, a wrong digest does not hide that another copy has given no answer. */
     private synchronized void addFailure(int offset, int code) {
-        int before = codes[offset];
-        if (before == Code.OK
-                || isMissing(before)
-                || (before == Code.BookieHandleNotAvailableException && !isMissing(code))) {
+        if (codes[offset] == Code.OK || Bookies.replyOf(code).outweighs(Bookies.replyOf(codes[offset]))) {
             codes[offset] = code;
         }
         failedCopies[offset]++;
-    }
-
-    private static boolean isMissing(int code) {
-        return code == Code.NoSuchEntryException || code == Code.NoSuchLedgerExistsException;
     }
 
     private static Read.Result resultOf(int code) {
@@ -171,7 +164,7 @@ final class BookieRange implements EntrySource.Range {
         return Bookies.isNoResponse(code) ? Read.Result.UNREACHABLE : Read.Result.INCOMPLETE;
     }
 
-    private final class Part implements Read {
+    private final class Part implements Read.OfLedger {
         private final int start;
         private final int step;
         private final List<BookieId> bookies;
@@ -193,7 +186,7 @@ final class BookieRange implements EntrySource.Range {
             return names;
         }
 
-        /** The offsets that single reads have to fetch. Single reads end a range early that was meant as a batch. */
+        /** The offsets that have not arrived, among the first {@link EntrySource#MAX_SINGLE_READS} of the range. */
         int[] missing() {
             synchronized (BookieRange.this) {
                 return IntStream.iterate(start, offset -> offset < codes.length, offset -> offset + step)
@@ -216,6 +209,25 @@ final class BookieRange implements EntrySource.Range {
                     missing * expectedBytes,
                     missing,
                     onResponse -> served(bookie, singles(bookie, onResponse)));
+        }
+
+        @Override
+        public long ledger() {
+            return ledger.id();
+        }
+
+        @Override
+        public CompletionStage<Result> probe(String name) {
+            int offset = IntStream.of(missing()).findFirst().orElse(start);
+            CompletableFuture<Result> answer = new CompletableFuture<>();
+            ledger.read(bookies.get(names.indexOf(name)), new long[] {first + offset}, (code, entryId, unused) -> {
+                Result result = resultOf(code);
+                if (!result.isServed()) {
+                    addFailure(offset, code);
+                }
+                answer.complete(result);
+            });
+            return answer;
         }
 
         private CompletionStage<Result> served(BookieId bookie, CompletionStage<Result> answer) {

@@ -1,6 +1,7 @@
 package io.ackrecovery.log.bookkeeper;
 
 import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.internal.Reply;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -112,6 +113,19 @@ final class Bookies {
     /** Whether this code comes from the client, and not from a bookie. */
     static boolean isNoResponse(int code) {
         return NO_RESPONSE.contains(code);
+    }
+
+    /** What the code of a read says about one copy of the entry. */
+    static Reply replyOf(int code) {
+        return switch (code) {
+            case BKException.Code.OK -> Reply.INTACT;
+            case BKException.Code.NoSuchLedgerExistsException -> Reply.NO_LEDGER;
+            case BKException.Code.NoSuchEntryException -> Reply.NO_ENTRY;
+            case BKException.Code.DigestMatchException -> Reply.WRONG_DIGEST;
+            case BKException.Code.BookieHandleNotAvailableException -> Reply.DISCONNECTED;
+            case BKException.Code.ReadException -> Reply.READ_ERROR;
+            default -> Reply.NONE;
+        };
     }
 
     /** The running bookies, writable or read-only. */

@@ -122,7 +122,8 @@ enum FailureKind {
 
     /**
      * A loss without a gap cannot be skipped, and it is not proven: the owner may have just deleted the ledger. A
-     * digest mismatch on opening a ledger means a wrong digest type, not a damaged entry.
+     * digest mismatch on opening a ledger means a wrong digest type, not a damaged entry. Outside the log's ledgers, as
+     * in that of a cursor, it comes from a ledger handle, which reports it even if an intact copy is only away.
      */
     LogException exception(FailureContext context, String message, Throwable cause) {
         return switch (this) {
@@ -138,10 +139,12 @@ enum FailureKind {
                 context.entries() == null
                         ? new LogUnavailable(message, cause)
                         : new EntryLost(message, context.entries(), cause);
-            case DIGEST_MISMATCH ->
-                context.entries() == null
-                        ? new LogRefused(message, cause)
-                        : new DigestMismatch(message, context.entries(), cause);
+            case DIGEST_MISMATCH -> {
+                if (context.entries() != null) {
+                    yield new DigestMismatch(message, context.entries(), cause);
+                }
+                yield context.ledger() == null ? new LogUnavailable(message, cause) : new LogRefused(message, cause);
+            }
         };
     }
 }

@@ -5,6 +5,7 @@ import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.internal.Read;
 import io.ackrecovery.log.internal.ReadWindows;
 import io.netty.buffer.ByteBuf;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +13,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.bookkeeper.client.api.LedgerEntries;
 import org.apache.bookkeeper.client.api.LedgerEntry;
+import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.bookkeeper.client.api.ReadHandle;
 
 /**
@@ -91,10 +93,21 @@ record HandleSource(ReadHandle handle, String destination, Function<ByteBuf, byt
                             : handle.readAsync(first, last))
                     .thenApply(this::onRead)
                     .exceptionally(failed -> {
-                        failure = failed;
+                        failure = mayHideAnIntactCopy(failed)
+                                ? new IOException("one copy has a wrong digest, and the others were not read", failed)
+                                : failed;
                         // One ledger's failure says nothing about the other ledgers of this destination.
                         return Result.INCOMPLETE;
                     });
+        }
+
+        /** A handle reports a wrong digest even if the bookie of another copy is away. */
+        private boolean mayHideAnIntactCopy(Throwable failed) {
+            if (FailureClassifier.kindOf(failed) != FailureKind.DIGEST_MISMATCH) {
+                return false;
+            }
+            LedgerMetadata metadata = handle.getLedgerMetadata();
+            return metadata == null || metadata.getWriteQuorumSize() > 1;
         }
 
         private Result onRead(LedgerEntries read) {

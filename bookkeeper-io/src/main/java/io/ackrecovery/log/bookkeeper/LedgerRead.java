@@ -29,6 +29,10 @@ record LedgerRead(long first, int count, CompletableFuture<List<LogEntry>> entri
         return tickets.stream().anyMatch(Ticket::isUnsent);
     }
 
+    boolean isHeldBack() {
+        return tickets.stream().anyMatch(Ticket::isHeldBack);
+    }
+
     /** False if any part waits for a bookie that has stopped answering. */
     boolean isQueued() {
         List<Ticket> open =

@@ -2,31 +2,29 @@ package io.ackrecovery.log.bookkeeper;
 
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.LogUnavailable;
+import io.ackrecovery.log.internal.LossCheck;
+import io.ackrecovery.log.internal.Reply;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Ledger;
+import io.netty.buffer.Unpooled;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.Supplier;
+import org.apache.bookkeeper.client.BKException;
 import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.bookkeeper.net.BookieId;
+import org.apache.bookkeeper.proto.checksum.DigestManager;
 
 /**
- * Looks for evidence that only one entry cannot be read: all its bookies are registered, and each of them returns
- * another entry on a direct request. Reading the other entry with a ledger handle is not sufficient, because the handle
- * accepts the response of any bookie, and the missing copy may be on one that hangs.
+ * Looks for evidence that only one entry cannot be read: all its bookies are registered, and each of them confirms the
+ * loss in a {@link LossCheck}. A ledger handle could not show that, because it reports the response of one bookie, and
+ * an intact copy may be on another one that hangs. The requests bypass the windows, so they are always sent.
  *
  * @param stillNeeded see {@link BookKeeperLog#stillNeeded}
  */
 record LossEvidence(
-        org.apache.bookkeeper.client.api.BookKeeper anyClient,
-        LedgerChain chain,
-        Function<Ledger, CompletableFuture<Optional<Ledger>>> stillNeeded) {
-
-    /** How long a bookie may take before the others are asked for the entry itself, and how long these may take. */
-    private static final long SLOW_MILLIS = 1_000;
+        LedgerOpener opener, LedgerChain chain, Function<Ledger, CompletableFuture<Optional<Ledger>>> stillNeeded) {
 
     /** An entry on exactly the same bookies as another one. */
     record Neighbour(List<BookieId> bookies, long entry) {
@@ -52,11 +50,11 @@ record LossEvidence(
         }
     }
 
-    /** Empty in case of doubt. Fails with {@link LogUnavailable} if neither entry can be read. */
+    /** Empty in case of doubt. Fails with {@link LogUnavailable} if a bookie returns neither entry. */
     CompletableFuture<Optional<String>> against(LogPosition position) {
         Ledger ledger = chain.ledger(position.ledgerId());
         boolean exists = ledger != null && position.entryId() >= 0 && position.entryId() < ledger.entries();
-        if (!(anyClient instanceof BookKeeper client) || !exists) {
+        if (!(opener.client() instanceof BookKeeper client) || !exists) {
             return none();
         }
         return isOnBookiesOnly(ledger).thenCompose(onBookies -> onBookies ? against(client, position) : none());
@@ -64,35 +62,23 @@ record LossEvidence(
 
     private CompletableFuture<Optional<String>> against(BookKeeper client, LogPosition position) {
         return Stages.call(() -> client.getLedgerMetadata(position.ledgerId()))
-                .thenCompose(metadata -> registered(client, metadata, position))
+                .thenApply(Optional::of)
                 .exceptionally(failure -> Optional.empty())
-                .thenCompose(neighbour -> neighbour
-                        .map(found -> unlessReadable(read(client, found, position.ledgerId()), client, found, position))
-                        .orElseGet(LossEvidence::none));
+                .thenCompose(metadata ->
+                        metadata.map(found -> against(client, found, position)).orElseGet(LossEvidence::none));
     }
 
-    /**
-     * One bookie may have returned while another fails or hangs. A failed check would then keep the replay from a
-     * readable copy, and offer its ledger for a skip.
-     */
-    private static CompletableFuture<Optional<String>> unlessReadable(
-            CompletableFuture<Optional<String>> check, BookKeeper client, Neighbour neighbour, LogPosition position) {
-        return check.handle((evidence, failure) -> failure == null)
-                .completeOnTimeout(false, SLOW_MILLIS, TimeUnit.MILLISECONDS)
-                .thenCompose(answered -> answered
-                        ? check
-                        : isReadable(client, neighbour.bookies(), position)
-                                .thenCompose(readable -> readable ? none() : check));
-    }
-
-    private static CompletableFuture<Boolean> isReadable(BookKeeper client, List<BookieId> bookies, LogPosition entry) {
-        CompletableFuture<Boolean> readable = new CompletableFuture<>();
-        Stages.forEach(
-                        bookies,
-                        bookies.size(),
-                        bookie -> Bookies.read(client, bookie, entry).thenApply(bytes -> readable.complete(true)))
-                .whenComplete((all, failure) -> readable.complete(false));
-        return readable.completeOnTimeout(false, SLOW_MILLIS, TimeUnit.MILLISECONDS);
+    private CompletableFuture<Optional<String>> against(
+            BookKeeper client, LedgerMetadata metadata, LogPosition position) {
+        Optional<DigestManager> digests = Digests.of(position.ledgerId(), metadata, opener.config());
+        // On a thread of the client, because connecting resolves a name.
+        return Stages.call(() -> registered(client, metadata, position))
+                .exceptionally(failure -> Optional.empty())
+                .thenComposeAsync(
+                        neighbour -> neighbour.isPresent() && digests.isPresent()
+                                ? check(client, digests.get(), position, neighbour.get())
+                                : none(),
+                        client.getMainWorkerPool());
     }
 
     private static CompletableFuture<Optional<String>> none() {
@@ -116,21 +102,39 @@ record LossEvidence(
                 .thenApply(registered -> neighbour.filter(found -> registered.containsAll(found.bookies())));
     }
 
-    private CompletableFuture<Optional<String>> read(BookKeeper client, Neighbour neighbour, long ledger) {
-        LogPosition entry = new LogPosition(ledger, neighbour.entry());
-        List<Supplier<CompletableFuture<Void>>> reads = neighbour.bookies().stream()
-                .<Supplier<CompletableFuture<Void>>>map(
-                        bookie -> () -> Bookies.read(client, bookie, entry).thenAccept(bytes -> {}))
-                .toList();
-        return Stages.all(reads)
-                .thenApply(done -> Optional.of("entry " + entry + " on the same bookies " + neighbour.bookies()
-                        + " was read from each of them, and all are registered"))
-                .exceptionallyCompose(failure -> {
-                    Throwable cause = FailureClassifier.unwrap(failure);
-                    return CompletableFuture.failedFuture(new LogUnavailable(
-                            "log " + chain.log() + ": cannot read entry " + entry + " from each of its bookies "
-                                    + neighbour.bookies() + ": " + cause.getMessage(),
-                            cause));
-                });
+    private CompletableFuture<Optional<String>> check(
+            BookKeeper client, DigestManager digests, LogPosition position, Neighbour neighbour) {
+        LogPosition other = new LogPosition(position.ledgerId(), neighbour.entry());
+        LossCheck<BookieId> check = new LossCheck<>(
+                bookie -> ask(client, digests, bookie, position), bookie -> ask(client, digests, bookie, other));
+        return check.of(neighbour.bookies()).thenCompose(finding -> switch (finding) {
+            case READABLE -> none();
+            case LOST ->
+                CompletableFuture.completedFuture(Optional.of("entry " + other + " on the same bookies "
+                        + neighbour.bookies() + " was read from each of them, and all are registered"));
+            case UNKNOWN ->
+                CompletableFuture.failedFuture(new LogUnavailable(
+                        "log " + chain.log() + ": cannot read entry " + position + ", and one of its bookies "
+                                + neighbour.bookies() + " does not answer, or cannot read entry " + other + " either",
+                        null));
+        });
+    }
+
+    private static CompletableFuture<Reply> ask(
+            BookKeeper client, DigestManager digests, BookieId bookie, LogPosition entry) {
+        return Stages.call(() -> Bookies.read(client, bookie, entry))
+                .thenApply(stored -> verify(digests, entry, stored))
+                .exceptionally(failure -> FailureClassifier.unwrap(failure) instanceof BKException failed
+                        ? Bookies.replyOf(failed.getCode())
+                        : Reply.NONE);
+    }
+
+    private static Reply verify(DigestManager digests, LogPosition entry, byte[] stored) {
+        try {
+            digests.verifyDigestAndReturnData(entry.entryId(), Unpooled.wrappedBuffer(stored));
+            return Reply.INTACT;
+        } catch (BKException.BKDigestMatchException damaged) {
+            return Reply.WRONG_DIGEST;
+        }
     }
 }

@@ -15,7 +15,23 @@ public interface Read {
         /** The queue of the bookie is full. */
         REFUSED,
         /** The connection has failed, or the client has timed out. */
-        UNREACHABLE
+        UNREACHABLE;
+
+        /** Whether a read thread of the bookie has handled the request. */
+        public boolean isServed() {
+            return this == COMPLETE || this == INCOMPLETE;
+        }
+    }
+
+    /** A read from bookies. A bookie serves each ledger on one of its threads, so single ledgers can hang. */
+    interface OfLedger extends Read {
+        long ledger();
+
+        /**
+         * Requests one of the missing entries, and discards it. Unless the request {@link Result#isServed}, the read
+         * keeps its failure as that of the copy. Must not block.
+         */
+        CompletionStage<Result> probe(String copy);
     }
 
     /**

@@ -3,6 +3,7 @@ package io.ackrecovery.log.internal;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.MapMaker;
 import com.google.common.collect.Multiset;
+import io.ackrecovery.log.internal.LedgerProbes.Probe;
 import io.ackrecovery.log.internal.Read.Result;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -36,7 +37,7 @@ public final class ReadWindows {
     private static final long WORTH_MOVING = TimeUnit.MILLISECONDS.toNanos(500);
 
     /** A read that is never answered must not take room for good. A read without a timeout leaves its window sooner. */
-    private static final long PRESUMED_LOST = TimeUnit.MINUTES.toNanos(1);
+    static final long PRESUMED_LOST = TimeUnit.MINUTES.toNanos(1);
 
     /** A hedge that wins gets its tokens back. Any other hedge is paid for by this many completed reads. */
     private static final int TOKENS_PER_HEDGE = 20;
@@ -131,11 +132,17 @@ public final class ReadWindows {
 
     synchronized boolean isQueued(Ticket ticket) {
         long now = timing.nanos();
-        return (ticket.waiting != null && ticket.waiting.window.isAnswering(now))
-                || (ticket.needed
-                        && ticket.inFlight.stream()
-                                .anyMatch(turn ->
-                                        turn.window.isAnswering(now) && now - turn.sentAt < Window.MAX_PATIENCE));
+        Turn waiting = ticket.waiting;
+        return (waiting != null && waiting.window.isAnswering(now) && !waiting.window.hangsFor(ticket.read, now))
+                || (ticket.needed && ticket.inFlight.stream().anyMatch(turn -> isQueuedAtBookie(turn, now)));
+    }
+
+    private static boolean isQueuedAtBookie(Turn turn, long now) {
+        return turn.window.isAnswering(now) && !turn.window.hangs(turn) && now - turn.sentAt < Window.MAX_PATIENCE;
+    }
+
+    synchronized boolean isHeldBack(Ticket ticket) {
+        return ticket.waiting != null && !ticket.waiting.window.isProbing(ticket.read, timing.nanos());
     }
 
     private int share() {
@@ -206,6 +213,9 @@ public final class ReadWindows {
             turn.ticket.inFlight.add(turn);
             effects.add(() -> send(turn));
         }
+        for (Probe probe : window.beginProbes(now)) {
+            effects.add(() -> send(probe, window));
+        }
         if (window.isIdle()) {
             busy.remove(window);
         }
@@ -221,6 +231,36 @@ public final class ReadWindows {
             turn.ticket.done.completeExceptionally(thrown);
             onEnded(turn, Result.INCOMPLETE);
         }
+    }
+
+    private void send(Probe probe, Window window) {
+        try {
+            probe.read()
+                    .probe(window.bookie)
+                    .whenComplete((result, failure) ->
+                            onProbed(probe, window, failure == null ? result : Result.UNREACHABLE));
+        } catch (RuntimeException | Error thrown) {
+            probe.ticket().done.completeExceptionally(thrown);
+            onProbed(probe, window, Result.UNREACHABLE);
+        }
+    }
+
+    /** If the probe has failed, the copy has failed for the read that waits for the probe. */
+    private void onProbed(Probe probe, Window window, Result result) {
+        synchronized (this) {
+            long now = timing.nanos();
+            Ticket ticket = probe.ticket();
+            window.onProbed(probe, result, now);
+            if (!result.isServed() && ticket.waiting != null && ticket.waiting.window == window) {
+                withdraw(ticket);
+                ticket.notAsked.remove(window.bookie);
+                if (ticket.inFlight.isEmpty()) {
+                    askNextCopy(ticket, now);
+                }
+            }
+            admit(window, now);
+        }
+        runEffects();
     }
 
     private void onEnded(Turn turn, Result result) {
@@ -281,6 +321,7 @@ public final class ReadWindows {
             for (Window window : List.copyOf(busy)) {
                 window.inFlight().forEach(turn -> checkInFlight(turn, now));
                 window.waiting().forEach(turn -> moveIfFaster(turn, now));
+                window.onTick(now);
                 admit(window, now);
             }
         }
@@ -320,7 +361,11 @@ public final class ReadWindows {
     }
 
     private void moveIfFaster(Turn turn, long now) {
-        Window best = choose(turn.window, turn.ticket.notAsked, now);
+        List<String> copies = turn.ticket.notAsked.stream()
+                .filter(copy -> !window(copy, now).hangsFor(turn.ticket.read, now))
+                .toList();
+        boolean mayStay = copies.isEmpty() || copies.contains(turn.window.bookie);
+        Window best = mayStay ? choose(turn.window, copies, now) : choose(copies, now);
         if (best != turn.window && turn.ticket.waiting == turn) {
             withdraw(turn.ticket);
             enqueue(turn.ticket, best, turn.isHedge, now);

@@ -65,6 +65,11 @@ public final class Ticket {
         return windows.isQueued(this);
     }
 
+    /** Whether the read waits in the window of a bookie that has received neither the read nor a probe for it. */
+    public boolean isHeldBack() {
+        return windows.isHeldBack(this);
+    }
+
     /** The bookie that the read waits for; empty once it is done. */
     public Optional<String> bookie() {
         synchronized (windows) {

@@ -27,6 +27,9 @@ final class Turn {
     /** The time since {@link #sentAt}. Written without the monitor. */
     volatile long firstResponseNanos = Long.MAX_VALUE;
 
+    /** Whether there was a response since the window has found the turn hanging. Written without the monitor. */
+    volatile boolean resumed;
+
     Turn(Ticket ticket, Window window, boolean isHedge, int logs) {
         this.ticket = ticket;
         this.window = window;
@@ -40,6 +43,7 @@ final class Turn {
         if (firstResponseNanos == Long.MAX_VALUE) {
             firstResponseNanos = now - sentAt;
         }
+        resumed = true;
         window.onResponse(now);
     }
 }

@@ -3,15 +3,25 @@ package io.ackrecovery.log.internal;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import io.ackrecovery.log.internal.LedgerProbes.Probe;
 import io.ackrecovery.log.internal.Read.Result;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.ToLongFunction;
 
-/** The reads of a node at one bookie, and what their answers say about it. Guarded by {@link ReadWindows}. */
+/**
+ * The reads of a node at one bookie, and what their answers say about it. Guarded by {@link ReadWindows}.
+ *
+ * <p>When the bookie falls silent, the reads in flight count as hanging. The cause can be one stuck thread, so hanging
+ * reads leave a part of the window to the ledgers for which the bookie answers a {@link LedgerProbes probe}. An answer
+ * to a hanging read shows that the bookie was only slow, and ends this state.
+ */
 final class Window {
     /** A bookie with Pulsar's settings refuses a read if 2,500 wait for one of its threads. */
     static final int MAX_MESSAGES = 800;
@@ -39,6 +49,11 @@ final class Window {
 
     /** The oldest first. */
     private final Set<Turn> inFlight = new LinkedHashSet<>();
+
+    /** A subset of {@link #inFlight}. */
+    private final Set<Turn> hanging = new HashSet<>();
+
+    private final LedgerProbes probes = new LedgerProbes();
 
     private long waitingWeight;
     private long weight;
@@ -71,14 +86,21 @@ final class Window {
         waitingWeight -= turn.weight;
     }
 
-    /** Moves the first waiting turn into the window if it fits. An empty window has room for a read of any size. */
+    /** Moves the first waiting turn that needs no probe into the window, if it fits. */
     Optional<Turn> admit(int share, long now) {
-        if (waiting.isEmpty()) {
-            return Optional.empty();
+        for (Turn turn : waiting) {
+            if (!needsProbe(turn)) {
+                return admit(turn, share, now);
+            }
         }
-        Turn next = waiting.first();
-        boolean fits = weight + next.weight <= limit.get(share) && messages + next.request.messages() <= MAX_MESSAGES;
-        if (!fits && !inFlight.isEmpty()) {
+        return Optional.empty();
+    }
+
+    /** A window that is empty, or has only hanging reads, has room for a read of any size. */
+    private Optional<Turn> admit(Turn next, int share, long now) {
+        boolean fits = weight + next.weight <= widened(limit.get(share), turn -> turn.weight)
+                && messages + next.request.messages() <= widened(MAX_MESSAGES, turn -> turn.request.messages());
+        if (!fits && inFlight.size() > hanging.size()) {
             return Optional.empty();
         }
         remove(next);
@@ -94,22 +116,86 @@ final class Window {
         return Optional.of(next);
     }
 
+    /** Raises a bound so that the hanging reads leave room for one read of the usual size. */
+    private long widened(long bound, ToLongFunction<Turn> size) {
+        return hanging.isEmpty()
+                ? bound
+                : Math.max(bound, hanging.stream().mapToLong(size).sum() + bound / READS);
+    }
+
+    private boolean needsProbe(Turn turn) {
+        return !hanging.isEmpty() && turn.ticket.read instanceof Read.OfLedger read && !probes.isServed(read);
+    }
+
+    /** Returns the probes to send. The turns behind one that only lacks room need none yet. */
+    List<Probe> beginProbes(long now) {
+        List<Probe> begun = new ArrayList<>();
+        for (Turn turn : waiting) {
+            if (!needsProbe(turn)) {
+                break;
+            }
+            if (turn.ticket.read instanceof Read.OfLedger read && probes.mayProbe(read)) {
+                begun.add(probes.begin(turn, read, now));
+            }
+        }
+        return begun;
+    }
+
+    void onProbed(Probe probe, Result result, long now) {
+        probes.onEnded(probe, result.isServed());
+        usedAt = now;
+        if (result.isServed()) {
+            onAnswer(now);
+        }
+    }
+
+    void onTick(long now) {
+        probes.onTick(now);
+        if (hanging.stream().anyMatch(turn -> turn.resumed)) {
+            hanging.clear();
+        }
+        if (!isSilent(now)) {
+            return;
+        }
+        for (Turn turn : inFlight) {
+            if (turn.ticket.read instanceof Read.OfLedger && now - turn.sentAt > MIN_PATIENCE && hanging.add(turn)) {
+                turn.resumed = false;
+                probes.forgetAnswers();
+            }
+        }
+    }
+
+    boolean hangs(Turn turn) {
+        return hanging.contains(turn);
+    }
+
+    /** Whether the read waits for a probe that is overdue. */
+    boolean hangsFor(Read read, long now) {
+        return !hanging.isEmpty() && probes.isUnansweredSince(read, now - patience());
+    }
+
+    boolean isProbing(Read read, long now) {
+        return probes.isUnansweredSince(read, now);
+    }
+
     /** May be called without the monitor. */
     void onResponse(long now) {
         silentSince = now;
     }
 
     void onEnded(Turn turn, Result result, int share, long now) {
+        if (result.isServed() && hangs(turn)) {
+            hanging.clear();
+        }
         release(turn, now);
-        failing = result == Result.UNREACHABLE;
-        if (failing) {
+        if (result == Result.UNREACHABLE) {
+            failing = true;
             if (now - turn.sentAt > MIN_PATIENCE) {
                 limit.onOverloaded(turn, share, now);
             }
             return;
         }
-        owesResponse = !inFlight.isEmpty();
-        silentSince = now;
+        onAnswer(now);
         if (result == Result.REFUSED) {
             limit.onOverloaded(turn, share, now);
         } else {
@@ -118,9 +204,16 @@ final class Window {
         }
     }
 
+    private void onAnswer(long now) {
+        failing = false;
+        owesResponse = !inFlight.isEmpty();
+        silentSince = now;
+    }
+
     /** No longer counts the turn. */
     void release(Turn turn, long now) {
         if (inFlight.remove(turn)) {
+            hanging.remove(turn);
             weight -= turn.weight;
             messages -= turn.request.messages();
         }
@@ -141,7 +234,7 @@ final class Window {
     }
 
     boolean isIdle() {
-        return inFlight.isEmpty() && waiting.isEmpty();
+        return inFlight.isEmpty() && waiting.isEmpty() && probes.inFlight() == 0;
     }
 
     /** After this time without a response, the bookie is not merely busy. */
@@ -194,7 +287,7 @@ final class Window {
     }
 
     ReadWindows.Use use() {
-        return new ReadWindows.Use(bookie, entries(inFlight), entries(waiting));
+        return new ReadWindows.Use(bookie, entries(inFlight) + probes.inFlight(), entries(waiting));
     }
 
     private static long entries(Set<Turn> turns) {

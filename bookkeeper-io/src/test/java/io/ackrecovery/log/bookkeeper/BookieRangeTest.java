@@ -125,14 +125,24 @@ class BookieRangeTest {
 
     @ParameterizedTest
     @CsvSource({
-        "NoSuchEntryException, NoSuchLedgerExistsException, NoSuchLedgerExistsException",
+        "NoSuchEntryException, NoSuchLedgerExistsException, NoSuchEntryException",
+        "NoSuchLedgerExistsException, NoSuchLedgerExistsException, NoSuchLedgerExistsException",
         "NoSuchEntryException, TimeoutException, TimeoutException",
         "BookieHandleNotAvailableException, NoSuchEntryException, BookieHandleNotAvailableException",
         "TooManyRequestsException, NoSuchEntryException, TooManyRequestsException",
-        "BookieHandleNotAvailableException, DigestMatchException, DigestMatchException",
+        "DigestMatchException, BookieHandleNotAvailableException, BookieHandleNotAvailableException",
+        "DigestMatchException, TimeoutException, TimeoutException",
+        "DigestMatchException, TooManyRequestsException, TooManyRequestsException",
+        "DigestMatchException, ReadException, ReadException",
+        "DigestMatchException, DigestMatchException, DigestMatchException",
         "DigestMatchException, NoSuchEntryException, DigestMatchException"
     })
-    void failsWithTheCodeOfBookKeepersClient(String ofA, String ofB, String expected) throws Exception {
+    void failsWithTheCodeThatLeavesTheMostHope(String one, String other, String expected) throws Exception {
+        assertFailure(one, other, expected);
+        assertFailure(other, one, expected);
+    }
+
+    private void assertFailure(String ofA, String ofB, String expected) throws Exception {
         bookies.codes.put("a2", Code.class.getField(ofA).getInt(null));
         bookies.codes.put("b2", Code.class.getField(ofB).getInt(null));
         int code = Code.class.getField(expected).getInt(null);
@@ -225,5 +235,19 @@ class BookieRangeTest {
                 assertThat(readable).as("seed %d", seed).isLessThan(8);
             }
         }
+    }
+
+    @Test
+    void aFailedProbeIsTheFailureOfItsCopy() {
+        bookies.codes.put("a2", Code.DigestMatchException);
+        bookies.codes.put("b2", Code.TimeoutException);
+        BookieRange range = range(5);
+        Read.OfLedger part = (Read.OfLedger) range.parts().get(0);
+        ask(part, "a");
+
+        assertThat(part.probe("b")).isCompletedWithValue(Result.UNREACHABLE);
+
+        assertThat(bookies.requests).containsExactly("a 5 from 0", "b 1 from 2");
+        assertThatThrownBy(() -> range.entriesWithout(part)).isInstanceOf(BKException.BKTimeoutException.class);
     }
 }

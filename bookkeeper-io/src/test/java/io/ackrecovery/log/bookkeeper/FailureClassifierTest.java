@@ -25,6 +25,7 @@ import java.util.stream.Stream;
 import org.apache.bookkeeper.client.BKException;
 import org.apache.bookkeeper.client.api.BKException.Code;
 import org.apache.bookkeeper.mledger.ManagedLedgerException;
+import org.apache.bookkeeper.mledger.impl.ManagedLedgerImpl;
 import org.apache.pulsar.metadata.api.MetadataStoreException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -127,6 +128,14 @@ class FailureClassifierTest {
                 FailureClassifier.classify(BKException.create(-5), FailureContext.openingLedger("a", LEDGER));
 
         assertThat(refused).isInstanceOf(LogRefused.class);
+    }
+
+    @Test
+    void aDigestMismatchInTheLedgerOfACursorIsUnavailable() {
+        Exception ofCursor = ManagedLedgerImpl.createManagedLedgerException(-5);
+
+        assertThat(FailureClassifier.classify(ofCursor, FailureContext.of("a", "open")))
+                .isInstanceOf(LogUnavailable.class);
     }
 
     @Test

@@ -82,6 +82,15 @@ class LedgerReaderTest {
     }
 
     @Test
+    void aWrongDigestProvesNothingAboutTheOtherCopies() {
+        handle.response = CompletableFuture.failedFuture(new BKException.BKDigestMatchException());
+
+        CompletionException failure = Answers.failure(read(reader, 0, 5), CompletionException.class);
+
+        assertThat(FailureClassifier.kindOf(failure)).isEqualTo(FailureKind.UNAVAILABLE);
+    }
+
+    @Test
     void failsTheReadIfTheHandleThrows() {
         ScriptedHandle broken = new ScriptedHandle() {
             @Override

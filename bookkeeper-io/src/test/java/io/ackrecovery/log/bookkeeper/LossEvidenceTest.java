@@ -83,8 +83,18 @@ class LossEvidenceTest {
     }
 
     @Test
+    void findsNoneAgainstAnIntactEntry() {
+        List<LogPosition> written = logs.write(name, 1, 10);
+        PendingAckLog log = logs.open(name);
+
+        assertThat(Answers.of(log.evidenceAgainst(written.get(5)))).isEmpty();
+        Answers.of(log.close());
+    }
+
+    @Test
     void namesTheEntryAndTheBookiesOfItsStripe() throws Exception {
         List<LogPosition> written = logs.write(name, 1, 10, striped());
+        LedgerDamage.breakDigests(logs.client, written.get(0).ledgerId());
         PendingAckLog log = logs.open(name, striped(), READS);
 
         assertThat(Answers.of(log.evidenceAgainst(written.get(5))))
@@ -102,6 +112,7 @@ class LossEvidenceTest {
             for (int entry = 0; entry < 5; entry++) {
                 written.add(writer.append(new byte[1]));
             }
+            LedgerDamage.breakDigests(logs.client, written.get(0).ledgerId());
             Cursors.withLedger(writer.cursor()).delete(Positions.toManagedLedger(written.get(2)));
             PendingAckLog log = logs.over(writer);
 
@@ -114,6 +125,7 @@ class LossEvidenceTest {
     @Test
     void findsNoneIfABookieOfTheEntryIsDown() throws Exception {
         List<LogPosition> written = logs.write(name, 1, 10, striped());
+        LedgerDamage.breakDigests(logs.client, written.get(0).ledgerId());
         PendingAckLog log = logs.open(name, striped(), READS);
         logs.bookKeeper.stopBookie(1);
         try {
@@ -181,6 +193,7 @@ class LossEvidenceTest {
             Position last = Positions.toManagedLedger(writer.append(new byte[100]));
             writer.managedLedger().offloadPrefix(last);
         }
+        LedgerDamage.breakDigests(logs.client, written.get(0).ledgerId());
         PendingAckLog log = logs.open(name, offloading, READS);
 
         assertThat(Answers.of(log.evidenceAgainst(written.get(5)))).isEmpty();

@@ -16,6 +16,8 @@ import io.ackrecovery.store.record.CoordinatorRecordReader;
 import io.ackrecovery.store.record.MalformedRecord;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -58,6 +60,16 @@ final class CoordinatorLog extends ForwardingLog {
     @Override
     public boolean isQueued() {
         return super.isQueued() || withDeleted.isQueued();
+    }
+
+    @Override
+    public boolean isHeldBack() {
+        return super.isHeldBack() || withDeleted.isHeldBack();
+    }
+
+    @Override
+    public Duration failoverTime() {
+        return Collections.max(List.of(super.failoverTime(), withDeleted.failoverTime()));
     }
 
     @Override

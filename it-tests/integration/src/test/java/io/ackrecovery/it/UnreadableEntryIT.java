@@ -2,6 +2,7 @@ package io.ackrecovery.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ackrecovery.it.support.BookieDisk;
 import io.ackrecovery.it.support.Bookies;
 import io.ackrecovery.it.support.Expect;
 import io.ackrecovery.it.support.Pause;
@@ -17,9 +18,12 @@ import io.ackrecovery.log.memory.Call;
 import io.ackrecovery.log.memory.Fault;
 import io.ackrecovery.supervisor.status.Gap;
 import io.ackrecovery.supervisor.status.Outcome;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.bookkeeper.net.BookieId;
+import org.apache.bookkeeper.proto.BookieServer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -33,6 +37,7 @@ class UnreadableEntryIT {
         "ack-recovery.store { max-batch-entries = 20, suspect-after = 3 }"
     };
 
+    private final Map<BookieId, BookieDisk> disks = new HashMap<>();
     private Bookies bookies;
     private WrittenEntries written;
     private LogPosition bad;
@@ -44,6 +49,11 @@ class UnreadableEntryIT {
         written = bookies.write(120, 50);
         bad = written.positions().get(33);
         logs = bookies.broker().onReadsOf(bad, Fault.fail(new LogUnavailable("out", null)));
+        for (BookieServer bookie : Bookies.running(bookies.bookKeeper())) {
+            BookieDisk disk = new BookieDisk(bookie);
+            disk.makeUnreadable(bad.ledgerId(), bad.entryId());
+            disks.put(bookie.getBookieId(), disk);
+        }
     }
 
     @AfterEach
@@ -81,7 +91,7 @@ class UnreadableEntryIT {
     @Tag("I3")
     void ifSkippingIsAllowedOnlyThatEntryIsMissing() throws Exception {
         RecordingTarget target = new RecordingTarget();
-        try (TestSupervisor supervisor = new TestSupervisor(logs, FAST_RETRIES)) {
+        try (TestSupervisor supervisor = new TestSupervisor(bookies.broker(), FAST_RETRIES)) {
             Outcome.Partial partial =
                     Expect.outcome(supervisor.recover(written.log(), target, true), Outcome.Partial.class);
 
@@ -95,6 +105,20 @@ class UnreadableEntryIT {
     void theEntryIsNotLostWhileOneOfItsBookiesIsDown() throws Exception {
         String stopped = bookiesOfTheEntry().get(0).getId();
         bookies.bookKeeper().stopBookie(Integer.parseInt(stopped.substring("bookie-".length())));
+
+        assertNeverLost();
+    }
+
+    /** The replay's reads of the entry fail without reaching a bookie. */
+    @Test
+    @Tag("I14")
+    void theEntryIsNotLostWhileOneCopyIsIntact() throws Exception {
+        disks.get(bookiesOfTheEntry().get(1)).close();
+
+        assertNeverLost();
+    }
+
+    private void assertNeverLost() throws Exception {
         try (TestSupervisor supervisor = new TestSupervisor(logs, FAST_RETRIES)) {
             CompletableFuture<Outcome> recovery = supervisor.recover(written.log(), new RecordingTarget(), true);
             Pause.until(() -> supervisor.observed().failed(written.log()).size() >= 20);

@@ -30,6 +30,9 @@ final class Recovering<R> extends ReplayPhase {
     private Throwable failure;
     private Duration readTimeout;
 
+    /** Whether a read has timed out before it was sent. */
+    private boolean heldBack;
+
     private Recovering(Setup setup, Replay replay, int attempt, RecordHandler<R> records) {
         super(setup, replay, attempt);
         this.log = replay.slot().log();
@@ -139,7 +142,9 @@ final class Recovering<R> extends ReplayPhase {
         }
         if (what == Message.Awaited.READ && endRead()) {
             String read = "read of log " + setup.logName() + " from " + reads.from();
-            return failOnceApplied(new LogUnavailable(read + " timed out after " + Setup.text(readTimeout), null));
+            heldBack = log.isHeldBack();
+            String after = Setup.text(readTimeout) + (heldBack ? ", before it was sent" : "");
+            return failOnceApplied(new LogUnavailable(read + " timed out after " + after, null));
         }
         if (what == Message.Awaited.APPLY && applying != null) {
             String late = "target did not apply entries of log " + setup.logName() + " within "
@@ -268,6 +273,10 @@ final class Recovering<R> extends ReplayPhase {
     }
 
     private Behavior<Message> fail() {
+        if (heldBack && failure instanceof LogUnavailable) {
+            replay.suspectEntry().onHeldBack();
+            return AwaitingVerdict.enter(setup, replay, attempt, failure);
+        }
         if (failure instanceof LogUnavailable unavailable) {
             failure =
                     replay.suspectEntry().onUnavailable(setup.logName(), reads.from(), reads.requested(), unavailable);

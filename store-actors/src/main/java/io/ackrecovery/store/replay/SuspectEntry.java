@@ -57,6 +57,11 @@ final class SuspectEntry {
         failuresAtLastCheck = failures;
     }
 
+    /** A read that was never sent neither counts nor resets the count. */
+    void onHeldBack() {
+        readFailed = true;
+    }
+
     /** Counts like a failed read. */
     void onGatheringFailed() {
         readFailed = true;

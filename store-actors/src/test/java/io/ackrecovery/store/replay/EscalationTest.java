@@ -3,12 +3,16 @@ package io.ackrecovery.store.replay;
 import static io.ackrecovery.store.replay.StoreDriver.LOG;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ackrecovery.log.ApprovedGaps;
 import io.ackrecovery.log.EntryLost;
+import io.ackrecovery.log.ForwardingLog;
 import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.LogUnavailable;
+import io.ackrecovery.log.PendingAckLogs;
 import io.ackrecovery.log.memory.Call;
 import io.ackrecovery.log.memory.Fault;
+import io.ackrecovery.log.memory.InMemoryLogs;
 import io.ackrecovery.store.replay.Message.Awaited;
 import io.ackrecovery.supervisor.RecoveryCommand;
 import io.ackrecovery.supervisor.status.Gap;
@@ -189,6 +193,33 @@ class EscalationTest {
                 .isInstanceOf(EntryLost.class)
                 .hasMessageEndingWith(
                         "last failure: read of log log from " + store.written().get(0) + " timed out after 30 s");
+    }
+
+    @Test
+    void doesNotCountAReadThatWasNeverSent() {
+        store = StoreDriver.create(
+                        "suspect-after = 1", new InMemoryLogs(), ApprovedGaps.NONE, EscalationTest::holdingBack)
+                .write(9);
+
+        for (int nth = 1; nth <= 4; nth++) {
+            store.logs.on(LOG, Call.READ, nth, Fault.stall());
+            store.begin().overdue(Awaited.READ);
+        }
+
+        assertThat(store.failed().cause())
+                .isInstanceOf(LogUnavailable.class)
+                .hasMessageEndingWith("before it was sent");
+        assertThat(store.failed().skippable()).isFalse();
+        assertThat(gatherings()).isZero();
+    }
+
+    private static PendingAckLogs holdingBack(PendingAckLogs logs) {
+        return (name, abandoned) -> logs.open(name, abandoned).thenApply(opened -> new ForwardingLog(opened) {
+            @Override
+            public boolean isHeldBack() {
+                return true;
+            }
+        });
     }
 
     @Test

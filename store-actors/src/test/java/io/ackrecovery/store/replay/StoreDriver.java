@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.ConfigFactory;
 import io.ackrecovery.log.ApprovedGaps;
 import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.PendingAckLogs;
 import io.ackrecovery.log.memory.InMemoryLogs;
 import io.ackrecovery.store.LogRecovery;
 import io.ackrecovery.store.PendingAckRecovery;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.testkit.typed.Effect;
 import org.apache.pekko.actor.testkit.typed.javadsl.BehaviorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
@@ -57,10 +59,16 @@ final class StoreDriver {
 
     /** Uses existing logs. */
     static StoreDriver create(String settings, InMemoryLogs logs, ApprovedGaps approved) {
+        return create(settings, logs, approved, UnaryOperator.identity());
+    }
+
+    /** @param through changes how the actor sees the logs */
+    static StoreDriver create(
+            String settings, InMemoryLogs logs, ApprovedGaps approved, UnaryOperator<PendingAckLogs> through) {
         StoreDriver driver = new StoreDriver(logs);
         StoreSettings read = StoreSettings.create(ConfigFactory.parseString("ack-recovery.store { " + settings + " }")
                 .withFallback(ConfigFactory.load()));
-        driver.store = BehaviorTestKit.create(inside(LogRecovery.factory(driver.logs, read)
+        driver.store = BehaviorTestKit.create(inside(LogRecovery.factory(through.apply(logs), read)
                 .create("id", new PendingAckRecovery(LOG, driver.target, approved), driver.supervisor.getRef())));
         driver.run();
         return driver;

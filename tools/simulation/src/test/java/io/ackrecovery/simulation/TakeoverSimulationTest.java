@@ -75,7 +75,7 @@ public class TakeoverSimulationTest {
                 new Mutation(
                         "send every read at once",
                         Path.of("bookkeeper-io/src/main/java/io/ackrecovery/log/internal/Window.java"),
-                        "if (!fits && !inFlight.isEmpty()) {",
+                        "if (!fits && inFlight.size() > hanging.size()) {",
                         "if (false) {"),
                 Mutation.inSupervisor(
                         "SupervisedRecovery", "take waiting for a stall", "if (report.queued()) {", "if (false) {"),

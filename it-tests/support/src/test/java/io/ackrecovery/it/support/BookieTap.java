@@ -4,7 +4,6 @@ import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.embedded.EmbeddedBookKeeper;
 import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -13,9 +12,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import org.apache.bookkeeper.client.BookKeeper;
-import org.apache.bookkeeper.common.component.LifecycleComponentStack;
 import org.apache.bookkeeper.proto.BookieProtocol;
-import org.apache.bookkeeper.server.service.BookieService;
+import org.apache.bookkeeper.proto.BookieServer;
 
 /**
  * Records the ledger and time of every request that bookies receive. Supports clients of the wire protocol v2. Blocking, but not on threads
@@ -46,14 +44,8 @@ public final class BookieTap {
 
     /** Starts to record the requests of all running bookies. */
     public void on(EmbeddedBookKeeper bookKeeper) throws ReflectiveOperationException {
-        for (Object bookie : (Collection<?>) Interception.field(EmbeddedBookKeeper.class, "bookies", bookKeeper)) {
-            LifecycleComponentStack running =
-                    (LifecycleComponentStack) Interception.field(bookie.getClass(), "running", bookie);
-            for (int i = 0; running != null && i < running.getNumComponents(); i++) {
-                if (running.getComponent(i) instanceof BookieService service) {
-                    BookieLink.intercept(service.getServer(), this::onCall);
-                }
-            }
+        for (BookieServer bookie : Bookies.running(bookKeeper)) {
+            BookieLink.intercept(bookie, this::onCall);
         }
     }
 

@@ -62,7 +62,7 @@ public final class BrokerCluster implements AutoCloseable {
     }
 
     /** With bookies that queue and refuse reads as they do in production. Others read on their network thread. */
-    static BrokerCluster withProductionQueues(int bookies) throws Exception {
+    public static BrokerCluster withProductionQueues(int bookies) throws Exception {
         return new BrokerCluster(bookies, null, true);
     }
 

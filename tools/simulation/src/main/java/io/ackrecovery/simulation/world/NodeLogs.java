@@ -68,6 +68,11 @@ final class NodeLogs implements PendingAckLogs {
         }
 
         @Override
+        public boolean isHeldBack() {
+            return node.reads().latest(simulated).filter(Ticket::isHeldBack).isPresent();
+        }
+
+        @Override
         public Optional<String> awaitedStorage() {
             return node.reads().latest(simulated).flatMap(Ticket::bookie);
         }
