@@ -16,8 +16,19 @@ public interface LogRecovery {
     /** Gaps that may be skipped without asking, in addition to those stored with the log. */
     ApprovedGaps approved();
 
-    /** Decodes and applies the records. Called once. */
+    /** Decodes and applies the records. Called for each actor of the recovery. */
     RecordHandler<?> records(StoreSettings settings);
+
+    /** Returns a request to replay the log into this handler, which must not be shared with another request. */
+    static LogRecovery of(String logName, RecordHandler<?> handler) {
+        record OfHandler(String logName, ApprovedGaps approved, RecordHandler<?> handler) implements LogRecovery {
+            @Override
+            public RecordHandler<?> records(StoreSettings settings) {
+                return handler;
+            }
+        }
+        return new OfHandler(logName, ApprovedGaps.NONE, handler);
+    }
 
     /**
      * Creates the factory of the actors that replay the logs, for a {@link io.ackrecovery.supervisor.RecoverySupervisor}. {@link

@@ -21,7 +21,8 @@ public interface PendingAckTarget {
      *
      * <p>If the stage fails, or the method throws or returns null, the target's state is unknown: the replay ends with {@link
      * ReplayTargetFailed} and cannot be repeated with this target. The same happens if the stage does not complete within {@code
-     * ack-recovery.store.apply-timeout}, unless {@link #withdraw} succeeds; then the replay is retried.
+     * ack-recovery.store.apply-timeout}, unless {@link #withdraw} succeeds; then the replay is retried. To resume after
+     * failures of your own, see {@link io.ackrecovery.store.replay.RecordHandler#apply}.
      *
      * @param entries at least one, at most {@code ack-recovery.store.max-batch-entries}; immutable
      */

@@ -1,6 +1,5 @@
 package io.ackrecovery.supervisor;
 
-import io.ackrecovery.supervisor.policy.Causes;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.BehaviorInterceptor;
 import org.apache.pekko.actor.typed.Signal;
@@ -30,8 +29,11 @@ final class FatalErrorGuard extends BehaviorInterceptor<Object, Object> {
     public Behavior<Object> aroundStart(TypedActorContext<Object> context, PreStartTarget<Object> target) {
         try {
             return target.start(context);
-        } catch (VirtualMachineError | LinkageError fatal) {
-            throw wrap(fatal);
+        } catch (Exception | Error thrown) {
+            // Pekko does not tell a parent why its child has failed to start, so the child fails at its first command.
+            return Behaviors.receiveMessage(command -> {
+                throw thrown;
+            });
         }
     }
 
@@ -41,7 +43,7 @@ final class FatalErrorGuard extends BehaviorInterceptor<Object, Object> {
         try {
             return target.apply(context, message);
         } catch (VirtualMachineError | LinkageError fatal) {
-            throw wrap(fatal);
+            throw new Caught(fatal);
         }
     }
 
@@ -51,11 +53,20 @@ final class FatalErrorGuard extends BehaviorInterceptor<Object, Object> {
         try {
             return target.apply(context, signal);
         } catch (VirtualMachineError | LinkageError fatal) {
-            throw wrap(fatal);
+            throw new Caught(fatal);
         }
     }
 
-    private static IllegalStateException wrap(Error fatal) {
-        return new IllegalStateException("the recovery's actor failed: " + Causes.text(fatal), fatal);
+    /** Carries a fatal error to the supervisor. */
+    static final class Caught extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        private Caught(Error fatal) {
+            super(null, fatal, false, false);
+        }
+
+        Throwable error() {
+            return getCause();
+        }
     }
 }

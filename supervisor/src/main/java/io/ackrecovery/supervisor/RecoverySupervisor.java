@@ -12,12 +12,14 @@ import io.ackrecovery.supervisor.policy.Ticker;
 import io.ackrecovery.supervisor.policy.Verdict;
 import io.ackrecovery.supervisor.status.Outcome;
 import io.ackrecovery.supervisor.status.PhaseCounts;
+import io.ackrecovery.supervisor.status.RecoveryLogger;
 import io.ackrecovery.supervisor.status.RecoveryObserver;
 import io.ackrecovery.supervisor.status.RecoveryStatus;
 import io.ackrecovery.supervisor.status.SupervisorStatus;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -28,7 +30,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  *
  * <p>The next step after a failed attempt is decided as follows:
  * <ol>
- * <li>The child sends {@link RecoveryReport.Failed}, which is passed to its {@link SupervisedRecovery}.
+ * <li>The child sends {@link RecoveryReport.Failed}, or throws. Either is passed to its {@link SupervisedRecovery}.
  * <li>{@link SupervisedRecovery} calls {@link FailurePolicy#decide} and carries out the {@link Verdict}: complete, restart after a
  * backoff, skip, or stop.
  * <li>The {@link FailurePolicy} is a parameter of {@link #create}. The one for pending-ack logs is {@code PendingAckFailurePolicy} in the
@@ -37,6 +39,15 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  */
 public final class RecoverySupervisor {
     private RecoverySupervisor() {}
+
+    /** Creates a supervisor that takes its settings from its actor system, and logs with {@link RecoveryLogger}. */
+    public static <R> Behavior<Command> create(RecoveryFactory<R> factory, FailurePolicy policy) {
+        return Behaviors.setup(context -> {
+            SupervisorSettings settings = SupervisorSettings.create(context.getSystem().settings().config());
+            RecoveryLogger logger = new RecoveryLogger(settings.warningsPerSecond(), Ticker.system());
+            return create(factory, policy, settings, logger, Ticker.system(), new SplittableRandom());
+        });
+    }
 
     /**
      * Creates a supervisor that is not in a cluster.

@@ -10,7 +10,7 @@ final class RejectionReasons {
         if (!gate.isIn(RecoveryPhase.BACKING_OFF) && !gate.isIn(RecoveryPhase.STOPPED)) {
             return "only possible in phase BACKING_OFF or STOPPED; the phase is " + gate.phase();
         }
-        if (!hasChild || failures.isTargetUnknown()) {
+        if (!hasChild && gate.isIn(RecoveryPhase.STOPPED) || failures.isTargetUnknown()) {
             return "the state of the target is unknown; close the recovery and start it again";
         }
         return null;

@@ -62,7 +62,7 @@ final class SupervisorBehavior<R> extends AbstractBehavior<Command> {
                 .onMessage(CloseAll.class, this::onCloseAll)
                 .onMessage(Status.class, this::onStatus)
                 .onMessage(Find.class, this::onFind)
-                .onMessage(EndBackoff.class, end -> toSupervised(end.id(), SupervisedRecovery::endBackoff))
+                .onMessage(EndBackoff.class, end -> toAttempts(end.id(), Attempts::endBackoff))
                 .onMessage(Retry.class, retry -> command(retry.id(), retry.replyTo(), SupervisedRecovery::retry))
                 .onMessage(
                         Skip.class,
@@ -228,7 +228,7 @@ final class SupervisorBehavior<R> extends AbstractBehavior<Command> {
     }
 
     private Behavior<Command> onBackoffPassed(BackoffPassed message) {
-        return toSupervised(message.id(), supervised -> supervised.backoffPassed(message.attempt()));
+        return toAttempts(message.id(), attempts -> attempts.onBackoffPassed(message.attempt()));
     }
 
     private Behavior<Command> onStorageReturned(StorageReturned message) {
@@ -238,7 +238,7 @@ final class SupervisorBehavior<R> extends AbstractBehavior<Command> {
 
     private Behavior<Command> onWakeUpDue(WakeUpDue due) {
         List<String> ids = setup.wakeUps().take(due.evidence());
-        ids.forEach(id -> toSupervised(id, SupervisedRecovery::wake));
+        ids.forEach(id -> toAttempts(id, Attempts::wake));
         if (!ids.isEmpty() && !due.evidence().fromRetry()) {
             setup.observer().storageReturned();
         }
@@ -246,8 +246,12 @@ final class SupervisorBehavior<R> extends AbstractBehavior<Command> {
     }
 
     private Behavior<Command> onProbesDue(ProbesDue message) {
-        setup.outage().takeProbes().forEach(id -> toSupervised(id, SupervisedRecovery::probe));
+        setup.outage().takeProbes().forEach(id -> toAttempts(id, Attempts::probe));
         return this;
+    }
+
+    private Behavior<Command> toAttempts(String id, Consumer<Attempts> event) {
+        return toSupervised(id, supervised -> event.accept(supervised.attempts()));
     }
 
     private Behavior<Command> toSupervised(String id, Consumer<SupervisedRecovery<R>> event) {

@@ -33,6 +33,34 @@ class RecoverySupervisorCrashTest {
     }
 
     @Test
+    void aRuleToRestartCreatesTheNextActorOnlyAfterTheBackoff() {
+        supervisor.recover("a");
+        supervisor.childThrows("a", new TestFailures.Unavailable());
+        assertThat(supervisor.spawnedIds).hasSize(1);
+        assertThat(supervisor.retry("a")).isEqualTo(new Accepted("a"));
+        assertThat(supervisor.commandsTo("a")).containsExactly(new BeginAttempt(2, false));
+    }
+
+    @Test
+    void aFactoryThatFailsAfterTheBackoffKeepsNoPermit() {
+        TestInbox<Outcome> answer = supervisor.recover("a");
+        supervisor.childThrows("a", new TestFailures.Unavailable());
+        supervisor.factoryFailure = new IllegalStateException("no more");
+        supervisor.advance(Duration.ofMillis(50));
+        assertThat(((Outcome.Stopped) answer.receiveMessage()).cause()).isSameAs(supervisor.factoryFailure);
+        assertThat(supervisor.status("", 1).permitsInUse()).isZero();
+    }
+
+    @Test
+    void aRuleToCompleteNeedsNoActor() {
+        TestInbox<Outcome> answer = supervisor.recover("a");
+        supervisor.childThrows("a", new TestFailures.Fenced());
+        assertThat(answer.receiveMessage()).isInstanceOf(Outcome.Partial.class);
+        supervisor.advance(Duration.ofMinutes(5));
+        assertThat(supervisor.close("a").getAllReceived()).containsExactly(new RecoverySupervisor.Closed("a"));
+    }
+
+    @Test
     void stopsIfTheTargetHasReceivedEntries() {
         TestInbox<Outcome> answer = supervisor.recover("a");
         supervisor.report(new RecoveryReport.Progressed("a", 1, new Progress(1, 0, 9)));

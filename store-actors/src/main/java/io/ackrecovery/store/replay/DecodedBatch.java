@@ -51,15 +51,23 @@ public record DecodedBatch<R>(LogBatch batch, List<R> records, LogPosition next,
         return batch.entries().get(index).position();
     }
 
-    private static MalformedEntry malformed(String logName, LogBatch batch, int index, MalformedRecord cause) {
+    LogGap gapAt(int index) {
+        return gapAt(batch, index);
+    }
+
+    private static LogGap gapAt(LogBatch batch, int index) {
         List<LogEntry> entries = batch.entries();
-        LogEntry entry = entries.get(index);
         LogPosition resumeAt =
                 index + 1 < entries.size() ? entries.get(index + 1).position() : batch.next();
+        return new LogGap(entries.get(index).position(), resumeAt, 1);
+    }
+
+    private static MalformedEntry malformed(String logName, LogBatch batch, int index, MalformedRecord cause) {
+        LogEntry entry = batch.entries().get(index);
         return new MalformedEntry(
                 "entry " + entry.position() + " of log " + logName + ": " + cause.getMessage() + "; "
                         + hex(entry.payload()),
-                new LogGap(entry.position(), resumeAt, 1),
+                gapAt(batch, index),
                 entry,
                 cause);
     }

@@ -29,14 +29,28 @@ public interface RecordHandler<R> {
         R decode(LogEntry entry) throws MalformedRecord;
     }
 
+    interface Applier<R> {
+
+        /** Applies one record without blocking. If this throws an exception, the record must have had no effect. */
+        void apply(R record) throws Exception;
+    }
+
+    /** Returns a handler that applies one record after the other. A restart resumes at the record that has failed. */
+    static <R> RecordHandler<R> of(Decoder<R> decoder, Applier<R> applier) {
+        return new OneByOne<>(decoder, applier);
+    }
+
     /** Creates a decoder for one attempt. It decodes one entry after another and may reuse its buffers. */
     Decoder<R> decoder();
 
     /**
      * Applies a batch to the target. Batches arrive in log order and contain each record once, even across failed attempts; only
      * withdrawn records arrive again. The next call follows after the stage has completed or the rest of the batch was withdrawn.
-     * The stage may complete on any thread. If the stage fails, or the method throws or returns null, the target's state is unknown
-     * and the attempt fails with {@link ReplayTargetFailed}.
+     * The stage may complete on any thread.
+     *
+     * <p>If the stage fails or the method throws, the rule for the class of that failure applies; for a class without a
+     * row, that of {@link ReplayTargetFailed}. Wrap the failure in {@link PartlyApplied}, which withdraws the rest of the
+     * batch. Otherwise the target's state is unknown, and the recovery cannot resume.
      *
      * @param records at least one, immutable
      */

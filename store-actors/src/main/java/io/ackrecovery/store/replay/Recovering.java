@@ -119,9 +119,7 @@ final class Recovering<R> extends ReplayPhase {
             return onApplied();
         }
         if (message instanceof Message.ApplyFailed failed && applying != null) {
-            String what =
-                    "target failed to apply entries of log " + setup.logName() + ": " + Causes.text(failed.cause());
-            return onTargetFailed(new ReplayTargetFailed(what, failed.cause()));
+            return onApplyFailed(failed.cause());
         }
         // A read or a batch can still be answered after it has timed out or was given up.
         boolean late = message instanceof Message.BatchRead
@@ -202,10 +200,11 @@ final class Recovering<R> extends ReplayPhase {
             return false;
         }
         OptionalInt applied = Calls.withdraw(records);
-        if (applied.isEmpty()) {
-            return false;
-        }
-        int count = applied.getAsInt();
+        applied.ifPresent(this::endBatchAfter);
+        return applied.isPresent();
+    }
+
+    private void endBatchAfter(int count) {
         int size = applying.records().size();
         DecodedBatch<R> done = count == 0 || count == size ? applying : applying.first(count);
         setup.cancelDeadline(Message.Awaited.APPLY);
@@ -218,7 +217,6 @@ final class Recovering<R> extends ReplayPhase {
             onBatchApplied(done);
         }
         reportProgress();
-        return true;
     }
 
     /** Ends the current read; false if none was running. */
@@ -237,6 +235,18 @@ final class Recovering<R> extends ReplayPhase {
             return failOnceApplied(violation);
         }
         return proceed();
+    }
+
+    private Behavior<Message> onApplyFailed(Throwable thrown) {
+        int applied = thrown instanceof PartlyApplied partly ? partly.applied() : -1;
+        boolean positionKnown = applied >= 0 && applied < applying.records().size();
+        if (positionKnown) {
+            replay.onRejected(applying.gapAt(applied));
+            endBatchAfter(applied);
+        }
+        Throwable cause = thrown instanceof PartlyApplied ? Causes.unwrap(thrown.getCause()) : thrown;
+        String what = "target failed to apply entries of log " + setup.logName() + ": " + Causes.text(cause);
+        return onTargetFailed(new ReplayTargetFailed(what, cause, positionKnown));
     }
 
     /** Waits for a running read, so that no call is outstanding when the failure is reported, and discards its result. */

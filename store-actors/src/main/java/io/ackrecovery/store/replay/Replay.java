@@ -188,6 +188,11 @@ final class Replay {
         skippable = null;
     }
 
+    /** The target has failed at exactly this entry, which has had no effect. */
+    void onRejected(LogGap entry) {
+        skippable = new SkippableLoss(entry, false, false, false);
+    }
+
     void onLossAtOpen(LogLoss loss) {
         if (loss instanceof LedgerLost && loss.gap() != null) {
             skippable = new SkippableLoss(loss.gap(), true, true, false);

@@ -5,6 +5,8 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -26,18 +28,35 @@ public final class FailurePolicy {
         this.rows = rows;
     }
 
+    /** Starts an empty table. To change an existing one, use {@link #with}. */
     public static Builder builder() {
         return new Builder();
     }
 
+    /**
+     * Returns this table with a row for the class. The row replaces an existing one of exactly that class.
+     *
+     * @param why one line for readers of the table
+     */
+    public FailurePolicy with(Class<? extends Throwable> type, Rule rule, String why) {
+        Map<Class<?>, Row> changed = new LinkedHashMap<>(rows);
+        changed.put(type, new Row(Causes.nameOf(type), Objects.requireNonNull(rule, "rule"), why));
+        return new FailurePolicy(Collections.unmodifiableMap(changed));
+    }
+
     /** Returns the rule for this failure; "stop" for null. */
     public Rule ruleFor(Throwable failure) {
+        return listedClassOf(failure).map(rows::get).orElse(OTHERS).rule();
+    }
+
+    /** Returns the class whose row applies to this failure; empty if no row does. */
+    public Optional<Class<?>> listedClassOf(Throwable failure) {
         Throwable cause = Causes.unwrap(failure);
         Class<?> type = cause == null ? null : cause.getClass();
         while (type != null && !rows.containsKey(type)) {
             type = type.getSuperclass();
         }
-        return rows.getOrDefault(type, OTHERS).rule();
+        return Optional.ofNullable(type);
     }
 
     /**

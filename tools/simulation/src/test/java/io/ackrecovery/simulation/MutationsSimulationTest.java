@@ -49,7 +49,7 @@ class MutationsSimulationTest {
                     "let stalled attempts keep their permits",
                     "first.revokeStalled(maxEnding - ending.size())",
                     "first.revokeStalled(0)"),
-            inSupervisor("SupervisedRecovery", "treat slow logs as hanging", "        stalledAttempt = 0;\n", ""),
+            inSupervisor("Attempts", "treat slow logs as hanging", "        stalledAttempt = 0;\n", ""),
             inSupervisor(
                     "permit/OutageBreaker",
                     "detect no outage",
@@ -82,8 +82,8 @@ class MutationsSimulationTest {
             inSupervisor(
                     "SupervisedRecovery",
                     "restart into a target that has received entries",
-                    " && replayed.isTargetUntouched()",
-                    ""),
+                    "replayed.isTargetUntouched()",
+                    "true"),
             inSupervisor(
                     "RejectionReasons",
                     "skip one gap too many",

@@ -1,0 +1,8 @@
+package io.ackrecovery.supervisor.internal;
+
+/** Marks an exception whose cause, if any, comes from the target. The policy's row for that cause applies first. */
+public interface TargetFailure {
+
+    /** Whether the next attempt would resume exactly after the last entry that the target has applied. */
+    boolean isPositionKnown();
+}
