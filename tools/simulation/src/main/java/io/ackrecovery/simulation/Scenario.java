@@ -4,10 +4,12 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ackrecovery.simulation.time.NoManifestLoader;
 import io.ackrecovery.simulation.world.World;
+import io.ackrecovery.supervisor.policy.FailurePolicy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * Describes a simulation: how many nodes recover how many logs, with which policy and settings, and which disasters happen.
@@ -22,6 +24,7 @@ import java.util.Objects;
  * @param settings HOCON that overrides the {@code reference.conf} of all modules
  * @param until virtual time limit
  * @param skipEvery every n-th log may skip lost data; 0 for none
+ * @param ownPolicy replaces the failure policy of {@code policy}
  */
 public record Scenario(
         long seed,
@@ -34,7 +37,8 @@ public record Scenario(
         Config settings,
         Duration until,
         int skipEvery,
-        List<Disaster> disasters) {
+        List<Disaster> disasters,
+        Optional<FailurePolicy> ownPolicy) {
 
     /** The time that {@link #outage} allows for recovery after the outage. */
     public static final Duration RECOVERY_LIMIT = Duration.ofMinutes(20);
@@ -53,6 +57,7 @@ public record Scenario(
 
     public Scenario {
         Objects.requireNonNull(policy, "policy");
+        Objects.requireNonNull(ownPolicy, "ownPolicy");
         atLeastOne("logs", logs);
         atLeastOne("entries", entries);
         atLeastOne("ledgers", ledgers);
@@ -65,6 +70,11 @@ public record Scenario(
         for (Disaster disaster : disasters) {
             requireTargetExists(disaster, logs, nodes, bookies);
         }
+    }
+
+    /** A scenario with the failure policy of {@code policy}. */
+    public Scenario(long seed, Policy policy, int logs, int entries, int ledgers, int nodes, int bookies, Config settings, Duration until, int skipEvery, List<Disaster> disasters) {
+        this(seed, policy, logs, entries, ledgers, nodes, bookies, settings, until, skipEvery, disasters, Optional.empty());
     }
 
     @SuppressWarnings("deprecation")
@@ -145,21 +155,30 @@ public record Scenario(
     }
 
     public Scenario under(Policy other) {
-        return new Scenario(seed, other, logs, entries, ledgers, nodes, bookies, settings, until, skipEvery, disasters);
+        return new Scenario(seed, other, logs, entries, ledgers, nodes, bookies, settings, until, skipEvery, disasters, ownPolicy);
+    }
+
+    /** Lets the supervisors use this table. Their verdicts are checked against it. */
+    public Scenario failurePolicy(FailurePolicy table) {
+        return new Scenario(seed, policy, logs, entries, ledgers, nodes, bookies, settings, until, skipEvery, disasters, Optional.of(table));
+    }
+
+    public FailurePolicy failurePolicy() {
+        return ownPolicy.orElseGet(policy::failurePolicy);
     }
 
     public Scenario logs(int count, int entriesEach, int ledgersEach) {
         return new Scenario(
-                seed, policy, count, entriesEach, ledgersEach, nodes, bookies, settings, until, skipEvery, disasters);
+                seed, policy, count, entriesEach, ledgersEach, nodes, bookies, settings, until, skipEvery, disasters, ownPolicy);
     }
 
     public Scenario nodes(int count) {
         return new Scenario(
-                seed, policy, logs, entries, ledgers, count, bookies, settings, until, skipEvery, disasters);
+                seed, policy, logs, entries, ledgers, count, bookies, settings, until, skipEvery, disasters, ownPolicy);
     }
 
     public Scenario bookies(int count) {
-        return new Scenario(seed, policy, logs, entries, ledgers, nodes, count, settings, until, skipEvery, disasters);
+        return new Scenario(seed, policy, logs, entries, ledgers, nodes, count, settings, until, skipEvery, disasters, ownPolicy);
     }
 
     /** @param hocon overrides the current settings */
@@ -179,16 +198,16 @@ public record Scenario(
                 over.withFallback(settings),
                 until,
                 skipEvery,
-                disasters);
+                disasters, ownPolicy);
     }
 
     public Scenario until(Duration end) {
-        return new Scenario(seed, policy, logs, entries, ledgers, nodes, bookies, settings, end, skipEvery, disasters);
+        return new Scenario(seed, policy, logs, entries, ledgers, nodes, bookies, settings, end, skipEvery, disasters, ownPolicy);
     }
 
     /** @param every 1 for all logs, 0 for none */
     public Scenario skipping(int every) {
-        return new Scenario(seed, policy, logs, entries, ledgers, nodes, bookies, settings, until, every, disasters);
+        return new Scenario(seed, policy, logs, entries, ledgers, nodes, bookies, settings, until, every, disasters, ownPolicy);
     }
 
     /** Adds disasters. */
@@ -199,7 +218,7 @@ public record Scenario(
     }
 
     Scenario withOnly(List<Disaster> those) {
-        return new Scenario(seed, policy, logs, entries, ledgers, nodes, bookies, settings, until, skipEvery, those);
+        return new Scenario(seed, policy, logs, entries, ledgers, nodes, bookies, settings, until, skipEvery, those, ownPolicy);
     }
 
     public boolean startsLate(int log) {

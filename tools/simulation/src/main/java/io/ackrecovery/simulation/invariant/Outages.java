@@ -6,6 +6,8 @@ import io.ackrecovery.simulation.world.Trace;
 import io.ackrecovery.simulation.world.World;
 import io.ackrecovery.supervisor.permit.OutageSettings;
 import io.ackrecovery.supervisor.policy.AttemptGivenUp;
+import io.ackrecovery.supervisor.policy.FailurePolicy;
+import io.ackrecovery.supervisor.policy.Rule;
 import io.ackrecovery.supervisor.policy.Verdict;
 import io.ackrecovery.supervisor.status.RecoveryPhase;
 import java.util.HashMap;
@@ -46,6 +48,7 @@ final class Outages implements Trace.Watcher {
     }
 
     private final World world;
+    private final FailurePolicy policy;
     private final OutageSettings settings;
     private final int maxRetryPermits;
     private final long stalledAfter;
@@ -53,6 +56,7 @@ final class Outages implements Trace.Watcher {
 
     Outages(World world) {
         this.world = world;
+        this.policy = world.scenario().failurePolicy();
         this.settings = world.settings().supervisor().outage();
         this.maxRetryPermits = world.settings().supervisor().maxRetryPermits();
         this.stalledAfter = world.settings().supervisor().stalledAfter().toNanos();
@@ -125,7 +129,7 @@ final class Outages implements Trace.Watcher {
     }
 
     private void onFailed(Event.AttemptFailed failed, State state) {
-        if (!(failed.verdict() instanceof Verdict.Restart) || !(failed.cause() instanceof LogUnavailable)) {
+        if (!(failed.verdict() instanceof Verdict.Restart) || !(failed.cause() instanceof LogUnavailable) || policy.ruleFor(failed.cause()).kind() != Rule.Kind.RESTART) {
             return;
         }
         state.failing.put(failed.log(), failed.at());

@@ -67,7 +67,7 @@ public final class Paced extends LogWatcher<Paced.State> {
     Paced(World world) {
         super(State::new);
         this.world = world;
-        this.policy = world.scenario().policy().failurePolicy();
+        this.policy = world.scenario().failurePolicy();
         this.settings = world.settings().supervisor();
         this.backoff = settings.pacing().backoff();
     }

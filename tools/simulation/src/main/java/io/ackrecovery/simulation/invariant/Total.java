@@ -7,7 +7,6 @@ import io.ackrecovery.log.LedgerLost;
 import io.ackrecovery.log.LogClosed;
 import io.ackrecovery.log.LogException;
 import io.ackrecovery.log.LogFenced;
-import io.ackrecovery.log.LogLoss;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.MalformedEntry;
 import io.ackrecovery.simulation.world.CrashingRecoveries;
@@ -16,7 +15,10 @@ import io.ackrecovery.simulation.world.World;
 import io.ackrecovery.store.replay.ReplayTargetFailed;
 import io.ackrecovery.supervisor.policy.AttemptGivenUp;
 import io.ackrecovery.supervisor.policy.Causes;
+import io.ackrecovery.supervisor.policy.FailurePolicy;
+import io.ackrecovery.supervisor.policy.Rule;
 import io.ackrecovery.supervisor.policy.Verdict;
+import io.ackrecovery.supervisor.status.Outcome;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -29,8 +31,15 @@ import java.util.Set;
  */
 final class Total extends LogWatcher<Total.State> {
 
-    private static final int READS_UNTIL_CORRUPT = 3;
-    private static final int CONFIRMED = 2;
+    /** Repeats the standard table, so that a mistake in that table is a violation. */
+    private static final FailurePolicy STANDARD = FailurePolicy.builder()
+            .on(LogUnavailable.class, Rule.restart(), "heals")
+            .on(LedgerLost.class, Rule.stopOrSkip().withConfirmations(1), "lost")
+            .on(EntryLost.class, Rule.stopOrSkip().withConfirmations(1), "lost")
+            .on(DigestMismatch.class, Rule.stop().withConfirmations(2), "corrupt")
+            .on(LogFenced.class, Rule.complete(), "moved")
+            .on(LogClosed.class, Rule.complete(), "closed")
+            .build();
 
     static final class State {
         final Set<Throwable> failures = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -41,15 +50,18 @@ final class Total extends LogWatcher<Total.State> {
         boolean touched;
         boolean crashed;
         boolean stalled;
+        boolean finishing;
         Class<?> lastClass;
         int inARow;
     }
 
     private final World world;
+    private final FailurePolicy expected;
 
     Total(World world) {
         super(State::new);
         this.world = world;
+        this.expected = world.scenario().ownPolicy().orElse(STANDARD);
     }
 
     @Override
@@ -63,6 +75,8 @@ final class Total extends LogWatcher<Total.State> {
             state.applying = false;
             state.progressed |= applied.failure() == null;
             state.targetFailed |= applied.failure() != null;
+        } else if (event instanceof Event.Ended ended) {
+            state.finishing = !(ended.outcome() instanceof Outcome.Stopped);
         } else if (event instanceof Event.GapSkipped) {
             state.progressed = true;
         } else if (event instanceof Event.AttemptBegan) {
@@ -107,6 +121,7 @@ final class Total extends LogWatcher<Total.State> {
         if (cause instanceof CrashingRecoveries.SimulatedCrash) {
             state.crashed = true;
         }
+        state.finishing |= failed.verdict() instanceof Verdict.Complete;
         if (failed.verdict() instanceof Verdict.Stop) {
             state.lastClass = null;
         }
@@ -123,6 +138,9 @@ final class Total extends LogWatcher<Total.State> {
         if (cause instanceof ReplayTargetFailed) {
             return state.targetFailed || state.applying;
         }
+        if (isUnknownPosition(cause, state) || state.targetFailed && expected.listedClassOf(cause).isPresent()) {
+            return true;
+        }
         if (cause instanceof MalformedEntry malformed) {
             return world.log(failed.log()).isTruncated(malformed.entry().position());
         }
@@ -131,7 +149,15 @@ final class Total extends LogWatcher<Total.State> {
 
     /** Whether this is a rejected skip, with the loss as its cause. */
     private static boolean isRejectedSkip(Throwable cause) {
-        return cause instanceof IllegalStateException && cause.getCause() instanceof LogLoss;
+        return cause instanceof IllegalStateException && cause.getCause() instanceof LogException;
+    }
+
+    /** Whether this is a stop against the rule for its cause, after the target or the actor has lost the position. */
+    private static boolean isUnknownPosition(Throwable cause, State state) {
+        if (!(cause instanceof IllegalStateException) || cause.getCause() == null) {
+            return false;
+        }
+        return cause.getCause() instanceof CrashingRecoveries.SimulatedCrash ? state.touched : state.targetFailed || state.applying;
     }
 
     private boolean isExpectedVerdict(Event.AttemptFailed failed, State state) {
@@ -142,23 +168,26 @@ final class Total extends LogWatcher<Total.State> {
         if (verdict instanceof Verdict.Skip && isApproved(failed.log(), cause)) {
             return true;
         }
-        if (cause instanceof LogUnavailable) {
-            return restarts || stops && world.settings().supervisor().pacing().restartBudget() > 0;
-        }
-        if (cause instanceof LedgerLost || cause instanceof EntryLost) {
-            boolean skips = verdict instanceof Verdict.Skip && world.scenario().isSkipAllowed(failed.log());
-            return state.inARow < CONFIRMED ? restarts : skips || stops;
-        }
-        if (cause instanceof DigestMismatch) {
-            return state.inARow < READS_UNTIL_CORRUPT ? restarts : stops;
-        }
-        if (cause instanceof LogFenced || cause instanceof LogClosed) {
-            return verdict instanceof Verdict.Complete;
+        if (isRejectedSkip(cause) || isUnknownPosition(cause, state)) {
+            return stops;
         }
         if (cause instanceof CrashingRecoveries.SimulatedCrash) {
-            return state.touched || state.crashed ? stops : restarts || stops;
+            if (state.touched || state.finishing) {
+                return stops;
+            }
+            if (expected.listedClassOf(cause).isEmpty()) {
+                return stops || restarts && !state.crashed;
+            }
         }
-        return stops;
+        Rule rule = expected.ruleFor(cause);
+        if (rule.kind() == Rule.Kind.RESTART || state.inARow <= rule.confirmations()) {
+            return restarts || stops && world.settings().supervisor().pacing().restartBudget() > 0;
+        }
+        if (rule.kind() == Rule.Kind.COMPLETE) {
+            return verdict instanceof Verdict.Complete;
+        }
+        boolean maySkip = rule.kind() == Rule.Kind.STOP_OR_SKIP && world.scenario().isSkipAllowed(failed.log());
+        return stops || maySkip && verdict instanceof Verdict.Skip;
     }
 
     /** Whether this or an earlier recovery of the log skipped the loss. */

@@ -45,7 +45,7 @@ public final class SimulatedNode {
                 .spawn(
                         RecoverySupervisor.create(
                                 new CrashingRecoveries(world.scenario().policy().recoveries(this, world), world),
-                                world.scenario().policy().failurePolicy(),
+                                world.scenario().failurePolicy(),
                                 settings.supervisor(),
                                 observer,
                                 world.loop()::nanos,
