@@ -173,7 +173,7 @@ public final class RecoveryService {
         public RecoveryService start() {
             RecoveryObserver all = logging
                     ? RecoveryObserver.all(
-                            new RecoveryLogger(settings.supervisor().warningsPerSecond(), Ticker.system()), observer)
+                            new ReplayLogger(settings.supervisor().warningsPerSecond(), Ticker.system()), observer)
                     : observer;
             ActorSystem<Command> system = ActorSystem.create(
                     RecoverySupervisor.create(

@@ -75,7 +75,8 @@ class UnloadIT {
     @Test
     void theHandleOfATopicThatIsUnloadedAtOnceIsAnswered(BrokerCluster cluster) throws Exception {
         String topic = "persistent://public/default/at-once";
-        try (RunningBroker ours = cluster.run(BrokerCluster.OURS)) {
+        try (LogLines lines = new LogLines();
+                RunningBroker ours = cluster.run(BrokerCluster.OURS)) {
             try (Consumer<Integer> consumer = ours.client().subscribe(topic)) {
                 ours.client().produce(topic, ACKED);
                 TransactionClient.ack(consumer, ours.client().begin(), ACKED);
@@ -97,6 +98,7 @@ class UnloadIT {
                         .get(15, TimeUnit.SECONDS);
                 assertThat(loading).as("round %d", round).succeedsWithin(ANSWER);
             }
+            assertThat(lines.at(Level.WARN)).noneMatch(line -> line.startsWith("Recovery partial"));
         }
     }
 
