@@ -19,8 +19,15 @@ final class ReplayLogger extends RecoveryLogger {
 
     @Override
     public void ended(String id, Outcome outcome, int attempts, Duration took) {
-        if (outcome instanceof Outcome.Partial partial && partial.cause() instanceof LogClosed && partial.gaps().isEmpty()) {
-            LOG.info("Recovery closed: id={}, entries={}, attempts={}, cause={}", id, partial.progress().applied(), attempts, Causes.text(partial.cause()));
+        if (outcome instanceof Outcome.Partial partial
+                && partial.cause() instanceof LogClosed
+                && partial.gaps().isEmpty()) {
+            LOG.info(
+                    "Recovery closed: id={}, entries={}, attempts={}, cause={}",
+                    id,
+                    partial.progress().applied(),
+                    attempts,
+                    Causes.text(partial.cause()));
         } else {
             super.ended(id, outcome, attempts, took);
         }

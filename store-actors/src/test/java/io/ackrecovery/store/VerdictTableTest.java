@@ -50,10 +50,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 class VerdictTableTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final ActorTestKit KIT = ActorTestKit.create(ConfigFactory.parseString(
-            "ack-recovery.supervisor { backoff { min = 1ms, max = 1ms }, restart-budget = 5 }")
+                    "ack-recovery.supervisor { backoff { min = 1ms, max = 1ms }, restart-budget = 5 }")
             .withFallback(ConfigFactory.load()));
     private static final FailurePolicy STANDARD = PendingAckFailurePolicy.standard();
-    private static final FailurePolicy REPEATING = STANDARD.with(ReplayTargetFailed.class, Rule.restart(), "idempotent");
+    private static final FailurePolicy REPEATING =
+            STANDARD.with(ReplayTargetFailed.class, Rule.restart(), "idempotent");
     private static final Map<String, FailurePolicy> POLICIES = Map.of(
             "restart", policy(Rule.restart()),
             "complete", policy(Rule.complete()),
@@ -155,7 +156,8 @@ class VerdictTableTest {
             RETURNED_BARE | no row   | b  | Ended     | 1        | a
             """)
     void theRuleOfTheClassDecides(Way way, String rule, String at, String outcome, int failed, String records) {
-        assertThat(describe(recover(POLICIES.get(rule), handler(way, at)))).isEqualTo(outcome.replace("Ended", "Stopped"));
+        assertThat(describe(recover(POLICIES.get(rule), handler(way, at))))
+                .isEqualTo(outcome.replace("Ended", "Stopped"));
         assertThat(failures).hasValue(failed);
         assertThat(String.join("", applied)).isEqualTo(records);
 
@@ -164,10 +166,15 @@ class VerdictTableTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"THROWN, the recovery's actor ended after the target had received entries", "RETURNED_BARE, the target did not say how much of its batch it had applied"})
+    @CsvSource({
+        "THROWN, the recovery's actor ended after the target had received entries",
+        "RETURNED_BARE, the target did not say how much of its batch it had applied"
+    })
     void saysWhyItCannotObey(Way way, String reason) {
         Outcome.Stopped stopped = (Outcome.Stopped) recover(policy(Rule.restart()), handler(way, "b"));
-        assertThat(stopped.cause()).hasMessage("cannot restart, because " + reason + ": Own").hasCause(own);
+        assertThat(stopped.cause())
+                .hasMessage("cannot restart, because " + reason + ": Own")
+                .hasCause(own);
     }
 
     @ParameterizedTest
@@ -202,7 +209,11 @@ class VerdictTableTest {
                 arguments(REPEATING.with(Throwable.class, Rule.stop(), "all others"), "aaabc"),
                 arguments(REPEATING.with(Own.class, Rule.stop(), "permanent"), "a"),
                 arguments(STANDARD.with(Throwable.class, Rule.restart(), "all others"), "a"),
-                arguments(FailurePolicy.builder().on(Throwable.class, Rule.restart(), "all").build(), "a"));
+                arguments(
+                        FailurePolicy.builder()
+                                .on(Throwable.class, Rule.restart(), "all")
+                                .build(),
+                        "a"));
     }
 
     @ParameterizedTest
@@ -236,7 +247,8 @@ class VerdictTableTest {
 
     private Outcome recover(FailurePolicy policy, RecordHandler<String> handler) {
         Stream.of("a", "b", "c").forEach(letter -> logs.append("log", letter.getBytes(UTF_8)));
-        supervisor = KIT.spawn(RecoverySupervisor.create(LogRecovery.factory(logs, StoreSettings.create(ConfigFactory.load())), policy));
+        supervisor = KIT.spawn(RecoverySupervisor.create(
+                LogRecovery.factory(logs, StoreSettings.create(ConfigFactory.load())), policy));
         TestProbe<Outcome> outcomes = KIT.createTestProbe();
         supervisor.tell(new Recover<>("log", LogRecovery.of("log", handler), true, outcomes.ref()));
         return outcomes.receiveMessage(TIMEOUT);
@@ -267,12 +279,14 @@ class VerdictTableTest {
         return switch (way) {
             case REPORTED -> RecordHandler.of(entry -> check.apply(letterOf(entry)), applied::add);
             case RETURNED -> RecordHandler.of(VerdictTableTest::letterOf, letter -> applied.add(check.apply(letter)));
-            case RETURNED_BARE -> new Letters() {
-                @Override
-                public CompletionStage<Void> apply(List<String> records) {
-                    return CompletableFuture.runAsync(() -> records.forEach(letter -> applied.add(check.apply(letter))));
-                }
-            };
+            case RETURNED_BARE ->
+                new Letters() {
+                    @Override
+                    public CompletionStage<Void> apply(List<String> records) {
+                        return CompletableFuture.runAsync(
+                                () -> records.forEach(letter -> applied.add(check.apply(letter))));
+                    }
+                };
             case THROWN -> throwingInTheActor(check);
         };
     }

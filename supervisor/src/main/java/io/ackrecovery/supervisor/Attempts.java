@@ -121,15 +121,20 @@ final class Attempts {
     void onDeferred(Throwable cause) {
         gate.release();
         failures.addUncounted(cause, false);
-        Duration delay = early.isBackoffEnded() ? Duration.ZERO : setup.settings().pacing().backoff().max();
-        setup.observer().attemptFailed(id, number, gate.phase(), Objects.requireNonNull(cause.getCause()), new Verdict.Restart(delay));
+        Duration delay = early.isBackoffEnded()
+                ? Duration.ZERO
+                : setup.settings().pacing().backoff().max();
+        setup.observer()
+                .attemptFailed(
+                        id, number, gate.phase(), Objects.requireNonNull(cause.getCause()), new Verdict.Restart(delay));
         gate.backOff(delay, number);
     }
 
     void onBackoffPassed(int failedAttempt) {
         if (gate.isIn(RecoveryPhase.BACKING_OFF)
                 && failedAttempt == number
-                && (early.anyLeft() || setup.outage().mayRetry(id, failures.history().failuresWithoutProgress()))) {
+                && (early.anyLeft()
+                        || setup.outage().mayRetry(id, failures.history().failuresWithoutProgress()))) {
             awaitPermit(false);
         }
     }

@@ -54,7 +54,9 @@ final class EarlyAttempts {
     }
 
     Verdict shorten(Verdict verdict) {
-        boolean shortens = anyLeft() && verdict instanceof Verdict.Restart restart && restart.after().compareTo(WakeUps.EARLY_BACKOFF) > 0;
+        boolean shortens = anyLeft()
+                && verdict instanceof Verdict.Restart restart
+                && restart.after().compareTo(WakeUps.EARLY_BACKOFF) > 0;
         return shortens ? new Verdict.Restart(WakeUps.EARLY_BACKOFF) : verdict;
     }
 }

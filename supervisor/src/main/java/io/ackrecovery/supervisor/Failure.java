@@ -16,26 +16,41 @@ import java.util.Set;
  * @param obstacle why the recovery can neither continue nor complete; empty if it can
  * @param unlistedCrash whether the actor has ended, and no row applies
  */
-record Failure(Throwable cause, Optional<String> obstacle, boolean unlistedCrash, boolean progressed, boolean skippable,
-        boolean approved, Set<String> storage) {
+record Failure(
+        Throwable cause,
+        Optional<String> obstacle,
+        boolean unlistedCrash,
+        boolean progressed,
+        boolean skippable,
+        boolean approved,
+        Set<String> storage) {
 
     static Failure reported(RecoveryReport.Failed report, boolean progressed, FailurePolicy policy) {
         if (report.cause() instanceof TargetFailure target) {
             return returned(report, target.isPositionKnown(), progressed, policy);
         }
-        return new Failure(report.cause(), Optional.empty(), false, progressed, report.skippable(), report.approved(), report.storage());
+        return new Failure(
+                report.cause(),
+                Optional.empty(),
+                false,
+                progressed,
+                report.skippable(),
+                report.approved(),
+                report.storage());
     }
 
     /** Only a row for the wrapper's own class lets a recovery go on at an unknown position; a catch-all row does not. */
-    private static Failure returned(RecoveryReport.Failed report, boolean positionKnown, boolean progressed, FailurePolicy policy) {
+    private static Failure returned(
+            RecoveryReport.Failed report, boolean positionKnown, boolean progressed, FailurePolicy policy) {
         Throwable wrapper = report.cause();
         Throwable own = Objects.requireNonNullElse(wrapper.getCause(), wrapper);
         boolean wrapperListed = policy.listedClassOf(wrapper).equals(Optional.of(wrapper.getClass()));
         boolean repeatsBatches = wrapperListed && policy.ruleFor(wrapper).kind() == Rule.Kind.RESTART;
         // A catch-all row also matches the wrapper, and must not override the choice to repeat batches.
-        boolean ownRuleApplies = !(own instanceof TargetFailure) && policy.listedClassOf(own)
-                .filter(listed -> !(repeatsBatches && listed.isInstance(wrapper)))
-                .isPresent();
+        boolean ownRuleApplies = !(own instanceof TargetFailure)
+                && policy.listedClassOf(own)
+                        .filter(listed -> !(repeatsBatches && listed.isInstance(wrapper)))
+                        .isPresent();
         boolean mayGoOn = positionKnown || (ownRuleApplies ? repeatsBatches : wrapperListed);
         return new Failure(
                 ownRuleApplies ? own : wrapper,

@@ -43,7 +43,8 @@ public final class RecoverySupervisor {
     /** Creates a supervisor that takes its settings from its actor system, and logs with {@link RecoveryLogger}. */
     public static <R> Behavior<Command> create(RecoveryFactory<R> factory, FailurePolicy policy) {
         return Behaviors.setup(context -> {
-            SupervisorSettings settings = SupervisorSettings.create(context.getSystem().settings().config());
+            SupervisorSettings settings =
+                    SupervisorSettings.create(context.getSystem().settings().config());
             RecoveryLogger logger = new RecoveryLogger(settings.warningsPerSecond(), Ticker.system());
             return create(factory, policy, settings, logger, Ticker.system(), new SplittableRandom());
         });

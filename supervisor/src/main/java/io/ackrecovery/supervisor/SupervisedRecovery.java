@@ -167,7 +167,8 @@ public final class SupervisedRecovery<R> implements TrackedRecovery<R> {
     }
 
     private void stop(Throwable cause, boolean positionUnknown) {
-        failures.stoppedBy(cause, positionUnknown || setup.policy().ruleFor(cause).targetUnknown());
+        failures.stoppedBy(
+                cause, positionUnknown || setup.policy().ruleFor(cause).targetUnknown());
         acceptedCause = null;
         if (child != null) {
             child.tell(new RecoveryCommand.Halt());
@@ -289,7 +290,11 @@ public final class SupervisedRecovery<R> implements TrackedRecovery<R> {
     private void end(Outcome outcome) {
         attempts.early().stopAwaitingStorage();
         setup.observer()
-                .ended(id, outcome, attempts.number(), Duration.ofNanos(setup.ticker().nanos() - beganAt));
+                .ended(
+                        id,
+                        outcome,
+                        attempts.number(),
+                        Duration.ofNanos(setup.ticker().nanos() - beganAt));
         if (replyTo != null) {
             replyTo.tell(outcome);
             replyTo = null;

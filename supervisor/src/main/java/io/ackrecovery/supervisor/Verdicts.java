@@ -27,7 +27,8 @@ final class Verdicts {
 
     /** A recovery that is {@code finishing} has been told to complete, or has done so. Any failure stops it. */
     Decision decide(Failure failure, ReplayProgress replayed, boolean finishing) {
-        boolean isTransient = !failure.unlistedCrash() && setup.policy().ruleFor(failure.cause()).kind() == Rule.Kind.RESTART;
+        boolean isTransient = !failure.unlistedCrash()
+                && setup.policy().ruleFor(failure.cause()).kind() == Rule.Kind.RESTART;
         count(failure, isTransient);
         Optional<String> noSkip = reasonNotToSkip(failure, replayed);
         // If an approved skip is not possible, a transient failure is retried; a permanent one stops the recovery.
@@ -67,7 +68,9 @@ final class Verdicts {
             return new Verdict.Stop();
         }
         hadFreshStart = true;
-        return setup.settings().pacing().restart(failures.history(), setup.random().nextDouble());
+        return setup.settings()
+                .pacing()
+                .restart(failures.history(), setup.random().nextDouble());
     }
 
     private void count(Failure failure, boolean isTransient) {
@@ -82,7 +85,8 @@ final class Verdicts {
     private Optional<String> reasonNotToSkip(Failure failure, ReplayProgress replayed) {
         return attempts.skipsLoss() && !failure.progressed()
                 ? Optional.of("the skip made no progress: " + failures.lastCause())
-                : Optional.ofNullable(RejectionReasons.forSkip(failures, replayed, setup.settings().maxGaps()));
+                : Optional.ofNullable(RejectionReasons.forSkip(
+                        failures, replayed, setup.settings().maxGaps()));
     }
 
     private Optional<String> reasonNotToObey(Failure failure, Verdict verdict) {
@@ -90,6 +94,7 @@ final class Verdicts {
             return Optional.empty();
         }
         String action = verdict instanceof Verdict.Restart ? "restart" : "complete";
-        return failure.obstacle().map(obstacle -> "cannot " + action + ", because " + obstacle + ": " + failures.lastCause());
+        return failure.obstacle()
+                .map(obstacle -> "cannot " + action + ", because " + obstacle + ": " + failures.lastCause());
     }
 }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class ThrowingActorsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final ActorTestKit KIT = ActorTestKit.create(ConfigFactory.parseString(
-            "ack-recovery.supervisor { backoff { min = 1ms, max = 1ms }, restart-budget = 4 }")
+                    "ack-recovery.supervisor { backoff { min = 1ms, max = 1ms }, restart-budget = 4 }")
             .withFallback(ConfigFactory.load()));
 
     private final AtomicInteger actors = new AtomicInteger();

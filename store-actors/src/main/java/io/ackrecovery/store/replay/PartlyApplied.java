@@ -17,7 +17,11 @@ public final class PartlyApplied extends RuntimeException {
      * that is negative or not below the size of the batch, the state of the target is unknown.
      */
     public PartlyApplied(int applied, Throwable cause) {
-        super("after " + applied + " records of the batch: " + Causes.text(cause), Objects.requireNonNull(cause, "cause"), false, false);
+        super(
+                "after " + applied + " records of the batch: " + Causes.text(cause),
+                Objects.requireNonNull(cause, "cause"),
+                false,
+                false);
         this.applied = applied;
     }
 

@@ -73,8 +73,31 @@ public record Scenario(
     }
 
     /** A scenario with the failure policy of {@code policy}. */
-    public Scenario(long seed, Policy policy, int logs, int entries, int ledgers, int nodes, int bookies, Config settings, Duration until, int skipEvery, List<Disaster> disasters) {
-        this(seed, policy, logs, entries, ledgers, nodes, bookies, settings, until, skipEvery, disasters, Optional.empty());
+    public Scenario(
+            long seed,
+            Policy policy,
+            int logs,
+            int entries,
+            int ledgers,
+            int nodes,
+            int bookies,
+            Config settings,
+            Duration until,
+            int skipEvery,
+            List<Disaster> disasters) {
+        this(
+                seed,
+                policy,
+                logs,
+                entries,
+                ledgers,
+                nodes,
+                bookies,
+                settings,
+                until,
+                skipEvery,
+                disasters,
+                Optional.empty());
     }
 
     @SuppressWarnings("deprecation")
@@ -155,12 +178,25 @@ public record Scenario(
     }
 
     public Scenario under(Policy other) {
-        return new Scenario(seed, other, logs, entries, ledgers, nodes, bookies, settings, until, skipEvery, disasters, ownPolicy);
+        return new Scenario(
+                seed, other, logs, entries, ledgers, nodes, bookies, settings, until, skipEvery, disasters, ownPolicy);
     }
 
     /** Lets the supervisors use this table. Their verdicts are checked against it. */
     public Scenario failurePolicy(FailurePolicy table) {
-        return new Scenario(seed, policy, logs, entries, ledgers, nodes, bookies, settings, until, skipEvery, disasters, Optional.of(table));
+        return new Scenario(
+                seed,
+                policy,
+                logs,
+                entries,
+                ledgers,
+                nodes,
+                bookies,
+                settings,
+                until,
+                skipEvery,
+                disasters,
+                Optional.of(table));
     }
 
     public FailurePolicy failurePolicy() {
@@ -169,7 +205,18 @@ public record Scenario(
 
     public Scenario logs(int count, int entriesEach, int ledgersEach) {
         return new Scenario(
-                seed, policy, count, entriesEach, ledgersEach, nodes, bookies, settings, until, skipEvery, disasters, ownPolicy);
+                seed,
+                policy,
+                count,
+                entriesEach,
+                ledgersEach,
+                nodes,
+                bookies,
+                settings,
+                until,
+                skipEvery,
+                disasters,
+                ownPolicy);
     }
 
     public Scenario nodes(int count) {
@@ -178,7 +225,8 @@ public record Scenario(
     }
 
     public Scenario bookies(int count) {
-        return new Scenario(seed, policy, logs, entries, ledgers, nodes, count, settings, until, skipEvery, disasters, ownPolicy);
+        return new Scenario(
+                seed, policy, logs, entries, ledgers, nodes, count, settings, until, skipEvery, disasters, ownPolicy);
     }
 
     /** @param hocon overrides the current settings */
@@ -198,16 +246,19 @@ public record Scenario(
                 over.withFallback(settings),
                 until,
                 skipEvery,
-                disasters, ownPolicy);
+                disasters,
+                ownPolicy);
     }
 
     public Scenario until(Duration end) {
-        return new Scenario(seed, policy, logs, entries, ledgers, nodes, bookies, settings, end, skipEvery, disasters, ownPolicy);
+        return new Scenario(
+                seed, policy, logs, entries, ledgers, nodes, bookies, settings, end, skipEvery, disasters, ownPolicy);
     }
 
     /** @param every 1 for all logs, 0 for none */
     public Scenario skipping(int every) {
-        return new Scenario(seed, policy, logs, entries, ledgers, nodes, bookies, settings, until, every, disasters, ownPolicy);
+        return new Scenario(
+                seed, policy, logs, entries, ledgers, nodes, bookies, settings, until, every, disasters, ownPolicy);
     }
 
     /** Adds disasters. */
@@ -218,7 +269,8 @@ public record Scenario(
     }
 
     Scenario withOnly(List<Disaster> those) {
-        return new Scenario(seed, policy, logs, entries, ledgers, nodes, bookies, settings, until, skipEvery, those, ownPolicy);
+        return new Scenario(
+                seed, policy, logs, entries, ledgers, nodes, bookies, settings, until, skipEvery, those, ownPolicy);
     }
 
     public boolean startsLate(int log) {

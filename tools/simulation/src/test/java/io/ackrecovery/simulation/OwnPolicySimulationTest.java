@@ -18,7 +18,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class OwnPolicySimulationTest {
     private static final String REPLAY = "mvn test -Dtest=OwnPolicySimulationTest";
     private static final FailurePolicy STANDARD = PendingAckFailurePolicy.standard();
-    private static final FailurePolicy IMPATIENT = STANDARD.with(LogUnavailable.class, Rule.stop().withConfirmations(1), "does not wait");
+    private static final FailurePolicy IMPATIENT =
+            STANDARD.with(LogUnavailable.class, Rule.stop().withConfirmations(1), "does not wait");
     private static final int SEEDS = 5;
 
     @Test

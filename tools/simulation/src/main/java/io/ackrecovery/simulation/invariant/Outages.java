@@ -129,7 +129,9 @@ final class Outages implements Trace.Watcher {
     }
 
     private void onFailed(Event.AttemptFailed failed, State state) {
-        if (!(failed.verdict() instanceof Verdict.Restart) || !(failed.cause() instanceof LogUnavailable) || policy.ruleFor(failed.cause()).kind() != Rule.Kind.RESTART) {
+        if (!(failed.verdict() instanceof Verdict.Restart)
+                || !(failed.cause() instanceof LogUnavailable)
+                || policy.ruleFor(failed.cause()).kind() != Rule.Kind.RESTART) {
             return;
         }
         state.failing.put(failed.log(), failed.at());

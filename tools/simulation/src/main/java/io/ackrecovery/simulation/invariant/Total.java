@@ -138,7 +138,8 @@ final class Total extends LogWatcher<Total.State> {
         if (cause instanceof ReplayTargetFailed) {
             return state.targetFailed || state.applying;
         }
-        if (isUnknownPosition(cause, state) || state.targetFailed && expected.listedClassOf(cause).isPresent()) {
+        if (isUnknownPosition(cause, state)
+                || state.targetFailed && expected.listedClassOf(cause).isPresent()) {
             return true;
         }
         if (cause instanceof MalformedEntry malformed) {
@@ -157,7 +158,9 @@ final class Total extends LogWatcher<Total.State> {
         if (!(cause instanceof IllegalStateException) || cause.getCause() == null) {
             return false;
         }
-        return cause.getCause() instanceof CrashingRecoveries.SimulatedCrash ? state.touched : state.targetFailed || state.applying;
+        return cause.getCause() instanceof CrashingRecoveries.SimulatedCrash
+                ? state.touched
+                : state.targetFailed || state.applying;
     }
 
     private boolean isExpectedVerdict(Event.AttemptFailed failed, State state) {
@@ -186,7 +189,8 @@ final class Total extends LogWatcher<Total.State> {
         if (rule.kind() == Rule.Kind.COMPLETE) {
             return verdict instanceof Verdict.Complete;
         }
-        boolean maySkip = rule.kind() == Rule.Kind.STOP_OR_SKIP && world.scenario().isSkipAllowed(failed.log());
+        boolean maySkip =
+                rule.kind() == Rule.Kind.STOP_OR_SKIP && world.scenario().isSkipAllowed(failed.log());
         return stops || maySkip && verdict instanceof Verdict.Skip;
     }
 
