@@ -13,12 +13,12 @@
   <name>Ack Recovery: pulsar-5.0</name>
 
   <properties>
-    <pulsar.version>5.0.1</pulsar.version>
+    <pulsar.version>5.0.2</pulsar.version>
     <bookkeeper.version>4.18.2</bookkeeper.version>
-    <netty.version>4.2.19.Final</netty.version>
-    <opentelemetry.version>1.66.0</opentelemetry.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <opentelemetry.version>1.67.0</opentelemetry.version>
     <protobuf.version>4.36.2</protobuf.version>
-    <jackson.version>2.21.7</jackson.version>
+    <jackson.version>2.21.9</jackson.version>
     <!-- With more than one process, Maven itself loads the tests, whose classes need a later Java. -->
     <forks>1</forks>
     <upgrade.from>4.2.4</upgrade.from>

@@ -112,9 +112,7 @@ final class InstallationCheck {
         if (Stream.of(Provider.values()).noneMatch(provider -> provider.isOurs(conf))) {
             print(out, "error", "No provider is the plug-in's: set at least one");
         }
-        if (!UnsupportedPulsar.isSupported(PulsarVersion.getVersion())) {
-            print(out, "warning", "Pulsar " + PulsarVersion.getVersion() + " is not a supported release");
-        }
+        UnsupportedPulsar.warning(PulsarVersion.getVersion()).ifPresent(untested -> print(out, "warning", untested));
         checkSettings();
         checkServlet();
         if (new File(CLIENT_CONF).isFile()) {

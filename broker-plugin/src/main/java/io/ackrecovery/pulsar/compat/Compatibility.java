@@ -2,9 +2,10 @@ package io.ackrecovery.pulsar.compat;
 
 import java.lang.reflect.AccessibleObject;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
+import java.util.Set;
 import org.apache.pulsar.PulsarVersion;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,10 +17,14 @@ public final class Compatibility {
     private static final Compatibility BROKER = new Compatibility(Compatibility.class.getClassLoader());
 
     private final Map<Member, AccessibleObject> resolved = new EnumMap<>(Member.class);
+    private final Set<Member> lacking = EnumSet.noneOf(Member.class);
 
     Compatibility(ClassLoader pulsar) {
         for (Member member : Member.values()) {
-            Declarations.find(member, pulsar).ifPresent(found -> resolved.put(member, found));
+            if (member.isNeeded(pulsar)) {
+                Declarations.find(member, pulsar)
+                        .ifPresentOrElse(found -> resolved.put(member, found), () -> lacking.add(member));
+            }
         }
     }
 
@@ -52,8 +57,8 @@ public final class Compatibility {
     }
 
     private List<String> missing(Feature feature) {
-        return Stream.of(Member.values())
-                .filter(member -> member.feature == feature && !resolved.containsKey(member))
+        return lacking.stream()
+                .filter(member -> member.feature == feature)
                 .map(Member::toString)
                 .toList();
     }

@@ -10,8 +10,9 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.commons.lang3.reflect.TypeUtils;
 
-/** Finds members by name and full type. A similar one may have another meaning, and does not count. */
+/** Finds members by their name, their parameters, and as much of their type as the plug-in uses. */
 final class Declarations {
 
     private static final Pattern QUALIFIER = Pattern.compile("\\w+[.$]");
@@ -22,7 +23,7 @@ final class Declarations {
     static Optional<AccessibleObject> find(Member member, ClassLoader pulsar) {
         try {
             Class<?> owner = Class.forName(member.owner, false, pulsar);
-            List<AccessibleObject> found = member.declaration.endsWith(")")
+            List<AccessibleObject> found = !member.isField()
                     ? Stream.<Executable>concat(
                                     Stream.of(owner.getDeclaredMethods()), Stream.of(owner.getDeclaredConstructors()))
                             .filter(code -> matches(member, code))
@@ -41,18 +42,22 @@ final class Declarations {
     }
 
     private static boolean matches(Member member, Field field) {
-        return member.type.isAssignableFrom(field.getType()) && member.declaration.equals(declaration(field));
+        return member.declaration.equals(declaration(field.getModifiers(), field.getName()))
+                && (member.isWritten()
+                        ? member.type.equals(field.getType())
+                        : TypeUtils.isAssignable(field.getGenericType(), member.type));
     }
 
     private static boolean matches(Member member, Executable code) {
         return !code.isSynthetic()
                 && !(member.isLinked() && Modifier.isPrivate(code.getModifiers()))
-                && member.type.isAssignableFrom(code instanceof Method method ? method.getReturnType() : void.class)
-                && member.declaration.equals(declaration(code));
+                && member.declaration.equals(declaration(code))
+                && fits(member, code instanceof Method method ? method.getReturnType() : void.class);
     }
 
-    private static String declaration(Field field) {
-        return declaration(field.getModifiers(), field.getGenericType().getTypeName() + " " + field.getName());
+    /** A reflective call can ignore a result. */
+    private static boolean fits(Member method, Class<?> result) {
+        return TypeUtils.isAssignable(result, method.type) || (method.type.equals(void.class) && !method.isLinked());
     }
 
     private static String declaration(Executable code) {
@@ -64,7 +69,10 @@ final class Declarations {
     }
 
     private static String declaration(int modifiers, String qualified) {
-        return (Modifier.isStatic(modifiers) ? "static " : "")
-                + QUALIFIER.matcher(qualified).replaceAll("");
+        return (Modifier.isStatic(modifiers) ? "static " : "") + unqualified(qualified);
+    }
+
+    static String unqualified(String names) {
+        return QUALIFIER.matcher(names).replaceAll("");
     }
 }

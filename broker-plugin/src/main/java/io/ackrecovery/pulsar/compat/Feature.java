@@ -12,7 +12,9 @@ public enum Feature {
     DISPATCHER_DIAGNOSIS("diagnosis of dispatchers", PENDING_ACK_RECOVERY),
     COORDINATOR_RECOVERY("recovery of coordinators", null),
     COORDINATOR_METRICS("metrics of batched coordinator writes", COORDINATOR_RECOVERY),
-    BUFFER_RECOVERY("recovery of transaction buffers", null);
+    BUFFER_RECOVERY("recovery of transaction buffers", null),
+    STORING_WHILE_STOPPED("storing messages while a recovery has stopped", BUFFER_RECOVERY),
+    SNAPSHOT_AFTER_REPLAY("snapshots of idle topics after a replay", BUFFER_RECOVERY);
 
     private final String text;
     private final @Nullable Feature partOf;

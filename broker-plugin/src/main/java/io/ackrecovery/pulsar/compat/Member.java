@@ -8,81 +8,89 @@ import static io.ackrecovery.pulsar.compat.Feature.DISPATCHER_DIAGNOSIS;
 import static io.ackrecovery.pulsar.compat.Feature.GATHERING;
 import static io.ackrecovery.pulsar.compat.Feature.PENDING_ACK_METRICS;
 import static io.ackrecovery.pulsar.compat.Feature.PENDING_ACK_RECOVERY;
+import static io.ackrecovery.pulsar.compat.Feature.SNAPSHOT_AFTER_REPLAY;
+import static io.ackrecovery.pulsar.compat.Feature.STORING_WHILE_STOPPED;
 
+import java.lang.reflect.Type;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.bookkeeper.mledger.Position;
+import org.apache.commons.lang3.reflect.TypeLiteral;
 import org.apache.commons.lang3.tuple.Pair;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.TransactionMetadataStoreService;
 import org.apache.pulsar.broker.service.Dispatcher;
 import org.apache.pulsar.client.admin.PulsarAdminBuilder;
 import org.apache.pulsar.client.admin.internal.http.AsyncHttpConnector;
+import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.transaction.coordinator.impl.TxnLogBufferedWriter;
 import org.apache.pulsar.transaction.coordinator.impl.TxnLogBufferedWriterMetricsStats;
 
 /** The members of Pulsar that the plug-in uses and that are not public, or whose type differs between the lines. */
+@SuppressWarnings("ImmutableEnumChecker") // The JDK's types are immutable.
 enum Member {
-    CUMULATIVE_ACK(PENDING_ACK_RECOVERY, Owner.HANDLE, "Pair<TxnID, Position> cumulativeAckOfTransaction", Pair.class),
-    WRITER(
+    CUMULATIVE_ACK(
             PENDING_ACK_RECOVERY,
-            Owner.STORE,
-            "TxnLogBufferedWriter<PendingAckMetadataEntry> bufferedWriter",
-            TxnLogBufferedWriter.class),
+            Owner.HANDLE,
+            "cumulativeAckOfTransaction",
+            new TypeLiteral<Pair<TxnID, Position>>() {}.getType()),
+    WRITER(PENDING_ACK_RECOVERY, Owner.STORE, "bufferedWriter", TxnLogBufferedWriter.class),
     TRIM_INDEX(
             PENDING_ACK_RECOVERY,
             Owner.STORE,
-            "ConcurrentSkipListMap<Position, Position> pendingAckLogIndex",
-            Map.class),
-    INDEX_LAG(PENDING_ACK_RECOVERY, Owner.STORE, "AtomicLong currentIndexLag", AtomicLong.class),
-    MAX_INDEX_LAG(PENDING_ACK_RECOVERY, Owner.STORE, "long maxIndexLag", long.class),
-    MAX_ACK_POSITION(PENDING_ACK_RECOVERY, Owner.STORE, "Position maxAckPosition", Position.class),
+            "pendingAckLogIndex",
+            new TypeLiteral<ConcurrentNavigableMap<Position, Position>>() {}.getType()),
+    INDEX_LAG(PENDING_ACK_RECOVERY, Owner.STORE, "currentIndexLag", AtomicLong.class),
+    MAX_INDEX_LAG(PENDING_ACK_RECOVERY, Owner.STORE, "maxIndexLag", long.class),
+    MAX_ACK_POSITION(PENDING_ACK_RECOVERY, Owner.STORE, "maxAckPosition", Position.class),
     INDIVIDUAL_ACKS(
             CHECKPOINTS,
             Owner.HANDLE,
-            "LinkedMap<TxnID, HashMap<Position, Position>> individualAckOfTransaction",
-            Map.class),
+            "individualAckOfTransaction",
+            new TypeLiteral<Map<TxnID, ? extends Map<Position, Position>>>() {}.getType()),
     WRITER_METRICS(
             PENDING_ACK_METRICS,
             Owner.STORE_PROVIDER,
-            "static TxnLogBufferedWriterMetricsStats bufferedWriterMetrics",
+            "static bufferedWriterMetrics",
             TxnLogBufferedWriterMetricsStats.class),
 
     ADMIN_BUILDER(GATHERING, Owner.BROKER, "getCreateAdminClientBuilder()", PulsarAdminBuilder.class),
-    ADMIN_CONNECTOR(GATHERING, Owner.ADMIN, "AsyncHttpConnector asyncHttpConnector", AsyncHttpConnector.class),
+    ADMIN_CONNECTOR(GATHERING, Owner.ADMIN, "asyncHttpConnector", AsyncHttpConnector.class),
 
-    DISPATCHER(DISPATCHER_DIAGNOSIS, Owner.SUBSCRIPTION, "Dispatcher dispatcher", Dispatcher.class),
+    DISPATCHER(DISPATCHER_DIAGNOSIS, Owner.SUBSCRIPTION, "dispatcher", Dispatcher.class),
 
     COORDINATORS(
             COORDINATOR_RECOVERY,
             Owner.TRACKER,
-            "TransactionMetadataStoreService transactionMetadataStoreService",
+            "transactionMetadataStoreService",
             TransactionMetadataStoreService.class),
-    BROKER(COORDINATOR_RECOVERY, Owner.COORDINATORS, "PulsarService pulsarService", PulsarService.class),
+    BROKER(COORDINATOR_RECOVERY, Owner.COORDINATORS, "pulsarService", PulsarService.class),
     COORDINATOR_WRITER_METRICS(
             COORDINATOR_METRICS,
             Owner.COORDINATOR_PROVIDER,
-            "static TxnLogBufferedWriterMetricsStats bufferedWriterMetrics",
+            "static bufferedWriterMetrics",
             TxnLogBufferedWriterMetricsStats.class),
 
-    ONGOING_TRANSACTIONS(BUFFER_RECOVERY, Owner.BUFFER, "LinkedMap<TxnID, Position> ongoingTxns", Map.class),
-    CHANGES_SINCE_SNAPSHOT(BUFFER_RECOVERY, Owner.BUFFER, "AtomicLong changeMaxReadPositionCount", AtomicLong.class),
-    WAITING_MESSAGES(
-            BUFFER_RECOVERY,
+    ONGOING_TRANSACTIONS(
+            BUFFER_RECOVERY, Owner.BUFFER, "ongoingTxns", new TypeLiteral<Map<TxnID, Position>>() {}.getType()),
+    CHANGES_SINCE_SNAPSHOT(SNAPSHOT_AFTER_REPLAY, Owner.BUFFER, "changeMaxReadPositionCount", AtomicLong.class),
+    WAITING_MESSAGES(STORING_WHILE_STOPPED, Owner.BUFFER, "pendingAppendingTxnBufferTasks", Queue.class),
+    FAIL_WAITING_MESSAGE(STORING_WHILE_STOPPED, Owner.WAITING_MESSAGE, "fail(Throwable)", void.class),
+    STORE_WAITING_MESSAGE(STORING_WHILE_STOPPED, Owner.WAITING_PLAIN_MESSAGE, "addEntry()", void.class),
+    APPEND_TO_BUFFER(
+            STORING_WHILE_STOPPED,
             Owner.BUFFER,
-            "LinkedList<PendingAppendingTxnBufferTask> pendingAppendingTxnBufferTasks",
-            Queue.class),
-    FAIL_WAITING_MESSAGE(BUFFER_RECOVERY, Owner.WAITING_MESSAGE, "fail(Throwable)", void.class),
+            "internalAppendBufferToTxn(TxnID, ByteBuf, long)",
+            CompletableFuture.class),
     BUFFER_CONSTRUCTOR(
             BUFFER_RECOVERY,
             Owner.BUFFER,
             "TopicTransactionBuffer(PersistentTopic, AbortedTxnProcessor, SnapshotType)",
             void.class),
-    UPDATE_MAX_READ_POSITION(BUFFER_RECOVERY, Owner.BUFFER, "updateMaxReadPosition(Position, boolean)", void.class),
-    APPEND_TO_BUFFER(
-            BUFFER_RECOVERY, Owner.BUFFER, "internalAppendBufferToTxn(TxnID, ByteBuf, long)", CompletableFuture.class);
+    UPDATE_MAX_READ_POSITION(BUFFER_RECOVERY, Owner.BUFFER, "updateMaxReadPosition(Position, boolean)", void.class);
 
     private static final class Owner {
         static final String BROKER = "org.apache.pulsar.broker.PulsarService";
@@ -94,6 +102,7 @@ enum Member {
         static final String TRACKER = TRANSACTION + "recover.TransactionRecoverTrackerImpl";
         static final String BUFFER = TRANSACTION + "buffer.impl.TopicTransactionBuffer";
         static final String WAITING_MESSAGE = BUFFER + "$PendingAppendingTxnBufferTask";
+        static final String WAITING_PLAIN_MESSAGE = BUFFER + "$PendingAddEntryTask";
         static final String SUBSCRIPTION = "org.apache.pulsar.broker.service.persistent.PersistentSubscription";
         static final String COORDINATORS = "org.apache.pulsar.broker.TransactionMetadataStoreService";
         static final String COORDINATOR_PROVIDER =
@@ -105,13 +114,13 @@ enum Member {
     final Feature feature;
     final String owner;
 
-    /** As in Pulsar's source, without packages, access modifier and return type. */
+    /** As in Pulsar's source, without packages, access modifier and the type of the value or result. */
     final String declaration;
 
-    /** To which the plug-in casts the value or result. */
-    final Class<?> type;
+    /** As much of the value or result as the plug-in relies on. Pulsar may declare a subtype. */
+    final Type type;
 
-    Member(Feature feature, String owner, String declaration, Class<?> type) {
+    Member(Feature feature, String owner, String declaration, Type type) {
         this.feature = feature;
         this.owner = owner;
         this.declaration = declaration;
@@ -120,11 +129,30 @@ enum Member {
 
     /** Whether our class in Pulsar's package calls it without reflection, so that it must not be private. */
     boolean isLinked() {
-        return this == BUFFER_CONSTRUCTOR || this == UPDATE_MAX_READ_POSITION || this == APPEND_TO_BUFFER;
+        return this == BUFFER_CONSTRUCTOR || this == UPDATE_MAX_READ_POSITION;
+    }
+
+    /** Whether the plug-in sets the field, so that a subtype would not do. */
+    boolean isWritten() {
+        return this == MAX_INDEX_LAG || this == MAX_ACK_POSITION;
+    }
+
+    boolean isField() {
+        return !declaration.endsWith(")");
+    }
+
+    /** Only some releases let plain messages wait for a recovery. */
+    boolean isNeeded(ClassLoader pulsar) {
+        return this != STORE_WAITING_MESSAGE || pulsar.getResource(owner.replace('.', '/') + ".class") != null;
     }
 
     @Override
     public String toString() {
-        return "`" + declaration + "` in `" + owner.substring(owner.lastIndexOf('.') + 1) + "`";
+        int name = declaration.lastIndexOf(' ') + 1;
+        String typed = isField()
+                ? declaration.substring(0, name) + Declarations.unqualified(type.getTypeName()) + " "
+                        + declaration.substring(name)
+                : declaration;
+        return "`" + typed + "` in `" + owner.substring(owner.lastIndexOf('.') + 1) + "`";
     }
 }

@@ -1,10 +1,12 @@
 package io.ackrecovery.pulsar.compat;
 
+import io.netty.buffer.ByteBuf;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
@@ -148,9 +150,42 @@ public final class StockInternals {
         return (Queue<?>) read(Member.WAITING_MESSAGES, buffer);
     }
 
-    /** Fails and releases one of {@link #waitingMessages}. */
+    /** Fails and releases a transactional message of {@link #waitingMessages}. */
     public static void fail(Object waitingMessage, Throwable failure) {
         call(Member.FAIL_WAITING_MESSAGE, waitingMessage, failure);
+    }
+
+    /**
+     * Empties {@link #waitingMessages} in order: stores the plain messages, and fails the transactional ones. Hold the
+     * queue's lock.
+     *
+     * @return false, with the queue unchanged, if it has an element of an unknown kind
+     */
+    public static boolean drain(Queue<?> waiting, Throwable failure) {
+        if (!waiting.stream()
+                .allMatch(message ->
+                        has(Member.FAIL_WAITING_MESSAGE, message) || has(Member.STORE_WAITING_MESSAGE, message))) {
+            return false;
+        }
+        while (!waiting.isEmpty()) {
+            Object message = waiting.remove();
+            if (has(Member.STORE_WAITING_MESSAGE, message)) {
+                call(Member.STORE_WAITING_MESSAGE, message);
+            } else {
+                fail(message, failure);
+            }
+        }
+        return true;
+    }
+
+    private static boolean has(Member member, Object owner) {
+        return owner.getClass().getName().equals(member.owner);
+    }
+
+    /** Stores a transactional message, whether or not the buffer is ready. */
+    public static CompletableFuture<Position> append(
+            TopicTransactionBuffer buffer, TxnID transaction, ByteBuf message, long sequenceId) {
+        return (CompletableFuture<Position>) call(Member.APPEND_TO_BUFFER, buffer, transaction, message, sequenceId);
     }
 
     /** A new builder with the TLS settings and credentials that the broker uses for its own admin client. */

@@ -1,6 +1,8 @@
 package io.ackrecovery.pulsar.compat;
 
 import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.pulsar.PulsarVersion;
@@ -10,6 +12,9 @@ public final class UnsupportedPulsar {
 
     /** The oldest supported patch release of each line. */
     static final String OLDEST = "4.0.8, 4.2.4 or 5.0.1";
+
+    /** The releases that the tests run on. */
+    static final List<String> TESTED = List.of("4.0.8", "4.2.4", "5.0.1", "5.0.2");
 
     private static final Pattern VERSION = Pattern.compile("(\\d+\\.\\d+)\\.(\\d+)");
 
@@ -24,6 +29,19 @@ public final class UnsupportedPulsar {
                     + " (older patch releases are not supported), upgrade Ack Recovery, or remove the plug-in's "
                     + provider.getSimpleName() + " from broker.conf");
         }
+    }
+
+    /** Empty for a tested release. The members of another one may exist and still behave differently. */
+    public static Optional<String> warning(String version) {
+        if (TESTED.contains(version)) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                "Pulsar %s is %s. This release of Ack Recovery is tested with %s: see docs/install.md#upgrade-pulsar"
+                        .formatted(
+                                version,
+                                isSupported(version) ? "untested" : "not a supported release",
+                                String.join(", ", TESTED)));
     }
 
     /** Whether the version is one of the oldest supported releases, or a later patch of such a release. */

@@ -7,6 +7,7 @@ import io.ackrecovery.admin.http.AdminServlet;
 import io.ackrecovery.log.bookkeeper.BatchReads;
 import io.ackrecovery.pulsar.checkpoint.CheckpointSchedule;
 import io.ackrecovery.pulsar.cluster.BrokerPeers;
+import io.ackrecovery.pulsar.compat.UnsupportedPulsar;
 import io.ackrecovery.pulsar.logs.AwaitingStore;
 import io.ackrecovery.pulsar.logs.BrokerLogs;
 import io.ackrecovery.pulsar.logs.FoundLogs;
@@ -32,6 +33,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pulsar.PulsarVersion;
 import org.apache.pulsar.broker.PulsarService;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -96,9 +98,13 @@ public final class BrokerSupervision {
         });
         // Closing a client blocks.
         system.getWhenTerminated().thenRunAsync(batches::close);
+        Optional<String> untested = UnsupportedPulsar.warning(PulsarVersion.getVersion());
+        untested.ifPresent(warning -> LOG.warn("Check the version of Pulsar: {}", warning));
         LOG.info(
-                "Ack Recovery is active: {} version={} commit={}",
+                "Ack Recovery is active: {} pulsar={} tested={} version={} commit={}",
                 ActiveFeatures.describe(settings, broker.getConfiguration()),
+                PulsarVersion.getVersion(),
+                untested.isEmpty(),
                 BuildInfo.CURRENT.version(),
                 BuildInfo.CURRENT.commit());
     }

@@ -31,16 +31,25 @@ final class ChangedPulsar extends ClassLoader {
         return this;
     }
 
-    /** Changes only a type argument if there is one. */
+    /** Changes only a type argument if the plug-in relies on one. */
     ChangedPulsar retype() {
         for (FieldNode field : fields()) {
-            if (field.signature == null) {
+            if (member.type instanceof Class) {
+                field.signature = null;
                 field.desc = "Ljava/lang/String;";
             } else {
                 field.signature = field.signature.replaceFirst("<L[^;]+;", "<Ljava/lang/String;");
             }
         }
         methods().forEach(method -> method.desc = method.desc.replace("(", "(I"));
+        return this;
+    }
+
+    ChangedPulsar declareAs(String signature) {
+        for (FieldNode field : fields()) {
+            field.signature = signature;
+            field.desc = signature.replaceAll("<.*>", "");
+        }
         return this;
     }
 

@@ -8,10 +8,12 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import java.io.IOException;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -37,7 +39,7 @@ class CompatibilityTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "STORE_WAITING_MESSAGE")
     void aRemovedOrRetypedMemberHasTheReactionThatTheManualStates(Member member) throws IOException {
         String row = Files.readAllLines(Path.of("../docs/development/corrections.md")).stream()
                 .filter(line -> line.startsWith("| " + member + " | " + member.feature + " |"))
@@ -57,6 +59,55 @@ class CompatibilityTest {
             assertThat(new Compatibility(changed).supports(member.feature)).isFalse();
             assertThatThrownBy(() -> new Compatibility(changed).get(member)).hasMessage("Pulsar lacks " + member);
         }
+    }
+
+    @Test
+    void theMemberForPlainMessagesIsNeededOnlyWhereTheyWait() {
+        Member member = Member.STORE_WAITING_MESSAGE;
+        ClassLoader withClassFile = new ClassLoader(getClass().getClassLoader()) {
+            @Override
+            public URL getResource(String name) {
+                return super.getResource(name.replace("$PendingAddEntryTask", ""));
+            }
+        };
+
+        assertThat(start(getClass().getClassLoader())).isEmpty();
+        assertThat(start(withClassFile))
+                .singleElement()
+                .asString()
+                .contains("is off: " + member.feature, member.toString());
+    }
+
+    @Test
+    void whatThePluginDoesNotUseOfATypeMayChange() throws IOException {
+        assertThat(start(new ChangedPulsar(Member.WAITING_MESSAGES)
+                        .declareAs("Ljava/util/ArrayDeque<Ljava/lang/Runnable;>;")))
+                .isEmpty();
+        assertThat(
+                        start(
+                                new ChangedPulsar(Member.ONGOING_TRANSACTIONS)
+                                        .declareAs(
+                                                "Ljava/util/LinkedHashMap<"
+                                                        + "Lorg/apache/pulsar/client/api/transaction/TxnID;Lorg/apache/bookkeeper/mledger/Position;>;")))
+                .isEmpty();
+    }
+
+    @Test
+    void aFieldThatThePluginSetsMustKeepItsType() throws IOException {
+        assertThat(start(new ChangedPulsar(Member.MAX_INDEX_LAG).declareAs("I")))
+                .hasSize(1);
+    }
+
+    @Test
+    void everyReleaseButThoseOfTheReadmeGetsAWarning() throws IOException {
+        assertThat(Files.readAllLines(Path.of("../README.md")).stream()
+                        .filter(line -> line.endsWith(" or later |"))
+                        .flatMap(row -> Stream.of(row.split(" \\| ", -1)[1].split(", ", -1))))
+                .containsExactlyElementsOf(UnsupportedPulsar.TESTED)
+                .allMatch(version -> UnsupportedPulsar.warning(version).isEmpty());
+        assertThat(UnsupportedPulsar.warning("5.0.99").orElseThrow()).startsWith("Pulsar 5.0.99 is untested");
+        assertThat(UnsupportedPulsar.warning("4.0.8.1").orElseThrow()).contains("is untested");
+        assertThat(UnsupportedPulsar.warning("4.1.0").orElseThrow()).contains("is not a supported release");
     }
 
     @Test

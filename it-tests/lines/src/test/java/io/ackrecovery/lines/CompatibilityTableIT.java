@@ -22,7 +22,10 @@ class CompatibilityTableIT {
                 .findFirst()
                 .orElseThrow(() -> new AssertionError("no row for Pulsar " + line));
 
-        assertThat(row.get(2)).as("tested version").isEqualTo(version);
+        assertThat(version).isEqualTo(System.getProperty("ackrecovery.pulsar"));
+        if (!Boolean.getBoolean("ackrecovery.it.untested")) {
+            assertThat(row.get(2).split(", ")).as("tested versions").contains(version);
+        }
         assertThat(Runtime.version().feature())
                 .as("Java version")
                 .isGreaterThanOrEqualTo(Integer.parseInt(row.get(3).replace(" or later", "")));

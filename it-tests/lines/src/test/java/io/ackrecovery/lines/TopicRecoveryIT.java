@@ -2,6 +2,7 @@ package io.ackrecovery.lines;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import ch.qos.logback.classic.Level;
 import io.ackrecovery.it.support.BrokerCluster;
@@ -180,6 +181,28 @@ class TopicRecoveryIT {
         assertThat(buffer(topic).getMaxReadPosition()).isLessThan(sent.get());
         assertThat(writer.end(open, false)).succeedsWithin(ANSWER);
         assertThat(delivered()).isEqualTo(numbers(19, 25));
+    }
+
+    @Test
+    void plainMessagesThatWaitedForTheStopKeepTheirPlace() throws Exception {
+        assumeTrue(Release.isAtLeast("5.0.2"), "earlier releases let plain messages overtake");
+        commitInSecondLedger();
+        loseFirstLedger(topic);
+        snapshots.hold();
+        Pause.until(buffer(topic)::checkIfInitializing);
+        TopicWriter writer = new TopicWriter(broker.loaded(topic));
+        TxnID open = new TxnID(7, 1);
+        List<CompletableFuture<Position>> sent =
+                new ArrayList<>(List.of(writer.send(open), writer.send(null), writer.send(open), writer.send(null)));
+
+        snapshots.heal();
+        assertThat(sent.get(0)).succeedsWithin(ANSWER);
+        sent.addAll(List.of(writer.send(null), writer.send(open)));
+
+        assertThat(CompletableFuture.allOf(sent.toArray(CompletableFuture<?>[]::new)))
+                .succeedsWithin(ANSWER);
+        assertThat(sent).map(CompletableFuture::join).isSorted();
+        assertThat(buffer(topic).checkIfInitializing()).isTrue();
     }
 
     @Test

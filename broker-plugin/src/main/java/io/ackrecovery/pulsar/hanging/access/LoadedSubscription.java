@@ -43,7 +43,8 @@ public record LoadedSubscription(
     @Override
     public List<TxnID> open() {
         List<TxnID> open = new ArrayList<>(0);
-        if (handle.getStats(false).ongoingTxnSize > 0) {
+        // Not from the statistics, for which some releases lock the handle.
+        if (!StockInternals.individualAcks(handle).isEmpty()) {
             open.addAll(individual().keySet());
         }
         cumulative().map(Pair::getKey).filter(id -> !open.contains(id)).ifPresent(open::add);

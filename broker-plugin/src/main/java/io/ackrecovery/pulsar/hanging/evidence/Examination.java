@@ -79,6 +79,8 @@ public record Examination(
         return Stream.concat(
                 stuck.stream().map(holder -> holder.name() + " " + ParticipantLocks.STUCK),
                 holders.stream()
+                        // Some releases of Pulsar take the lock for the statistics that this reads.
+                        .filter(holder -> !stuck.contains(holder))
                         .flatMap(holder -> holder
                                 .obstacle(transaction)
                                 .map(reason -> "in " + holder.topic().getName() + ", " + reason)

@@ -32,6 +32,9 @@ public class SupervisedTransactionBuffer extends TopicTransactionBuffer {
     /** Takes a waiting message out of Pulsar's queue. Never reaches a producer. */
     private static final Exception DEQUEUED = new Exception("dequeued");
 
+    private static final boolean CAN_STORE_WHILE_STOPPED =
+            Compatibility.ofBroker().supports(Feature.STORING_WHILE_STOPPED);
+
     private final PersistentTopic topic;
     private final Set<TxnID> inDoubt = ConcurrentHashMap.newKeySet();
     private final CompletableFuture<Void> decided = new CompletableFuture<>();
@@ -80,7 +83,9 @@ public class SupervisedTransactionBuffer extends TopicTransactionBuffer {
      */
     public void replayed(long advances) {
         if (advances > 0) {
-            StockInternals.changesSinceSnapshot(this).addAndGet(advances);
+            if (Compatibility.ofBroker().supports(Feature.SNAPSHOT_AFTER_REPLAY)) {
+                StockInternals.changesSinceSnapshot(this).addAndGet(advances);
+            }
             topic.getMaxReadPositionCallBack()
                     .maxReadPositionMovedForward(getMaxReadPosition(), topic.getLastPosition());
         }
@@ -94,15 +99,16 @@ public class SupervisedTransactionBuffer extends TopicTransactionBuffer {
 
     /**
      * Stores transactional messages, also those that wait, until {@link #resume}. Otherwise later messages outside
-     * transactions overtake them, and an unload drops them. Call this only if every later load will replay the topic.
+     * transactions overtake them or wait behind them, and an unload drops them. Call this only if every later load will
+     * replay the topic.
      */
     public void storeWhileStopped() {
+        if (!CAN_STORE_WHILE_STOPPED) {
+            return;
+        }
         Queue<?> pending = StockInternals.waitingMessages(this);
         synchronized (pending) {
-            storesWhileStopped = true;
-            while (!pending.isEmpty()) {
-                StockInternals.fail(pending.remove(), DEQUEUED);
-            }
+            storesWhileStopped = StockInternals.drain(pending, DEQUEUED);
         }
     }
 
@@ -114,7 +120,7 @@ public class SupervisedTransactionBuffer extends TopicTransactionBuffer {
 
     @Override
     public CompletableFuture<Position> appendBufferToTxn(TxnID transaction, long sequenceId, ByteBuf message) {
-        return checkIfInitializing()
+        return CAN_STORE_WHILE_STOPPED && checkIfInitializing()
                 ? appendDuringRecovery(transaction, sequenceId, message)
                 : super.appendBufferToTxn(transaction, sequenceId, message);
     }
@@ -122,12 +128,13 @@ public class SupervisedTransactionBuffer extends TopicTransactionBuffer {
     private CompletableFuture<Position> appendDuringRecovery(TxnID transaction, long sequenceId, ByteBuf message) {
         synchronized (StockInternals.waitingMessages(this)) {
             if (storesWhileStopped) {
-                return internalAppendBufferToTxn(transaction, message, sequenceId);
+                return StockInternals.append(this, transaction, message, sequenceId);
             }
             CompletableFuture<Position> queued = super.appendBufferToTxn(transaction, sequenceId, message);
             message.retain();
-            return queued.exceptionallyCompose(failure ->
-                            failure == DEQUEUED ? internalAppendBufferToTxn(transaction, message, sequenceId) : queued)
+            return queued.exceptionallyCompose(failure -> failure == DEQUEUED
+                            ? StockInternals.append(this, transaction, message, sequenceId)
+                            : queued)
                     .whenComplete((position, failure) -> message.release());
         }
     }
