@@ -2,6 +2,7 @@ package io.ackrecovery.pulsar.diagnose;
 
 import io.ackrecovery.admin.hanging.HangingReport;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What is wrong in one broker. Healthy logs and transactions are only counted. Brokers exchange this as JSON.
@@ -9,9 +10,14 @@ import java.util.List;
  * @param coordinators the recoveries of coordinators that have failed or are slow
  * @param groups the failed or slow recoveries of topics and subscriptions
  * @param recoveries the number of all recoveries, also of the finished ones
+ * @param bypassedGuards null from a broker of release 1.1.0 or earlier
  */
 record BrokerFacts(
-        List<RecoveryFacts> coordinators, List<RecoveryGroup> groups, int recoveries, Transactions transactions) {
+        List<RecoveryFacts> coordinators,
+        List<RecoveryGroup> groups,
+        int recoveries,
+        Transactions transactions,
+        @Nullable List<String> bypassedGuards) {
 
     /**
      * The transactions that hold back topics.

@@ -65,7 +65,26 @@ record ClusterFindings(ClusterFacts seen) {
                         "long transactions hold back their topics.")
                 .ifPresent(draft -> found.add(draft.step(
                         Advice.toDiagnose(oldest(Transactions::old).get(0).topic()))));
+        bypassedGuards().ifPresent(found::add);
         return found;
+    }
+
+    private Optional<Draft> bypassedGuards() {
+        List<List<String>> brokers = seen.brokers().stream()
+                .flatMap(broker -> Stream.ofNullable(broker.bypassedGuards()))
+                .filter(guards -> !guards.isEmpty())
+                .toList();
+        if (brokers.isEmpty()) {
+            return Optional.empty();
+        }
+        List<String> guards = brokers.stream().flatMap(List::stream).distinct().toList();
+        return Optional.of(new Draft(
+                        Cause.GUARDS_BYPASSED,
+                        "Pulsar bypasses guards on " + count(brokers.size(), "broker.", "brokers."))
+                .inCluster(brokers.size())
+                .detail("These guards do not act: " + String.join(", ", guards) + ".")
+                .lasts()
+                .step(Advice.forBypassedGuards()));
     }
 
     private Draft missingBrokers() {

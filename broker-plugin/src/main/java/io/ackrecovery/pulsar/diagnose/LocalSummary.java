@@ -7,6 +7,7 @@ import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.diagnose.BrokerFacts.Held;
 import io.ackrecovery.pulsar.diagnose.BrokerFacts.Sample;
+import io.ackrecovery.pulsar.guard.BypassedGuards;
 import io.ackrecovery.pulsar.hanging.access.CoordinatorAnswer;
 import io.ackrecovery.pulsar.hanging.access.Coordinators;
 import io.ackrecovery.pulsar.logs.TxnIds;
@@ -58,7 +59,8 @@ record LocalSummary(
                                         .filter(each -> !isCoordinator(each.log()))
                                         .map(RecoveryGroup::of)),
                                 status.total(),
-                                transactions),
+                                transactions,
+                                BypassedGuards.of(broker)),
                         thread);
     }
 

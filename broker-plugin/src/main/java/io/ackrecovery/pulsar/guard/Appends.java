@@ -9,8 +9,8 @@ import org.apache.pulsar.common.api.proto.CommandAck.AckType;
 
 /**
  * What a pending-ack handle asks its store to write. The handle calls this on its own thread, and checks and applies a
- * request only in its callback, which usually runs on BookKeeper's thread. An end has the type {@code Cumulative} if
- * any transaction holds a cumulative acknowledgement.
+ * request only in its callback, whose thread {@link HandleCallbacks} explains. An end has the type {@code Cumulative}
+ * if any transaction holds a cumulative acknowledgement.
  */
 public interface Appends {
 

@@ -22,13 +22,15 @@ public enum Guard {
     GIVEN_UP_END;
 
     /**
-     * All guards except those with these names, in any letter case, and except the guards that need a named guard.
+     * All guards except those with these names, in any letter case, the guards that need a named guard, and those
+     * whose defect Pulsar has fixed.
      *
      * @throws IllegalArgumentException if a name is unknown
      */
     public static Set<Guard> allExcept(List<String> names) {
         Set<Guard> guards = EnumSet.allOf(Guard.class);
         names.forEach(name -> guards.remove(named(name)));
+        guards.removeIf(Guard::isFixedInPulsar);
         if (!guards.contains(REPEATED_END)) {
             // The aborts of these two guards could meet the aborts of the coordinators.
             guards.removeAll(Set.of(LATE_ACK, ENDED_HOLDER));
@@ -43,6 +45,11 @@ public enum Guard {
                 .orElseThrow(() -> new IllegalArgumentException(
                         "ack-recovery.broker.disabled-guards has the unknown guard '%s'; use any of %s"
                                 .formatted(name, List.of(values()))));
+    }
+
+    /** Whether this release of Pulsar has corrected the defect, so that the guard would only add work. */
+    public boolean isFixedInPulsar() {
+        return this == SKIPPED_TOPIC && SkippedTopic.IS_FIXED_IN_PULSAR;
     }
 
     /** The recovery whose provider has this guard. */

@@ -32,7 +32,12 @@ final class RepeatedEnd extends AppendGuard {
 
     private final Duration markDeleteTimeout;
     private final Ticker ticker;
-    private volatile boolean isEnding;
+
+    /** Completes after the handle has processed the holder's last end. Belongs to the handle's thread. */
+    private CompletableFuture<Void> ended = CompletableFuture.completedFuture(null);
+
+    /** The transaction of that end, if it is an abort. Same thread. */
+    private @Nullable TxnID aborting;
 
     /** The last acknowledgement whose commit is in the log. */
     private volatile @Nullable Pair<TxnID, Position> committed;
@@ -79,9 +84,11 @@ final class RepeatedEnd extends AppendGuard {
         if (type != AckType.Cumulative) {
             return next.commit(txn, type);
         }
-        return endOnce(() -> txn.equals(subscription.holder())
-                ? next.commit(txn, type).thenRun(this::onCommitted)
-                : repeatRequest());
+        return endOnce(
+                null,
+                () -> txn.equals(subscription.holder())
+                        ? next.commit(txn, type).thenRun(this::onCommitted)
+                        : repeatRequest());
     }
 
     @Override
@@ -92,11 +99,16 @@ final class RepeatedEnd extends AppendGuard {
         Supplier<CompletableFuture<Void>> abort =
                 () -> subscription.holder() == null ? repeatRequest() : next.abort(txn, type);
         return SurroundedAnswer.of(
-                txn.equals(subscription.holder()) ? endOnce(abort) : abort.get(), RepeatedEnd::applyAbort);
+                txn.equals(subscription.holder()) ? abortOnce(txn, abort) : abort.get(), RepeatedEnd::applyAbort);
+    }
+
+    /** A repetition shares the write of the first abort, and the handle processes it after that abort. */
+    private CompletableFuture<Void> abortOnce(TxnID txn, Supplier<CompletableFuture<Void>> abort) {
+        return isEnding() && txn.equals(aborting) ? ended : endOnce(txn, abort);
     }
 
     /**
-     * The handle throws if the holder has ended meanwhile. The handle takes no lock, so an earlier check could miss
+     * Some releases throw if the holder has ended meanwhile. The handle takes no lock, so an earlier check could miss
      * that end.
      */
     private static void applyAbort(Runnable callback) {
@@ -122,18 +134,19 @@ final class RepeatedEnd extends AppendGuard {
                 && ticker.nanos() - committedAt < markDeleteTimeout.toNanos();
     }
 
-    private CompletableFuture<Void> endOnce(Supplier<CompletableFuture<Void>> end) {
-        if (isEnding || isStoringMarkDelete()) {
+    private boolean isEnding() {
+        return !ended.isDone();
+    }
+
+    /** @param aborted null for a commit */
+    private CompletableFuture<Void> endOnce(@Nullable TxnID aborted, Supplier<CompletableFuture<Void>> end) {
+        if (isEnding() || isStoringMarkDelete()) {
             return repeatRequest();
         }
-        isEnding = true;
         CompletableFuture<Void> answer = new CompletableFuture<>();
-        CompletableFuture<Void> ended = Stages.call(end);
-        ended.whenComplete((none, failure) -> {
-            // In this order: the handle processes the answer before the next request may pass.
-            Stages.forward(ended, answer);
-            isEnding = false;
-        });
+        CompletableFuture<Void> written = Stages.call(end);
+        aborting = aborted;
+        ended = written.whenComplete((none, failure) -> Stages.forward(written, answer));
         return answer;
     }
 }

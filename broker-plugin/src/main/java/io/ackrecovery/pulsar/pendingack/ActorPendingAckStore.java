@@ -6,13 +6,17 @@ import io.ackrecovery.pulsar.checkpoint.LogStorage;
 import io.ackrecovery.pulsar.checkpoint.ManagedLogStorage;
 import io.ackrecovery.pulsar.compat.StockInternals;
 import io.ackrecovery.pulsar.guard.Appends;
+import io.ackrecovery.pulsar.guard.BypassedGuards;
+import io.ackrecovery.pulsar.guard.GuardSettings;
 import io.ackrecovery.pulsar.guard.GuardedSubscription;
+import io.ackrecovery.pulsar.guard.HandleCallbacks;
 import io.ackrecovery.pulsar.logs.HandleExceptions;
 import io.ackrecovery.pulsar.logs.TxnIds;
 import io.ackrecovery.supervisor.policy.Ticker;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
+import java.util.function.UnaryOperator;
 import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.commons.lang3.tuple.MutablePair;
@@ -86,13 +90,25 @@ final class ActorPendingAckStore extends MLPendingAckStore {
                 parts, subscriptionCursor, maxMessageSize, StockInternals.trimIndex(this), trimming::beforeTrim);
         checkpoints = load.checkpoints()
                 .newLog(storage, subscriptionCursor, new CheckpointedHandle(handle, subscriptionCursor), executor);
-        guarded = new GuardedSubscription(load.subscription().subscription(), handle, executor, load.log())
-                .guard(
-                        new Writes(new MixedAcks(handle, load.log())),
-                        load.settings().guards(),
-                        Ticker.system(),
-                        checkpoints::repairsSeek);
+        guarded = guard(handle, executor);
         load.replayInto(handle, executor, this);
+    }
+
+    private Appends guard(PendingAckHandleImpl handle, ExecutorService executor) {
+        GuardSettings settings = load.settings().guards();
+        MixedAcks mixed = new MixedAcks(handle, load.log());
+        if (load.settings().replayOnly()) {
+            return new Writes(mixed, UnaryOperator.identity());
+        }
+        HandleCallbacks callbacks = new HandleCallbacks(executor, () -> {
+            BypassedGuards.report(load.subscription().broker(), settings);
+            load.endCheckpoints();
+        });
+        Writes writes = new Writes(mixed, callbacks::deliver);
+        GuardedSubscription subscription =
+                new GuardedSubscription(load.subscription().subscription(), handle, executor, load.log());
+        return callbacks.inFrontOf(
+                subscription.guard(writes, settings, Ticker.system(), checkpoints::repairsSeek), writes);
     }
 
     /** The replay has succeeded. */
@@ -148,9 +164,11 @@ final class ActorPendingAckStore extends MLPendingAckStore {
     private final class Writes implements Appends {
 
         private final MixedAcks mixed;
+        private final UnaryOperator<CompletableFuture<Void>> deliver;
 
-        Writes(MixedAcks mixed) {
+        Writes(MixedAcks mixed, UnaryOperator<CompletableFuture<Void>> deliver) {
             this.mixed = mixed;
+            this.deliver = deliver;
         }
 
         @Override
@@ -158,29 +176,31 @@ final class ActorPendingAckStore extends MLPendingAckStore {
             for (MutablePair<Position, Integer> position : positions) {
                 trimming.beforeAppend(position.getLeft());
             }
-            return checkLogOnFailure(
-                    checkpoints.append(() -> ActorPendingAckStore.super.appendIndividualAck(txn, positions)));
+            return checkLogOnFailure(checkpoints.append(
+                    () -> deliver.apply(ActorPendingAckStore.super.appendIndividualAck(txn, positions))));
         }
 
         @Override
         public CompletableFuture<Void> cumulativeAck(TxnID txn, Position position) {
             trimming.beforeAppend(position);
-            return checkLogOnFailure(
-                    checkpoints.append(() -> ActorPendingAckStore.super.appendCumulativeAck(txn, position)));
+            return checkLogOnFailure(checkpoints.append(
+                    () -> deliver.apply(ActorPendingAckStore.super.appendCumulativeAck(txn, position))));
         }
 
         @Override
         public CompletableFuture<Void> commit(TxnID txn, AckType type) {
             mixed.onEnd(type);
             return checkLogOnFailure(checkpoints.commit(
-                    TxnIds.fromPulsar(txn), () -> ActorPendingAckStore.super.appendCommitMark(txn, type)));
+                    TxnIds.fromPulsar(txn),
+                    () -> deliver.apply(ActorPendingAckStore.super.appendCommitMark(txn, type))));
         }
 
         @Override
         public CompletableFuture<Void> abort(TxnID txn, AckType type) {
             mixed.onEnd(type);
             return checkLogOnFailure(checkpoints.abort(
-                    TxnIds.fromPulsar(txn), () -> ActorPendingAckStore.super.appendAbortMark(txn, type)));
+                    TxnIds.fromPulsar(txn),
+                    () -> deliver.apply(ActorPendingAckStore.super.appendAbortMark(txn, type))));
         }
 
         /** A failed append may mean that the log was fenced: then every append fails until the log is loaded again. */

@@ -216,11 +216,12 @@ final class SubscriptionLoadRequest implements LoadRequest {
 
     /** Ends the load and closes the log, even if the log's actor has ended or does not answer. Never fails. */
     CompletableFuture<Void> closeAsync() {
-        return replay == null
-                ? unload()
-                : recovery.checkpoints()
-                        .remove(opened.store.checkpoints(), closeTimeout())
-                        .thenCompose(removed -> unload());
+        return replay == null ? unload() : endCheckpoints().thenCompose(removed -> unload());
+    }
+
+    /** Call this only after the replay was requested. Never fails. */
+    CompletableFuture<Void> endCheckpoints() {
+        return recovery.checkpoints().remove(opened.store.checkpoints(), closeTimeout());
     }
 
     private CompletableFuture<Void> unload() {

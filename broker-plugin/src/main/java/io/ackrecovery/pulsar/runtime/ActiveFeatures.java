@@ -30,6 +30,10 @@ public final class ActiveFeatures implements BiFunction<ServiceConfiguration, Co
                 .filter(provider -> provider.isActive(conf))
                 .toList();
         List<Feature> recoveries = providers.stream().map(Provider::recovery).toList();
+        List<String> fixed = Stream.of(Guard.values())
+                .filter(Guard::isFixedInPulsar)
+                .map(Guard::toString)
+                .toList();
         boolean hasStores = providers.contains(Provider.SUBSCRIPTIONS);
         return "maxPermits=" + settings.recovery().supervisor().maxPermits()
                 + " skipLostData=" + settings.recovery().skipLostData()
@@ -41,7 +45,8 @@ public final class ActiveFeatures implements BiFunction<ServiceConfiguration, Co
                         .filter(guard -> recoveries.contains(guard.recovery()))
                         .map(Guard::toString))
                 + " checkpoints=" + list(hasStores ? kinds(settings.checkpoints()) : Stream.empty())
-                + " keepIdleLogsClosed=" + (hasStores && settings.keepIdleLogsClosed());
+                + " keepIdleLogsClosed=" + (hasStores && settings.keepIdleLogsClosed())
+                + (fixed.isEmpty() ? "" : " fixedInPulsar=" + String.join(",", fixed));
     }
 
     private static Stream<String> kinds(CheckpointSettings settings) {

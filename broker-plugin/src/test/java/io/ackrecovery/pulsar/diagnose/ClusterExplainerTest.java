@@ -156,7 +156,7 @@ class ClusterExplainerTest {
         gathered.answers()
                 .put(
                         "a:" + gathered.answers().size(),
-                        Json.tree(new BrokerFacts(ofCoordinators, groups, 1000, transactions)));
+                        Json.tree(new BrokerFacts(ofCoordinators, groups, 1000, transactions, null)));
     }
 
     private static RecoveryFacts recovery(int number, RecoveryPhase phase, Problem problem) {

@@ -68,7 +68,7 @@ class ExplainerTest {
                 LogKind.logOfCoordinator(0), FakeSources.COORDINATOR, null, RecoveryPhase.STOPPED, Problem.LOST);
         cluster.coordinators.add(stopped);
         cluster.around = new ClusterFacts(
-                List.of(new BrokerFacts(List.of(stopped), List.of(), 1, BrokerFacts.Transactions.NONE)),
+                List.of(new BrokerFacts(List.of(stopped), List.of(), 1, BrokerFacts.Transactions.NONE, null)),
                 new TreeMap<>(Map.of("b:1", "broker b:1 does not have the plug-in")),
                 Optional.of(new BookieFacts(1, List.of(), List.of("bk2:3181", "bk3:3181"), 2)),
                 Optional.of(2));
@@ -129,7 +129,7 @@ class ExplainerTest {
                 LogKind.logOfCoordinator(0), FakeSources.COORDINATOR, null, RecoveryPhase.STOPPED, Problem.LOST);
         cluster.coordinators.add(stopped);
         cluster.around = new ClusterFacts(
-                List.of(new BrokerFacts(List.of(stopped), List.of(), 1, BrokerFacts.Transactions.NONE)),
+                List.of(new BrokerFacts(List.of(stopped), List.of(), 1, BrokerFacts.Transactions.NONE, null)),
                 new TreeMap<>(Map.of("b:1", "broker b:1 did not answer")),
                 Optional.of(new BookieFacts(1, List.of(), List.of("bk2:3181"), 1)),
                 Optional.of(2));

@@ -17,10 +17,12 @@ class GuardTest {
     private static final List<String> NO_GUARDS = List.of(
             "AppendGuard",
             "Appends",
+            "BypassedGuards",
             "CoordinatorQueries",
             "Guard",
             "GuardSettings",
             "GuardedSubscription",
+            "HandleCallbacks",
             "LeftoverParts",
             "Redeliveries",
             "SurroundedAnswer",

@@ -20,11 +20,29 @@ class RepeatedEndTest {
     private final Appends guard = new RepeatedEnd(log, log.guarded, Duration.ofNanos(10), nanos::get);
 
     @Test
-    void aSecondEndIsRefusedWhileTheFirstIsWritten() {
+    void aSecondCommitIsRefusedWhileTheFirstIsWritten() {
         log.hold(FIRST, 7);
-        guard.abort(FIRST, AckType.Cumulative);
+        guard.commit(FIRST, AckType.Cumulative);
 
-        assertThat(guard.abort(FIRST, AckType.Cumulative))
+        assertThat(guard.commit(FIRST, AckType.Cumulative)).isCompletedExceptionally();
+        assertThat(guard.abort(FIRST, AckType.Cumulative)).isCompletedExceptionally();
+        assertThat(log.written).containsExactly("commit 1");
+    }
+
+    @Test
+    void aSecondAbortSharesTheWriteOfTheFirst() {
+        log.hold(FIRST, 7);
+        guard.abort(FIRST, AckType.Cumulative).thenRun(() -> log.held = null);
+        CompletableFuture<?> inOldHandle =
+                guard.abort(FIRST, AckType.Cumulative).thenApply(none -> log.held.getKey());
+        CompletableFuture<?> inFixedHandle =
+                guard.abort(FIRST, AckType.Cumulative).thenRun(() -> {});
+        assertThat(inFixedHandle).isNotDone();
+
+        log.stored.complete(null);
+
+        assertThat(inFixedHandle).isCompleted();
+        assertThat(inOldHandle)
                 .failsWithin(Duration.ZERO)
                 .withThrowableThat()
                 .withCauseInstanceOf(ServiceUnitNotReadyException.class);

@@ -4,6 +4,7 @@ import static io.ackrecovery.it.support.DirectSubscription.await;
 import static io.ackrecovery.it.support.SubscriptionRequests.end;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.Coordinators;
@@ -35,6 +36,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** No guard multiplies work or delays an unrelated request. A coordinator repeats a refused end after a second. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
@@ -160,12 +163,13 @@ class GuardCostsIT {
         return failures(ends);
     }
 
-    /** A stock broker throws here, and the coordinator gives up. */
-    @Test
-    void anAbortThatOutlastsTheHolderCanBeRepeated() throws Exception {
-        DirectSubscription orders = new DirectSubscription(broker, "outlasted", 5, 1);
+    /** Before 5.0.2, a stock broker throws here, and the coordinator gives up. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anAbortThatOutlastsTheHolderCanBeRepeated(boolean isOfTheHolder) throws Exception {
+        DirectSubscription orders = new DirectSubscription(broker, "outlasted-" + isOfTheHolder, 5, 1);
         TxnID holder = orders.begin();
-        TxnID rival = orders.begin();
+        TxnID rival = isOfTheHolder ? holder : orders.begin();
         await(orders.requestUpTo(holder, 1));
 
         HeldAppends held = new HeldAppends(broker, orders.topic());
@@ -173,7 +177,11 @@ class GuardCostsIT {
         CompletableFuture<Void> abort = end(orders.subscription(), rival, TxnAction.ABORT);
         held.releaseAfterRequests();
 
-        assertThatThrownBy(() -> await(abort)).hasCauseInstanceOf(ServiceUnitNotReadyException.class);
+        if (Release.isAtLeast("5.0.2")) {
+            await(abort);
+        } else {
+            assertThatThrownBy(() -> await(abort)).hasCauseInstanceOf(ServiceUnitNotReadyException.class);
+        }
         orders.abort(rival);
     }
 
@@ -205,6 +213,7 @@ class GuardCostsIT {
     /** Takes the steps of a commit one by one, without the requests that the broker itself sends. */
     @Test
     void aMovingTopicAddsNoMarkersToTheOtherTopics() throws Exception {
+        assumeFalse(Release.isAtLeast("5.0.2"), "the guard is off");
         String staying = "persistent://public/default/staying";
         String moving = "persistent://public/moving/orders";
         broker.broker().getAdminClient().namespaces().createNamespace("public/moving");

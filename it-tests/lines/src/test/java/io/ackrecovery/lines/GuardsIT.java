@@ -3,15 +3,24 @@ package io.ackrecovery.lines;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ackrecovery.it.support.BrokerCluster;
+import io.ackrecovery.it.support.DirectSubscription;
+import io.ackrecovery.it.support.Interception;
+import io.ackrecovery.it.support.LogLines;
 import io.ackrecovery.it.support.RunningBroker;
+import io.ackrecovery.it.support.SubscriptionRequests;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.apache.pulsar.PulsarVersion;
+import org.apache.pulsar.client.api.transaction.TxnID;
 import org.assertj.core.api.AutoCloseableSoftAssertions;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -24,6 +33,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A broker has exactly the defects whose guards are off. If stock lacks one, Pulsar has fixed it. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class GuardsIT {
+
+    private static final String BYPASSED = "Pulsar bypasses guards";
 
     @AutoClose
     private static BrokerCluster cluster;
@@ -49,7 +60,51 @@ class GuardsIT {
 
     @Test
     void thePluginHasNone() throws Exception {
-        assertDefects("ours-", BrokerCluster.OURS, Map.of(), List.of());
+        try (LogLines lines = new LogLines()) {
+            assertDefects("ours-", BrokerCluster.OURS, Map.of(), List.of());
+
+            assertThat(lines.all())
+                    .noneMatch(line -> line.startsWith(BYPASSED))
+                    .filteredOn(line -> line.startsWith("Ack Recovery is active"))
+                    .singleElement()
+                    .asString()
+                    .contains("pulsar=" + PulsarVersion.getVersion())
+                    .contains(
+                            isInThisRelease("skipped-topic")
+                                    ? "late-message,skipped-topic,"
+                                    : "late-message,given-up-end");
+        }
+    }
+
+    @Test
+    void aHandleThatBypassesTheGuardsIsReportedAndStillWorks() throws Exception {
+        try (LogLines lines = new LogLines();
+                RunningBroker broker = cluster.run(BrokerCluster.OURS, BrokerCluster::serveApi)) {
+            for (String name : List.of("bypassed", "bypassed-too")) {
+                DirectSubscription orders = new DirectSubscription(broker, name, 3, 1);
+                TxnID first = orders.acknowledgeEach(0, 1);
+                SubscriptionRequests.interceptStore(
+                        orders.subscription(),
+                        (store, method, arguments) ->
+                                ((CompletableFuture<?>) Interception.proceed(store, method, arguments)).copy());
+                orders.commit(first);
+                orders.abort(orders.acknowledgeEach(1, 2));
+                orders.reload();
+
+                assertThat(orders.delivered()).containsExactly(1, 2);
+            }
+
+            assertThat(lines.all())
+                    .filteredOn(line -> line.startsWith(BYPASSED))
+                    .singleElement()
+                    .asString()
+                    .contains("late-ack");
+            URI diagnosis = URI.create(
+                    broker.broker().getWebServiceAddress() + "/admin/v3/ack-recovery/api/v1/diagnosis/cluster");
+            try (InputStream answer = diagnosis.toURL().openStream()) {
+                assertThat(answer).asString(StandardCharsets.UTF_8).contains("guards_bypassed", "late-ack");
+            }
+        }
     }
 
     @Test
@@ -70,6 +125,14 @@ class GuardsIT {
                 half + "-", BrokerCluster.OURS, Map.of("ackRecoveryBrokerDisabledGuards", String.join(",", off)), off);
     }
 
+    private static boolean isInThisRelease(String defect) {
+        return switch (defect) {
+            case "commit-behind-cursor" -> Release.isAtLeast("5.0.0");
+            case "skipped-topic" -> !Release.isAtLeast("5.0.2");
+            default -> true;
+        };
+    }
+
     private static void assertDefects(String prefix, String provider, Map<String, String> settings, List<String> off)
             throws Exception {
         try (RunningBroker broker = cluster.run(provider, conf -> {
@@ -78,9 +141,7 @@ class GuardsIT {
                 });
                 AutoCloseableSoftAssertions softly = new AutoCloseableSoftAssertions()) {
             for (String guard : guards) {
-                boolean isOnThisLine = !guard.equals("commit-behind-cursor")
-                        || !PulsarVersion.getVersion().startsWith("4.");
-                boolean expected = off.contains(guard) && isOnThisLine;
+                boolean expected = off.contains(guard) && isInThisRelease(guard);
                 softly.assertThat(new LiveDefects(broker, prefix).has(guard, expected))
                         .as(guard)
                         .isEqualTo(expected);

@@ -233,6 +233,10 @@ public record Advice(List<Step> steps) {
                 + " docs/operations.md#ackrecoveryhangingnotknown");
     }
 
+    public static Step forBypassedGuards() {
+        return Step.of("Upgrade Ack Recovery, or return to a tested release of Pulsar: docs/install.md#upgrade-pulsar");
+    }
+
     /** For a role that may not read all the facts. */
     public static Step toAskAnOperator() {
         return Step.of(

@@ -72,7 +72,7 @@ public final class AbortLocks {
                 .filter(thread -> thread.getLockInfo() != null
                         && thread.getLockInfo().getIdentityHashCode() == System.identityHashCode(lock))
                 .filter(thread -> Arrays.stream(thread.getStackTrace())
-                        .anyMatch(frame -> frame.getClassName().contains("PendingAck")))
+                        .anyMatch(frame -> frame.getClassName().matches(".*(PendingAck|GuardedSubscription).*")))
                 .findFirst();
     }
 }
