@@ -21,7 +21,7 @@ class InvariantsTest {
     /** A design rule, which the differential test samples. */
     private static final int NEVER_WORSE_THAN_STOCK = 12;
 
-    private static final Set<String> ALL = IntStream.rangeClosed(1, 13)
+    private static final Set<String> ALL = IntStream.rangeClosed(1, 14)
             .filter(number -> number != NEVER_WORSE_THAN_STOCK)
             .mapToObj(number -> "I" + number)
             .collect(Collectors.toCollection(TreeSet::new));

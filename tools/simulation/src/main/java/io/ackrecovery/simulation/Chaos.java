@@ -115,7 +115,21 @@ public final class Chaos {
         if (random.nextInt(5) == 0) {
             disasters.add(new Disaster.BusyBookies(moment(), lasting(), oneOf(10, 100, 1000)));
         }
+        ofSingleCopies(disasters);
         return disasters;
+    }
+
+    private void ofSingleCopies(List<Disaster> disasters) {
+        if (random.nextInt(3) == 0) {
+            int thread = random.nextInt(Disaster.StuckReadThread.THREADS);
+            Duration at = moment();
+            for (int bookie = random.nextInt(bookies); bookie >= 0; bookie--) {
+                disasters.add(new Disaster.StuckReadThread(bookie, thread, at, lasting()));
+            }
+        }
+        for (int i = oneOf(0, 1, 5); i > 0; i--) {
+            disasters.add(new Disaster.CorruptCopy(random.nextInt(logs), random.nextDouble(), Duration.ZERO));
+        }
     }
 
     private void ofLog(int log, List<Disaster> disasters) {

@@ -58,6 +58,33 @@ public sealed interface Disaster {
         }
     }
 
+    /**
+     * One of the eight read threads of a bookie hangs. Ledger n belongs to thread n modulo 8; the others stay readable.
+     *
+     * @param thread from 0 to 7
+     */
+    record StuckReadThread(int bookie, int thread, Duration at, Duration lasts) implements Disaster {
+        public static final int THREADS = 8;
+
+        public StuckReadThread {
+            if (thread < 0 || thread >= THREADS) {
+                throw new IllegalArgumentException("thread must be from 0 to " + (THREADS - 1) + ": " + thread);
+            }
+        }
+
+        @Override
+        public Duration until() {
+            return at.plus(lasts);
+        }
+    }
+
+    /**
+     * The first copy of an entry no longer matches its digest. The other copy is intact.
+     *
+     * @param where from 0, the first entry, to 1, the last
+     */
+    record CorruptCopy(int log, double where, Duration at) implements OfLog {}
+
     /** The session with the metadata store is lost: logs cannot be opened or trimmed, and their owner cannot be checked. */
     record MetadataLost(Duration at, Duration lasts) implements Disaster {
         @Override

@@ -120,6 +120,12 @@ public record Scenario(
         if (disaster instanceof Disaster.NodeDies dies) {
             require(dies.node() >= 0 && dies.node() < nodes, "there is no node " + dies.node(), disaster);
         }
+        if (disaster instanceof Disaster.StuckReadThread stuck) {
+            require(stuck.bookie() >= 0 && stuck.bookie() < bookies, "there is no bookie " + stuck.bookie(), disaster);
+        }
+        if (disaster instanceof Disaster.CorruptCopy) {
+            require(bookies > 1, "there is no second bookie for the intact copy", disaster);
+        }
         if (disaster instanceof Disaster.BookiesDown down) {
             require(down.first() >= 0 && down.first() < bookies, "there is no bookie " + down.first(), disaster);
             require(

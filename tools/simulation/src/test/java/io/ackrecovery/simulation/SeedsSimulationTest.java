@@ -25,6 +25,7 @@ class SeedsSimulationTest {
     @Tag("I9")
     @Tag("I10")
     @Tag("I11")
+    @Tag("I14")
     void noSeedViolatesAnInvariant() {
         LongStream seeds = SINGLE_SEED == null ? LongStream.range(0, SEEDS) : LongStream.of(SINGLE_SEED);
         seeds.forEach(seed -> Chaos.scenario(seed).run().requireIntact(replay(seed)));

@@ -27,7 +27,8 @@ public final class Invariants {
                 new Total(world),
                 new Quiet(world),
                 new Bounded(world),
-                new Considerate(world));
+                new Considerate(world),
+                new Evidence(world));
     }
 
     /** The state of a check for each log on each node. */

@@ -82,6 +82,11 @@ final class DisasterScript {
         } else if (disaster instanceof Disaster.BusyBookies busy) {
             world.bookies().setRate(busy.readsPerSecond());
             world.at(busy.until(), () -> world.bookies().setRate(SimulatedBookies.FULL_RATE));
+        } else if (disaster instanceof Disaster.StuckReadThread stuck) {
+            world.bookies().begin(stuck);
+            world.at(stuck.until(), () -> world.bookies().end(stuck));
+        } else if (disaster instanceof Disaster.CorruptCopy corrupt) {
+            world.bookies().corruptFirstCopy(world.log(corrupt.log()).at(corrupt.where()));
         } else if (disaster instanceof Disaster.MetadataLost lost) {
             world.network().metadataLost(true);
             world.at(lost.until(), () -> {
@@ -124,6 +129,7 @@ final class DisasterScript {
         if (!logs.ledgers(log.name()).contains(position.ledgerId())) {
             return;
         }
+        log.onDamaged(position, damage.kind() == Disaster.DamageKind.LOST_LEDGER);
         switch (damage.kind()) {
             case LOST_ENTRY -> logs.loseEntry(log.name(), position);
             case LOST_LEDGER -> logs.deleteLedger(log.name(), position.ledgerId());

@@ -1,7 +1,11 @@
 package io.ackrecovery.simulation.world;
 
+import io.ackrecovery.log.DigestMismatch;
+import io.ackrecovery.log.LogGap;
+import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.internal.Read.Result;
+import io.ackrecovery.log.internal.Reply;
 import io.ackrecovery.log.memory.Call;
 import io.ackrecovery.log.memory.Fault;
 import io.ackrecovery.log.memory.FaultPlan;
@@ -14,9 +18,9 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** The connection between nodes and logs: determines how long each call takes and whether it fails. */
@@ -128,26 +132,68 @@ final class Network implements FaultPlan {
         site.node()
                 .reads()
                 .send(site)
-                .thenAccept(served -> site.node().ifAlive(served ? hold::release : () -> hold.fail(unavailable(site))));
+                .thenAccept(reply -> site.node().ifAlive(() -> {
+                    switch (reply) {
+                        case INTACT -> hold.release();
+                        case WRONG_DIGEST -> hold.fail(wrongDigest(site));
+                        default -> hold.fail(unavailable(site));
+                    }
+                }));
         return hold;
     }
 
-    /** Sends a read to one bookie. */
-    void request(CallSite site, String bookie, int entries, Consumer<Result> answer) {
-        SimulatedBookies.State state = bookies.stateOf(bookie);
-        if (state != SimulatedBookies.State.UP) {
-            long delay = state == SimulatedBookies.State.HANGING ? CLIENT_TIMEOUT : latencies.ofFailure();
-            loop.after(delay, () -> answer.accept(Result.UNREACHABLE));
-            return;
+    private static DigestMismatch wrongDigest(CallSite site) {
+        int entries = site.log().inLedgerFrom(site.from(), site.asked());
+        LogPosition end = new LogPosition(site.from().ledgerId(), site.from().entryId() + entries);
+        return new DigestMismatch(site.log().name() + ": wrong digest", new LogGap(site.from(), end, entries), null);
+    }
+
+    /** How a bookie has handled a request. */
+    enum Response {
+        SERVED(Result.COMPLETE),
+        QUEUE_FULL(Result.REFUSED),
+        DISCONNECTED(Result.UNREACHABLE),
+        TIMED_OUT(Result.UNREACHABLE);
+
+        final Result result;
+
+        Response(Result result) {
+            this.result = result;
         }
+
+        /** @param stored the reply for one of the entries if the bookie reads it */
+        Reply reply(Reply stored) {
+            return switch (this) {
+                case SERVED -> stored;
+                case DISCONNECTED -> Reply.DISCONNECTED;
+                case QUEUE_FULL, TIMED_OUT -> Reply.NONE;
+            };
+        }
+    }
+
+    /** Sends a read to one bookie. */
+    CompletableFuture<Response> request(CallSite site, String bookie, int entries) {
+        return switch (bookies.stateOf(bookie, site.from().ledgerId())) {
+            case UP -> enqueue(site, bookie, entries);
+            case REFUSING -> respond(latencies.ofFailure(), Response.DISCONNECTED);
+            case HANGING -> respond(CLIENT_TIMEOUT, Response.TIMED_OUT);
+        };
+    }
+
+    private CompletableFuture<Response> enqueue(CallSite site, String bookie, int entries) {
         OptionalLong wait = bookies.accept(bookie, entries, loop.nanos());
         if (wait.isEmpty()) {
             trace.add(new Event.ReadRefused(
                     loop.nanos(), site.node().number(), site.log().number(), bookie));
         }
-        loop.after(
-                latencies.of(Call.READ) + wait.orElse(0),
-                () -> answer.accept(wait.isEmpty() ? Result.REFUSED : Result.COMPLETE));
+        return respond(
+                latencies.of(Call.READ) + wait.orElse(0), wait.isEmpty() ? Response.QUEUE_FULL : Response.SERVED);
+    }
+
+    private CompletableFuture<Response> respond(long delay, Response response) {
+        CompletableFuture<Response> answer = new CompletableFuture<>();
+        loop.after(delay, () -> answer.complete(response));
+        return answer;
     }
 
     private SimulatedBookies.State reached(CallSite site) {

@@ -84,7 +84,11 @@ final class NodeLogs implements PendingAckLogs {
 
         @Override
         public CompletionStage<Optional<String>> evidenceAgainst(LogPosition position) {
-            return call(new CallSite(node, simulated, Call.EVIDENCE, position, 1), () -> log.evidenceAgainst(position));
+            CallSite site = new CallSite(node, simulated, Call.EVIDENCE, position, 1);
+            return call(
+                    site,
+                    () -> log.evidenceAgainst(position)
+                            .thenCompose(unreadable -> node.reads().evidence(site, unreadable.isPresent())));
         }
 
         @Override

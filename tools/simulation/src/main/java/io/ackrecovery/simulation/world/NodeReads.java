@@ -1,14 +1,15 @@
 package io.ackrecovery.simulation.world;
 
 import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.LogUnavailable;
+import io.ackrecovery.log.internal.LossCheck;
 import io.ackrecovery.log.internal.Priority;
-import io.ackrecovery.log.internal.Read;
 import io.ackrecovery.log.internal.ReadWindows;
+import io.ackrecovery.log.internal.Reply;
 import io.ackrecovery.log.internal.Ticket;
 import io.ackrecovery.log.internal.Timing;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -44,38 +45,39 @@ final class NodeReads implements Timing {
         return windows.entriesPerRead(world.bookies().copiesOf(from.ledgerId()));
     }
 
-    /** Completes with whether a copy has served the read. */
-    CompletionStage<Boolean> send(CallSite site) {
+    /** Completes with {@link SimulatedRead#outcome}. */
+    CompletionStage<Reply> send(CallSite site) {
         Priority priority = priorities.computeIfAbsent(site.log(), log -> windows.priority(false, log.size()));
-        Ticket ticket = windows.submit(new SimulatedRead(site), priority, true, HEDGE_AFTER);
+        SimulatedRead read = new SimulatedRead(world, site);
+        Ticket ticket = windows.submit(read, priority, true, HEDGE_AFTER);
         latest.put(site.log(), ticket);
-        return ticket.done();
+        return ticket.done().thenApply(complete -> read.outcome());
     }
 
     Optional<Ticket> latest(SimulatedLog log) {
         return Optional.ofNullable(latest.get(log));
     }
 
-    private final class SimulatedRead implements Read {
-        private final CallSite site;
+    /**
+     * Looks for evidence against an entry with the product's {@link LossCheck}.
+     *
+     * @param isUnreadable whether the disks fail at every copy of this entry, and only there
+     */
+    CompletionStage<Optional<String>> evidence(CallSite site, boolean isUnreadable) {
+        LossCheck<String> check = new LossCheck<>(
+                bookie -> ask(
+                        site,
+                        bookie,
+                        isUnreadable ? Reply.READ_ERROR : world.bookies().copyOn(bookie, site.from())),
+                bookie -> ask(site, bookie, Reply.INTACT));
+        return check.of(world.bookies().copiesOf(site.from().ledgerId())).thenCompose(finding -> switch (finding) {
+            case READABLE -> CompletableFuture.completedFuture(Optional.empty());
+            case LOST -> CompletableFuture.completedFuture(Optional.of("its bookies return another entry"));
+            case UNKNOWN -> CompletableFuture.failedFuture(new LogUnavailable("a bookie does not answer", null));
+        });
+    }
 
-        SimulatedRead(CallSite site) {
-            this.site = site;
-        }
-
-        @Override
-        public List<String> copies() {
-            return world.bookies().copiesOf(site.from().ledgerId());
-        }
-
-        @Override
-        public Request requestTo(String copy) {
-            int entries = site.log().inLedgerFrom(site.from(), site.asked());
-            return new Request(entries, 0, entries, onResponse -> {
-                CompletableFuture<Result> answer = new CompletableFuture<>();
-                world.network().request(site, copy, entries, answer::complete);
-                return answer;
-            });
-        }
+    private CompletableFuture<Reply> ask(CallSite site, String bookie, Reply stored) {
+        return world.network().request(site, bookie, 1).thenApply(response -> response.reply(stored));
     }
 }

@@ -1,7 +1,11 @@
 package io.ackrecovery.simulation.world;
 
+import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.internal.Reply;
+import io.ackrecovery.simulation.Disaster.StuckReadThread;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -32,6 +36,8 @@ final class SimulatedBookies {
     /** When each bookie will have read all that it has accepted. */
     private final long[] busyUntil;
 
+    private final List<StuckReadThread> stuck = new ArrayList<>();
+    private final Set<LogPosition> corrupt = new HashSet<>();
     private final long seed;
     private long nanosPerEntry;
 
@@ -49,7 +55,27 @@ final class SimulatedBookies {
         }
     }
 
+    void begin(StuckReadThread thread) {
+        stuck.add(thread);
+    }
+
+    void end(StuckReadThread thread) {
+        stuck.remove(thread);
+    }
+
+    void corruptFirstCopy(LogPosition entry) {
+        corrupt.add(entry);
+    }
+
+    /** The reply of a bookie that reads its copy of the entry. */
+    Reply copyOn(String name, LogPosition entry) {
+        return corrupt.contains(entry) && copiesOf(entry.ledgerId()).get(0).equals(name)
+                ? Reply.WRONG_DIGEST
+                : Reply.INTACT;
+    }
+
     void allUp() {
+        stuck.clear();
         set(0, bookies.length, State.UP);
         setRate(FULL_RATE);
     }
@@ -60,8 +86,12 @@ final class SimulatedBookies {
         Arrays.fill(busyUntil, 0);
     }
 
-    State stateOf(String name) {
-        return bookies[numberOf(name)];
+    /** The state of a bookie for the reads of one ledger. */
+    State stateOf(String name, long ledger) {
+        int bookie = numberOf(name);
+        boolean isStuck = stuck.stream()
+                .anyMatch(one -> one.bookie() == bookie && one.thread() == ledger % StuckReadThread.THREADS);
+        return isStuck && bookies[bookie] == State.UP ? State.HANGING : bookies[bookie];
     }
 
     /** Returns the nanoseconds until the bookie has read the entries; empty if its queue is full. */

@@ -23,6 +23,7 @@ public final class SimulatedLog {
 
     private final int number;
     private final List<LogPosition> written = new ArrayList<>();
+    private final Set<LogPosition> damaged = new HashSet<>();
     private final Set<LogPosition> truncated = new HashSet<>();
 
     public SimulatedLog(int number, int entries, int ledgers, InMemoryLogs logs) {
@@ -81,6 +82,17 @@ public final class SimulatedLog {
 
     LogPosition at(double where) {
         return written.get((int) Math.min(written.size() - 1L, (long) (where * written.size())));
+    }
+
+    void onDamaged(LogPosition position, boolean wholeLedger) {
+        written.stream()
+                .filter(entry -> wholeLedger ? entry.ledgerId() == position.ledgerId() : entry.equals(position))
+                .forEach(damaged::add);
+    }
+
+    /** Whether this entry has always had an intact copy, reachable or not. */
+    public boolean isIntact(int index) {
+        return !damaged.contains(position(index));
     }
 
     void truncate(LogPosition position, InMemoryLogs logs) {
