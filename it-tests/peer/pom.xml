@@ -30,10 +30,10 @@
       -Dzookeeper.admin.enableServer=false -XX:+EnableDynamicAgentLoading</test.jvm.opens>
 
     <!--
-      Excludes three tests that read the broker's state without waiting for it (apache/pulsar 15676 and 26116, and one that Pulsar keeps in its
+      Excludes two tests that read the broker's state without waiting for it (apache/pulsar 26116, and one that Pulsar keeps in its
       "quarantine" group).
     -->
-    <pending-ack.tests>PendingAckPersistentTest,!PendingAckPersistentTest#testPendingAckLowWaterMarkRemoveFirstTxn,!PendingAckPersistentTest#testDeleteUselessLogDataWhenSubCursorMoved,PendingAckInMemoryDeleteTest,!PendingAckInMemoryDeleteTest#txnAckTestBatchAndSharedSubMemoryDeleteTest</pending-ack.tests>
+    <pending-ack.tests>PendingAckPersistentTest,!PendingAckPersistentTest#testDeleteUselessLogDataWhenSubCursorMoved,PendingAckInMemoryDeleteTest,!PendingAckInMemoryDeleteTest#txnAckTestBatchAndSharedSubMemoryDeleteTest</pending-ack.tests>
     <!--
       Coordinators and transaction buffers. Excludes two tests that race with the time-outs of their transactions on a busy machine, two that
       expect Pulsar's snapshot processor in a private field, as SegmentAbortedTxnProcessorTest does, and one that does not wait until a topic is

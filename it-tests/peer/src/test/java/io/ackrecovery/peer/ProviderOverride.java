@@ -14,7 +14,7 @@ import net.bytebuddy.matcher.ElementMatcher;
 
 /**
  * Makes brokers use our providers where their configuration names Pulsar's own. The tests create these configurations themselves. Gives
- * transactions more time too: some tests need half of it even on an idle machine. And closes a race of the tests with their consumers.
+ * transactions more time too: some tests need half of it even on an idle machine. And closes two races in the tests.
  */
 final class ProviderOverride {
 
@@ -40,6 +40,8 @@ final class ProviderOverride {
                 .transform(add(
                         RedeliverWhenConnected.class,
                         named("redeliverUnacknowledgedMessages").and(takesNoArguments())))
+                .type(named("org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl"))
+                .transform(add(AwaitSecondHandle.class, named("initPendingAckStore")))
                 .type(namedOneOf(PluginUse.EXTENDED_CLASSES))
                 .transform(add(CountInstance.class, isConstructor()))
                 .installOnByteBuddyAgent();
