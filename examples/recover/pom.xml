@@ -73,23 +73,40 @@
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <version>3.6.4</version>
+        <configuration>
+          <executable>${java.home}/bin/java</executable>
+          <arguments>
+            <!-- What BookKeeper and Netty need of the JVM. -->
+            <argument>--add-opens=java.base/java.io=ALL-UNNAMED</argument>
+            <argument>--add-opens=java.base/java.nio=ALL-UNNAMED</argument>
+            <argument>--add-opens=java.base/java.util.zip=ALL-UNNAMED</argument>
+            <argument>-Dorg.slf4j.simpleLogger.defaultLogLevel=error</argument>
+            <argument>-classpath</argument>
+            <classpath/>
+          </arguments>
+        </configuration>
         <executions>
           <execution>
+            <id>recover-log</id>
             <phase>test</phase>
             <goals>
               <goal>exec</goal>
             </goals>
             <configuration>
-              <executable>${java.home}/bin/java</executable>
-              <arguments>
-                <!-- What BookKeeper and Netty need of the JVM. -->
-                <argument>--add-opens=java.base/java.io=ALL-UNNAMED</argument>
-                <argument>--add-opens=java.base/java.nio=ALL-UNNAMED</argument>
-                <argument>--add-opens=java.base/java.util.zip=ALL-UNNAMED</argument>
-                <argument>-Dorg.slf4j.simpleLogger.defaultLogLevel=error</argument>
-                <argument>-classpath</argument>
-                <classpath/>
+              <arguments combine.children="append">
                 <argument>io.ackrecovery.example.RecoverLog</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <execution>
+            <id>own-ledger</id>
+            <phase>test</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <arguments combine.children="append">
+                <argument>io.ackrecovery.example.OwnLedger</argument>
               </arguments>
             </configuration>
           </execution>

@@ -3,6 +3,7 @@ package io.ackrecovery.example;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.typesafe.config.ConfigFactory;
+import io.ackrecovery.log.LogRefused;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.memory.Call;
 import io.ackrecovery.log.memory.Fault;
@@ -11,24 +12,21 @@ import io.ackrecovery.simulation.Disaster;
 import io.ackrecovery.simulation.Scenario;
 import io.ackrecovery.store.FoldingTarget;
 import io.ackrecovery.store.LogRecovery;
+import io.ackrecovery.store.PendingAckFailurePolicy;
 import io.ackrecovery.store.PendingAckRecovery;
-import io.ackrecovery.store.RecoverySettings;
+import io.ackrecovery.store.replay.StoreSettings;
 import io.ackrecovery.supervisor.RecoverySupervisor;
 import io.ackrecovery.supervisor.RecoverySupervisor.Recover;
 import io.ackrecovery.supervisor.policy.FailurePolicy;
 import io.ackrecovery.supervisor.policy.Rule;
-import io.ackrecovery.supervisor.policy.Ticker;
 import io.ackrecovery.supervisor.status.Outcome;
-import io.ackrecovery.supervisor.status.RecoveryObserver;
 import java.time.Duration;
-import java.util.SplittableRandom;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests a failure policy with real actors and logs in memory, and settings with simulated bookies. */
+/** Tests a failure policy with real actors and logs in memory, and with simulated bookies. */
 class FailurePolicyTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -43,15 +41,16 @@ class FailurePolicyTest {
 
     @Test
     void stopsAfterTheSecondFailure() {
-        FailurePolicy policy = FailurePolicy.builder()
-                .on(LogUnavailable.class, Rule.stop().withConfirmations(1), "a batch job must not wait for an outage")
-                .build();
+        FailurePolicy policy = PendingAckFailurePolicy.standard()
+                .with(LogUnavailable.class, Rule.stop().withConfirmations(1), "a batch job must not wait");
         Fault outage = Fault.fail(new LogUnavailable("the bookies are down", null));
         logs.on("orders", Call.OPEN, 1, outage).on("orders", Call.OPEN, 2, outage);
         TestProbe<Outcome> outcomes = kit.createTestProbe();
 
         PendingAckRecovery request = new PendingAckRecovery("orders", new FoldingTarget());
-        supervisor(policy).tell(new Recover<>("orders", request, false, outcomes.ref()));
+        StoreSettings settings = StoreSettings.create(ConfigFactory.load());
+        kit.spawn(RecoverySupervisor.create(LogRecovery.factory(logs, settings), policy))
+                .tell(new Recover<>("orders", request, false, outcomes.ref()));
 
         outcomes.expectMessageClass(Outcome.Stopped.class, TIMEOUT);
         assertEquals(2, logs.calls("orders", Call.OPEN));
@@ -59,7 +58,10 @@ class FailurePolicyTest {
 
     @Test
     void survivesAnOutage() {
+        FailurePolicy policy =
+                PendingAckFailurePolicy.standard().with(LogRefused.class, Rule.restart(), "passwords rotate");
         Scenario.ofSeed(42)
+                .failurePolicy(policy)
                 .logs(60, 200, 4)
                 .nodes(3)
                 .bookies(5)
@@ -68,16 +70,5 @@ class FailurePolicyTest {
                 .until(Duration.ofHours(1))
                 .run()
                 .requireIntact("mvn test -Dtest=FailurePolicyTest");
-    }
-
-    private ActorRef<RecoverySupervisor.Command> supervisor(FailurePolicy policy) {
-        RecoverySettings settings = RecoverySettings.create(ConfigFactory.load());
-        return kit.spawn(RecoverySupervisor.create(
-                LogRecovery.factory(logs, settings.store()),
-                policy,
-                settings.supervisor(),
-                new RecoveryObserver() {},
-                Ticker.system(),
-                new SplittableRandom(1)));
     }
 }

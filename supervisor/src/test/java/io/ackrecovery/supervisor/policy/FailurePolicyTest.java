@@ -25,6 +25,19 @@ class FailurePolicyTest {
     private static final Verdict FIRST_RESTART = new Verdict.Restart(Duration.ofMillis(50));
 
     @Test
+    void withReplacesARowInPlaceAndLeavesTheOriginal() {
+        FailurePolicy original = FailurePolicy.builder()
+                .on(Error.class, Rule.stop(), "old")
+                .on(Exception.class, Rule.stop(), "kept")
+                .build();
+        FailurePolicy changed =
+                original.with(Throwable.class, Rule.stop(), "added").with(Error.class, Rule.restart(), "new");
+        assertThat(changed.describe()).extracting(FailurePolicy.Row::why).containsExactly("new", "kept", "added");
+        assertThat(changed.ruleFor(new Error())).isEqualTo(Rule.restart());
+        assertThat(original.ruleFor(new Error())).isEqualTo(Rule.stop());
+    }
+
+    @Test
     void restartsOnRestartRule() {
         assertThat(verdictAfter(new Unavailable(), 1, true)).isEqualTo(FIRST_RESTART);
     }
