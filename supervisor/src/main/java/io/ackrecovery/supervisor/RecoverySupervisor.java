@@ -115,7 +115,8 @@ public final class RecoverySupervisor {
      * @param id any text, unique among the recoveries of this supervisor
      * @param request passed to the {@link RecoveryFactory}; must have the type that the factory expects
      * @param skipAllowed whether lost data is skipped without asking, where the policy permits it
-     * @param urgent whether the recovery gets the next permit, before those that have waited longer
+     * @param urgent whether the recovery gets the next permit, before those that have waited longer. For an
+     *     urgent recovery, the permits of other recoveries that are queued at a server count as free
      */
     public record Recover<R>(String id, R request, boolean skipAllowed, boolean urgent, ActorRef<Outcome> replyTo)
             implements Command {

@@ -247,7 +247,7 @@ public final class SupervisedRecovery<R> implements TrackedRecovery<R> {
     private void onWaiting(RecoveryReport.Waiting report) {
         waitingFor = report.storage();
         if (report.queued()) {
-            setup.permits().responded(id);
+            setup.permits().queued(id);
         }
         setup.observer().waiting(id, report.storage(), report.queued());
     }

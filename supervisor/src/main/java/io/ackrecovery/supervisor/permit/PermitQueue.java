@@ -4,10 +4,12 @@ import io.ackrecovery.supervisor.policy.Ticker;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
 
@@ -17,7 +19,7 @@ import java.util.function.LongSupplier;
  */
 public final class PermitQueue {
 
-    /** In place of a number of failures: served before all others. */
+    /** In place of a number of failures: served before all others, and also with the permit of a queued holder. */
     public static final int URGENT = -1;
 
     private final Map<String, Waiting> waiting = new HashMap<>();
@@ -26,6 +28,11 @@ public final class PermitQueue {
             new TreeSet<>(Comparator.comparingInt(Waiting::failures).thenComparingLong(Waiting::number));
     /** In the order in which the permits were granted. */
     private final Map<String, Holder> held = new LinkedHashMap<>();
+
+    private final Set<String> urgent = new HashSet<>();
+
+    /** The holders that wait for their turn at a server, without the urgent ones. Each makes room for an urgent one. */
+    private final Set<String> queued = new HashSet<>();
 
     private final LeaseLimit leased;
     private final long stalledAfter;
@@ -80,10 +87,15 @@ public final class PermitQueue {
         Waiting last = new Waiting(id, failures, ++lastNumber);
         waiting.put(id, last);
         queue.add(last);
+        if (failures == URGENT) {
+            urgent.add(id);
+        }
     }
 
     /** Returns whether the recovery was waiting or held a permit. */
     public boolean remove(String id) {
+        urgent.remove(id);
+        queued.remove(id);
         Waiting waited = waiting.remove(id);
         if (waited != null) {
             queue.remove(waited);
@@ -93,13 +105,31 @@ public final class PermitQueue {
 
     /** The log is open and has responded. */
     void responded(String id) {
+        queued.remove(id);
         held.computeIfPresent(id, (same, before) -> new Holder(ticker.nanos(), false));
+    }
+
+    /** The holder only waits for its turn at a server that keeps answering. */
+    void queued(String id) {
+        responded(id);
+        if (held.containsKey(id) && !urgent.contains(id)) {
+            queued.add(id);
+        }
+    }
+
+    /** Whether the first waiting recovery can get a permit, if the rate of starts allows it. */
+    boolean hasRoomForNext() {
+        if (waiting.isEmpty()) {
+            return false;
+        }
+        int lent = queue.first().failures() == URGENT ? queued.size() : 0;
+        return held.size() < permits() + lent && active() < activeLimit + lent;
     }
 
     /** Grants the available permits and returns the recoveries that got one. */
     public List<String> grant() {
         List<String> granted = new ArrayList<>();
-        while (!waiting.isEmpty() && held.size() < permits() && active() < activeLimit && leased.tryStart()) {
+        while (hasRoomForNext() && leased.tryStart()) {
             String next = queue.pollFirst().id();
             waiting.remove(next);
             held.put(next, new Holder(ticker.nanos(), true));
@@ -128,6 +158,7 @@ public final class PermitQueue {
         if (held.size() - taken.size() >= permits) {
             return List.of();
         }
+        taken.forEach(queued::remove);
         // An attempt that is opening its log ends quickly once given up, so it keeps its permit until then.
         taken.forEach(id -> held.computeIfPresent(
                 id, (same, holder) -> holder.opening() ? new Holder(ticker.nanos(), false) : null));
@@ -150,7 +181,9 @@ public final class PermitQueue {
                 .map(left -> left > 0 ? left : stalledAfter)
                 .min()
                 .orElse(Long.MAX_VALUE);
-        return held.size() < limit ? Math.min(untilStalled, leased.nanosToNextPermit()) : untilStalled;
+        return held.size() < limit || hasRoomForNext()
+                ? Math.min(untilStalled, leased.nanosToNextPermit())
+                : untilStalled;
     }
 
     private int permits() {

@@ -99,6 +99,15 @@ public final class Permits {
         retries.responded(id);
     }
 
+    /** The attempt waits for its turn at a server that keeps answering. It has not stalled, and holds up no urgent one. */
+    public void queued(String id) {
+        first.queued(id);
+        retries.queued(id);
+        if (first.hasRoomForNext() || retries.hasRoomForNext()) {
+            notifySupervisor();
+        }
+    }
+
     /** Limits how many retries that have not stalled may run at the same time. */
     void limitRetries(int most) {
         retries.setActiveLimit(most);

@@ -31,6 +31,24 @@ class PermitQueueTest {
     }
 
     @Test
+    void eachQueuedHolderMakesRoomForOneUrgentRecovery() {
+        add("a", "b", "c");
+        queue.grant().forEach(queue::queued);
+        queue.responded("b");
+        for (String id : new String[] {"x", "y", "z"}) {
+            queue.add(id, PermitQueue.URGENT);
+        }
+        assertThat(queue.grant()).containsExactly("x");
+
+        queue.queued("x");
+        assertThat(queue.grant()).as("an urgent holder makes no room").isEmpty();
+        queue.remove("a");
+        assertThat(queue.grant()).as("x has taken the place of a").isEmpty();
+        queue.queued("b");
+        assertThat(queue.grant()).containsExactly("y");
+    }
+
+    @Test
     void removedRecoveryGetsNoPermit() {
         add("a", "b", "c", "d");
         queue.grant();

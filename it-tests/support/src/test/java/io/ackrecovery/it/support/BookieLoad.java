@@ -46,7 +46,7 @@ public final class BookieLoad {
     }
 
     /** To be repeated after each start of the bookie. */
-    void attach(BookieServer bookie) throws ReflectiveOperationException {
+    public void attach(BookieServer bookie) throws ReflectiveOperationException {
         Interception.wrapField(
                 BookieRequestProcessor.class, "bookie", bookie.getBookieRequestProcessor(), this::onStorageCall);
     }
