@@ -87,4 +87,13 @@ class ScenarioTest {
         assertThatThrownBy(() -> healthy.with(new Disaster.OperatorCommand(0, Command.CLOSE_ALL, Duration.ZERO)))
                 .hasMessageStartingWith("CLOSE_ALL cannot be scheduled; every run ends with it: OperatorCommand[");
     }
+
+    @Test
+    void aBadTargetHitsTheFirstRecoveryOfItsLog() {
+        Scenario scenario =
+                Scenario.ofSeed(1).logs(2, 10, 1).with(new Disaster.BadTarget(0, 1, Disaster.TargetFault.FAILS));
+
+        assertThat(scenario.run().requireIntact("the test").figures().recovered())
+                .isOne();
+    }
 }

@@ -8,6 +8,7 @@ import io.ackrecovery.simulation.world.Event;
 import io.ackrecovery.simulation.world.SimulatedLog;
 import io.ackrecovery.simulation.world.Trace;
 import io.ackrecovery.simulation.world.World;
+import io.ackrecovery.supervisor.policy.Rule;
 import io.ackrecovery.supervisor.policy.Verdict;
 import java.util.HashSet;
 import java.util.Set;
@@ -15,12 +16,12 @@ import java.util.stream.IntStream;
 
 /**
  * I14: no recovery skips an entry that has an intact copy, or stops because it takes such entries for lost. Only an
- * operator may give up a ledger that stays unavailable.
+ * operator, or a rule of the user for that case, may give up a ledger that stays unavailable.
  */
 final class Evidence implements Trace.Watcher {
     private final World world;
     private final Set<Long> offeredLedgers = new HashSet<>();
-    private final Set<Integer> logsWithSkipCommand = new HashSet<>();
+    private final Set<Integer> logsThatMayGiveUp = new HashSet<>();
 
     Evidence(World world) {
         this.world = world;
@@ -29,7 +30,7 @@ final class Evidence implements Trace.Watcher {
     @Override
     public void on(Event event) {
         if (event instanceof Event.Commanded commanded && commanded.command() == Command.SKIP) {
-            logsWithSkipCommand.add(commanded.log());
+            logsThatMayGiveUp.add(commanded.log());
         } else if (event instanceof Event.AttemptFailed failed) {
             onFailed(failed, world.log(failed.log()));
         } else if (event instanceof Event.GapSkipped skipped) {
@@ -44,6 +45,9 @@ final class Evidence implements Trace.Watcher {
     private void onFailed(Event.AttemptFailed failed, SimulatedLog log) {
         if (failed.cause() instanceof LogUnavailable unavailable && unavailable.gap() != null) {
             offeredLedgers.add(unavailable.gap().first().ledgerId());
+            if (world.scenario().failurePolicy().ruleFor(unavailable).kind() != Rule.Kind.RESTART) {
+                logsThatMayGiveUp.add(log.number());
+            }
         } else if (failed.cause() instanceof LogLoss loss
                 && failed.verdict() instanceof Verdict.Stop
                 && loss.gap() != null
@@ -58,7 +62,7 @@ final class Evidence implements Trace.Watcher {
     }
 
     private boolean isGivenUp(SimulatedLog log, int entry) {
-        return logsWithSkipCommand.contains(log.number())
+        return logsThatMayGiveUp.contains(log.number())
                 && offeredLedgers.contains(log.position(entry).ledgerId());
     }
 

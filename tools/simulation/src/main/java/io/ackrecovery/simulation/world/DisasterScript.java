@@ -31,8 +31,19 @@ final class DisasterScript {
                 .toNanos();
     }
 
+    /** Call this before the first Recover, because a target gets its fault when it is created. */
+    void addTargetFaults() {
+        for (Disaster disaster : disasters) {
+            if (disaster instanceof Disaster.BadTarget bad) {
+                world.operator().addTargetFault(bad);
+            }
+        }
+    }
+
     void schedule() {
-        disasters.forEach(this::schedule);
+        disasters.stream()
+                .filter(disaster -> !(disaster instanceof Disaster.BadTarget))
+                .forEach(this::schedule);
     }
 
     /** Whether all disasters have happened and ended. */
@@ -43,8 +54,6 @@ final class DisasterScript {
     private void schedule(Disaster disaster) {
         if (disaster instanceof Disaster.BadCall bad) {
             world.network().script(bad);
-        } else if (disaster instanceof Disaster.BadTarget bad) {
-            world.operator().addTargetFault(bad);
         } else if (disaster instanceof Disaster.Crash crash) {
             world.addCrash(crash);
         } else if (disaster instanceof Disaster.OperatorCommand operatorCommand) {

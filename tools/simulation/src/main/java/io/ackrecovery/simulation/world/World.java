@@ -80,8 +80,9 @@ public final class World implements AutoCloseable {
         for (int i = 0; i < scenario.nodes(); i++) {
             nodes.add(startNode());
         }
-        written.stream().filter(log -> !scenario.startsLate(log.number())).forEach(this::recover);
         DisasterScript script = new DisasterScript(this, scenario.disasters());
+        script.addTargetFaults();
+        written.stream().filter(log -> !scenario.startsLate(log.number())).forEach(this::recover);
         script.schedule();
         boolean over = run(scenario.until(), () -> script.isOver() && isFinished());
         Duration ended = Duration.ofNanos(loop.nanos());
