@@ -32,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
@@ -92,8 +93,8 @@ class VerdictTableTest {
     }
 
     /**
-     * The failure heals after its second occurrence. "Ended" is a stop that cannot be retried, and "Disobeyed" is such a
-     * stop against the rule.
+     * The failure heals after its second occurrence. "Ended" is a stop that cannot be retried, and "Disobeyed" is
+     * such a stop against the rule.
      */
     @ParameterizedTest(name = "{0} at {2} under {1}")
     @CsvSource(delimiter = '|', textBlock = """
@@ -269,11 +270,14 @@ class VerdictTableTest {
     }
 
     private RecordHandler<String> handler(Way way, String at) {
-        UnaryOperator<String> check = letter -> {
+        Consumer<String> fail = letter -> {
             if (letter.equals(at) && failures.get() < failuresUntilHealed) {
                 failures.incrementAndGet();
                 throw own;
             }
+        };
+        UnaryOperator<String> check = letter -> {
+            fail.accept(letter);
             return letter;
         };
         return switch (way) {
@@ -287,23 +291,23 @@ class VerdictTableTest {
                                 () -> records.forEach(letter -> applied.add(check.apply(letter))));
                     }
                 };
-            case THROWN -> throwingInTheActor(check);
+            case THROWN -> throwingInTheActor(fail);
         };
     }
 
     /** The actor does not catch the exceptions of these two methods. Its first batch has only one entry. */
-    private RecordHandler<String> throwingInTheActor(UnaryOperator<String> check) {
+    private RecordHandler<String> throwingInTheActor(Consumer<String> fail) {
         logs.on("log", Call.READ, 1, Fault.atMost(1));
         return new Letters() {
             @Override
             public Decoder<String> decoder() {
-                check.apply("a");
+                fail.accept("a");
                 return super.decoder();
             }
 
             @Override
             public void onApplied(List<String> records) {
-                check.apply("b");
+                fail.accept("b");
             }
         };
     }

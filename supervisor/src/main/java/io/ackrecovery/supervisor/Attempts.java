@@ -6,7 +6,7 @@ import io.ackrecovery.supervisor.status.RecoveryPhase;
 import java.time.Duration;
 import java.util.Objects;
 
-/** Counts the attempts of one recovery, and queues the next one: for a first permit, or for one of the retry permits. */
+/** Counts the attempts of one recovery, and queues the next one: for a first permit, or for a retry permit. */
 final class Attempts {
     private final String id;
     private final boolean urgent;
@@ -86,8 +86,8 @@ final class Attempts {
     }
 
     /**
-     * The log is open and responds. If the attempt had stalled, the log is slow but does not hang, so the recovery moves
-     * back to the queue of recoveries that have not failed. After a second stall while reading, it stays in the queue of
+     * The log is open and responds. If the attempt had stalled, the log is slow but does not hang, so the recovery goes
+     * back to the queue of recoveries that have not failed. After a second stall while reading, it stays among the
      * retries. Retries keep their permits when they stall; otherwise a slow recovery might never finish.
      */
     void onAnswered() {

@@ -3,7 +3,7 @@ package io.ackrecovery.supervisor;
 import io.ackrecovery.supervisor.policy.Verdict;
 import java.util.Set;
 
-/** The attempts of one recovery that need not wait for their whole backoff, because the cause of the failure is gone. */
+/** The attempts of one recovery that begin before their backoff ends, because the cause of the failure is gone. */
 final class EarlyAttempts {
     private final String id;
     private final WakeUps wakeUps;

@@ -39,7 +39,7 @@ record Failure(
                 report.storage());
     }
 
-    /** Only a row for the wrapper's own class lets a recovery go on at an unknown position; a catch-all row does not. */
+    /** Only a row for the wrapper's own class lets a recovery go on at an unknown position; a catch-all does not. */
     private static Failure returned(
             RecoveryReport.Failed report, boolean positionKnown, boolean progressed, FailurePolicy policy) {
         Throwable wrapper = report.cause();

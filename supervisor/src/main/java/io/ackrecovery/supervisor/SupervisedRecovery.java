@@ -16,8 +16,8 @@ import org.apache.pekko.actor.typed.ActorRef;
  * The state of one recovery in its supervisor, from Recover to Close. {@link SupervisorBehavior} creates it and passes it the reports of
  * the child actor.
  *
- * <p>Every {@link Failure} goes to {@link #onFailed}, which gets its verdict from {@link Verdicts} and enters the next phase.
- * {@link Attempts} knows when the next attempt may begin.
+ * <p>Every {@link Failure} goes to {@link #onFailed}, which gets its verdict from {@link Verdicts} and enters the
+ * next phase. {@link Attempts} knows when the next attempt may begin.
  */
 public final class SupervisedRecovery<R> implements TrackedRecovery<R> {
     private final SupervisorSetup<R> setup;

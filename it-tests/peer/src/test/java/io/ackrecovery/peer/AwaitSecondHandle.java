@@ -6,7 +6,7 @@ import net.bytebuddy.asm.Advice;
 import org.apache.pulsar.broker.transaction.pendingack.PendingAckHandle;
 
 /**
- * Holds one test until the second handle that it has created for a loaded subscription is ready. The test waits only for
+ * Holds one test until the second handle that it creates for a loaded subscription is ready. The test waits only for
  * the store, and relies on the 100 ms before its first poll for the replay. Pulsar's provider shares the open log
  * between both handles. Ours closes and reopens it, which can use up that time. Public, because the handle calls it.
  */

@@ -49,8 +49,8 @@ public interface RecordHandler<R> {
      * The stage may complete on any thread.
      *
      * <p>If the stage fails or the method throws, the rule for the class of that failure applies; for a class without a
-     * row, that of {@link ReplayTargetFailed}. Wrap the failure in {@link PartlyApplied}, which withdraws the rest of the
-     * batch. Otherwise the target's state is unknown, and the recovery cannot resume.
+     * row, that of {@link ReplayTargetFailed}. Wrap the failure in {@link PartlyApplied}, which withdraws the rest of
+     * the batch. Otherwise the target's state is unknown, and the recovery cannot resume.
      *
      * @param records at least one, immutable
      */

@@ -3,7 +3,7 @@ package io.ackrecovery.store.replay;
 import io.ackrecovery.supervisor.internal.TargetFailure;
 
 /**
- * The target failed to apply entries, or did not complete in time. If the policy has a row for the cause, that row applies.
+ * The target failed to apply entries, or did not complete in time. The policy's row for the cause applies first.
  *
  * <p>A rule to restart for this class is the choice to get a batch again: unless the target has failed with {@link
  * PartlyApplied}, the next attempt repeats the whole batch, including the entries that were applied.
