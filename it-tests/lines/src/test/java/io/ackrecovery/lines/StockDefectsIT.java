@@ -6,13 +6,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.ForeignOwner;
 import io.ackrecovery.it.support.Interception;
+import io.ackrecovery.it.support.LogLines;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.SubscriptionRequests;
 import io.ackrecovery.it.support.TransactionClient;
 import io.ackrecovery.log.bookkeeper.Cursors;
 import io.netty.channel.Channel;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -38,6 +43,7 @@ import org.apache.pulsar.client.impl.PulsarClientImpl;
 import org.apache.pulsar.client.impl.TransactionMetaStoreHandler;
 import org.apache.pulsar.common.api.proto.TxnAction;
 import org.apache.pulsar.common.naming.SystemTopicNames;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -45,6 +51,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Shows defects of Pulsar that fault tests have found. They do not need the plug-in. If one of
@@ -52,6 +60,9 @@ import org.junit.jupiter.api.function.Executable;
  */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 class StockDefectsIT {
+
+    /** More lookups of one ledger than any backoff would allow. */
+    private static final int LOOP = 300;
 
     /** Not the shared one, because a stock broker can hang at the logs of other tests. */
     @AutoClose
@@ -70,6 +81,51 @@ class StockDefectsIT {
     @AfterAll
     static void stop() throws Exception {
         stock.close();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void treatsALostLedgerAsTheReadmeSays(LostLedger kind) throws Exception {
+        // The loop logs each read.
+        try (LogLines quiet = LogLines.withBroker();
+                BrokerCluster own = new BrokerCluster();
+                RunningBroker broker = own.run(BrokerCluster.STOCK, LostLedger::configure)) {
+            LostLedger.writeHealthy(broker);
+            long lost = kind.create(broker);
+
+            CompletableFuture<?> damaged = kind.load(broker);
+            Pause.until(() -> damaged.isDone() || broker.tap().lookups(lost) > LOOP);
+            CompletableFuture<?> healthy =
+                    broker.client().subscribeAsync(LostLedger.HEALTHY).thenCompose(Consumer::receiveAsync);
+            Awaitility.await()
+                    .atMost(2, TimeUnit.MINUTES)
+                    .until(() -> healthy.isDone() || broker.tap().lookups(lost) > 10 * LOOP);
+
+            String seen = broker.tap().lookups(lost) > LOOP ? "loops" : "does not load";
+            assertThat(succeeded(damaged)).isFalse();
+            assertThat(seen + (succeeded(healthy) ? "" : ", blocks others"))
+                    .as("%s", quiet.all().stream().limit(3).toList())
+                    .isEqualTo(statedFor(kind));
+        }
+    }
+
+    private static boolean succeeded(CompletableFuture<?> load) {
+        return load.isDone() && !load.isCompletedExceptionally();
+    }
+
+    /** An untested release is compared with the last one before it. */
+    private static String statedFor(LostLedger kind) throws IOException {
+        List<List<String>> table = Files.readAllLines(Path.of("../../../README.md")).stream()
+                .dropWhile(line -> !line.startsWith("| stock Pulsar |"))
+                .takeWhile(line -> line.startsWith("|"))
+                .map(line -> List.of(line.split(" *\\| *")))
+                .toList();
+        return table.stream()
+                .skip(2)
+                .filter(row -> Release.isAtLeast(row.get(1)))
+                .reduce((earlier, later) -> later)
+                .orElseThrow()
+                .get(table.get(0).indexOf(kind.name().toLowerCase(Locale.ROOT)));
     }
 
     @Test
