@@ -41,7 +41,7 @@
     <pekko.version>1.7.0</pekko.version>
     <scala.binary>2.13</scala.binary>
     <pulsar.version>4.2.4</pulsar.version>
-    <!-- Other versions that the plug-in supports. -->
+    <!-- The oldest supported releases of the other lines, for LinkCheckTest. -->
     <pulsar40.version>4.0.8</pulsar40.version>
     <pulsar50.version>5.0.1</pulsar50.version>
     <bookkeeper.version>4.17.3</bookkeeper.version>

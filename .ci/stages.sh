@@ -40,10 +40,11 @@ tools() {
   cat .ci/tools/target/class-path
 }
 
-# Takes a Pulsar line, and "short", "rest" or "all". Needs a build.
+# Takes a Pulsar line, then "short", "rest", "all" or a list of classes, and more options for Maven.
 test_line() {
-  local tests=$short_set
+  local tests=$2
   case $2 in
+    short) tests=$short_set ;;
     rest) tests="*IT,!${short_set//,/,!}" ;;
     all) tests="*IT" ;;
   esac
@@ -53,7 +54,7 @@ test_line() {
     export JAVA_HOME
   fi
   maven verify -P "long-tests,pulsar-5.0,test-$1" -pl "it-tests/lines/pulsar-$1" -am -DskipTests \
-    -Dspotless.check.skip -Dmaven.compiler.useIncrementalCompilation=false -Dforks=2 "-Dit.test=$tests"
+    -Dspotless.check.skip -Dmaven.compiler.useIncrementalCompilation=false -Dforks=2 "-Dit.test=$tests" "${@:3}"
 }
 
 # Takes "stop" or "continue" for what follows a failed stage, and the stages to run, by default all of the array

@@ -11,7 +11,11 @@ check_lines() {
 
 # Takes the lines. Leaves target/test-classes and target/lib in the module of each.
 build_lines() {
-  local modules maven_options
+  local modules maven_options line
+  # They may have the jars of another patch release.
+  for line in "$@"; do
+    rm -rf "it-tests/lines/pulsar-$line/target/lib"
+  done
   read -ra maven_options <<<"${MVN_OPTIONS:-}"
   modules=$(printf ',it-tests/lines/pulsar-%s' "$@")
   mvn "${maven_options[@]}" -B -q -P long-tests,pulsar-5.0,benchmark -pl "${modules:1}" -am package -DskipTests >&2

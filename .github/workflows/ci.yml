@@ -30,20 +30,7 @@ jobs:
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0
-      - run: git config --global --add safe.directory "$PWD"
-      # Pulsar 5.0 needs the JDK 21, which Debian 12 does not have. The last one runs Maven.
-      - uses: actions/setup-java@v4
-        with:
-          distribution: temurin
-          java-version: |
-            21
-            17
-      - run: mkdir -p /usr/lib/jvm && ln -s "$JAVA_HOME_21_X64" /usr/lib/jvm/temurin-21
-      - uses: actions/cache@v4
-        with:
-          path: ~/.m2/repository
-          key: maven-${{ hashFiles('**/pom.xml') }}
-          restore-keys: maven-
+      - uses: ./.github/actions/tools
       - run: .ci/${{ matrix.script }}
       - uses: actions/upload-artifact@v4
         if: failure()

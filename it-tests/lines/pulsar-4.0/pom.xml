@@ -16,7 +16,6 @@
     <pulsar.version>4.0.8</pulsar.version>
     <bookkeeper.version>4.17.2</bookkeeper.version>
     <bouncycastle.version>1.81</bouncycastle.version>
-    <netty.version>4.1.128.Final</netty.version>
   </properties>
 
   <dependencyManagement>
@@ -65,6 +64,14 @@
       <id>test-4.0</id>
       <properties>
         <skip.module.its>false</skip.module.its>
+      </properties>
+    </profile>
+    <profile>
+      <!-- For .ci/pulsar. The plug-in itself is built as always. -->
+      <id>other-4.0</id>
+      <properties>
+        <pulsar.version>${other.pulsar}</pulsar.version>
+        <bookkeeper.version>${other.bookkeeper}</bookkeeper.version>
       </properties>
     </profile>
   </profiles>

@@ -45,5 +45,13 @@
         <skip.module.its>false</skip.module.its>
       </properties>
     </profile>
+    <profile>
+      <!-- For .ci/pulsar. The plug-in itself is built as always. -->
+      <id>other-4.2</id>
+      <properties>
+        <pulsar.version>${other.pulsar}</pulsar.version>
+        <bookkeeper.version>${other.bookkeeper}</bookkeeper.version>
+      </properties>
+    </profile>
   </profiles>
 </project>

@@ -15,7 +15,6 @@
   <properties>
     <pulsar.version>5.0.2</pulsar.version>
     <bookkeeper.version>4.18.2</bookkeeper.version>
-    <netty.version>4.2.22.Final</netty.version>
     <opentelemetry.version>1.67.0</opentelemetry.version>
     <protobuf.version>4.36.2</protobuf.version>
     <jackson.version>2.21.9</jackson.version>
@@ -160,6 +159,14 @@
       <id>test-5.0</id>
       <properties>
         <skip.module.its>false</skip.module.its>
+      </properties>
+    </profile>
+    <profile>
+      <!-- For .ci/pulsar. The plug-in itself is built as always. -->
+      <id>other-5.0</id>
+      <properties>
+        <pulsar.version>${other.pulsar}</pulsar.version>
+        <bookkeeper.version>${other.bookkeeper}</bookkeeper.version>
       </properties>
     </profile>
   </profiles>

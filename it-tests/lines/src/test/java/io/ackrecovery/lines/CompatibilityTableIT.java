@@ -23,7 +23,7 @@ class CompatibilityTableIT {
                 .orElseThrow(() -> new AssertionError("no row for Pulsar " + line));
 
         assertThat(version).isEqualTo(System.getProperty("ackrecovery.pulsar"));
-        if (!Boolean.getBoolean("ackrecovery.it.untested")) {
+        if (Release.isDefault()) {
             assertThat(row.get(2).split(", ")).as("tested versions").contains(version);
         }
         assertThat(Runtime.version().feature())

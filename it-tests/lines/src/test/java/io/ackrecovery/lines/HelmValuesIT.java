@@ -63,7 +63,7 @@ class HelmValuesIT {
                     .contains(
                             "recovers=subscriptions,coordinators,buffers replayOnly=false",
                             "pulsar-admin ack-recovery is installed")
-                    .doesNotContainPattern("(?m)^(warning|off) ");
+                    .doesNotContainPattern(Release.unexpected("warning|off"));
             String audit = toolset.exec(
                     "ack-recovery/bin/ack-recovery audit --broker-conf broker.conf --connect-timeout 1m", 2);
             assertThat(audit).contains("1 would stop").doesNotContain("Check this setting");

@@ -56,7 +56,7 @@ class InstallationIT {
                         "recovers=subscriptions,buffers ",
                         "No supervised recovery of coordinators",
                         "The admin API is installed")
-                .doesNotContain("warning");
+                .doesNotContainPattern(Release.unexpected("warning"));
     }
 
     @Test
@@ -107,7 +107,9 @@ class InstallationIT {
                         .filter(line -> line.matches("\\w+=\\S+"))
                         .toArray(String[]::new));
 
-        assertThat(checkOfBrokerArchive(0)).contains("replayOnly=false").doesNotContainPattern("(?m)^(warning|off) ");
+        assertThat(checkOfBrokerArchive(0))
+                .contains("replayOnly=false")
+                .doesNotContainPattern(Release.unexpected("warning|off"));
     }
 
     @Test

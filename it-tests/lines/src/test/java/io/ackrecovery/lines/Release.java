@@ -8,6 +8,16 @@ final class Release {
 
     private Release() {}
 
+    /** False if {@code .ci/pulsar} has chosen the release, which the README and the plug-in may not know yet. */
+    static boolean isDefault() {
+        return System.getProperty("other.pulsar") == null;
+    }
+
+    /** A pattern for the lines of {@code check} with such a status, except the warning of an untested release. */
+    static String unexpected(String status) {
+        return "(?m)^(" + status + ") " + (isDefault() ? "" : "(?!.*is tested with)");
+    }
+
     static boolean isAtLeast(String version) {
         return Version.parse(PulsarVersion.getVersion()).compareTo(Version.parse(version)) >= 0;
     }

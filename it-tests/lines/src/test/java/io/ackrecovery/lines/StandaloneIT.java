@@ -71,7 +71,7 @@ class StandaloneIT {
 
         assertThat(check.out())
                 .contains("conf/standalone.conf", "The plug-in would start")
-                .doesNotContainPattern("(?m)^(warning|off) ");
+                .doesNotContainPattern(Release.unexpected("warning|off"));
         assertThat(check.code()).isZero();
     }
 
