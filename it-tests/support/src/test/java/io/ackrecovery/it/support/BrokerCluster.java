@@ -118,7 +118,7 @@ public final class BrokerCluster implements AutoCloseable {
         try {
             broker.start();
             if (!prepared) {
-                prepare(broker);
+                prepare(broker, coordinators);
                 prepared = true;
             }
             return broker;
@@ -172,6 +172,23 @@ public final class BrokerCluster implements AutoCloseable {
 
     public RunningBroker run(String provider) throws Exception {
         return run(provider, conf -> {});
+    }
+
+    /** Runs a broker with the plug-in on a metadata store and bookies that the caller has started. */
+    public static RunningBroker runOn(String metadataUrl, Consumer<ServiceConfiguration> change) throws Exception {
+        ServiceConfiguration conf = configuration(metadataUrl, OURS);
+        change.accept(conf);
+        PulsarService broker = new PulsarService(conf, Optional.empty(), status -> {});
+        try {
+            broker.start();
+            if (!broker.getPulsarResources().getClusterResources().clusterExists(CLUSTER)) {
+                prepare(broker, 1);
+            }
+            return new RunningBroker(broker);
+        } catch (Exception failed) {
+            broker.close();
+            throw failed;
+        }
     }
 
     /** Has an effect only before the first broker starts. */
@@ -267,7 +284,7 @@ public final class BrokerCluster implements AutoCloseable {
         return conf;
     }
 
-    private void prepare(PulsarService broker) throws Exception {
+    private static void prepare(PulsarService broker, int coordinators) throws Exception {
         PulsarAdmin admin = broker.getAdminClient();
         admin.clusters()
                 .createCluster(
