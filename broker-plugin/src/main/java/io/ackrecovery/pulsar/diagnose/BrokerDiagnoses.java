@@ -142,6 +142,9 @@ public final class BrokerDiagnoses implements Diagnoses, AutoCloseable {
     }
 
     private static String fullName(String topic) {
+        if (topic.startsWith("topic://") || topic.startsWith("segment://")) {
+            throw Investigation.refusalOfScalable(topic);
+        }
         try {
             TopicName name = TopicName.get(TopicNames.fullName(topic));
             if (Stream.of(name.getPersistenceNamingEncoding().split("/")).anyMatch(Set.of(".", "..")::contains)) {

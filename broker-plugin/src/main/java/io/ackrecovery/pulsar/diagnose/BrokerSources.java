@@ -80,6 +80,15 @@ record BrokerSources(
     }
 
     @Override
+    public CompletableFuture<Boolean> hasScalableNamesake(String topic) {
+        TopicName name = TopicName.get(TopicNames.withoutPartition(topic));
+        String path = "/topics/" + name.getNamespace() + "/" + name.getEncodedLocalName();
+        // An empty node is only the parent of what a deleted topic has left.
+        return fromMetadata(() -> broker.getLocalMetadataStore().get(path))
+                .thenApply(found -> found.isPresent() && found.get().getValue().length > 0);
+    }
+
+    @Override
     public CompletableFuture<Optional<String>> owner(String topic) {
         return fromMetadata(() -> brokers.owner(topic));
     }

@@ -48,7 +48,7 @@ record ClusterExplainer(ClusterFacts seen, long now) {
             lines.add("Not checked: hanging transactions on " + count(unchecked, "broker", "brokers")
                     + " whose periodic check is off or has not run yet. Run find-hanging.");
         }
-        lines.add("Not checked: consumers, and topics that are not loaded.");
+        lines.add("Not checked: consumers, scalable topics, and topics that are not loaded.");
         return lines;
     }
 

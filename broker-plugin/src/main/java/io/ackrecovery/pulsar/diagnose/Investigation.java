@@ -2,6 +2,7 @@ package io.ackrecovery.pulsar.diagnose;
 
 import io.ackrecovery.admin.hanging.Participant;
 import io.ackrecovery.admin.recoveries.Refusal;
+import io.ackrecovery.log.TopicNames;
 import io.ackrecovery.log.bookkeeper.SnapshotDamage;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.diagnose.Observations.Transaction;
@@ -55,15 +56,32 @@ final class Investigation {
         this.subscription = subscription;
     }
 
-    /** Fails with a {@link Refusal} if the topic does not exist. */
+    /** Fails with a {@link Refusal} if no regular topic has the name. */
     CompletableFuture<Observations> run() {
-        return sources.partitions(topic).thenCompose(all -> {
-            if (all.isEmpty()) {
-                throw new Refusal(404, "topic " + topic + " does not exist");
-            }
-            List<String> partitions = limit(all, MAX_PARTITIONS, "partitions");
-            return look(topic, partitions, subscription).thenCompose(first -> follow(partitions, first));
-        });
+        return sources.partitions(topic)
+                .thenCombine(sources.hasScalableNamesake(topic), this::toExamine)
+                .thenCompose(partitions ->
+                        look(topic, partitions, subscription).thenCompose(first -> follow(partitions, first)));
+    }
+
+    private List<String> toExamine(List<String> partitions, boolean hasScalableNamesake) {
+        String scalable = TopicNames.withoutPartition(topic).replaceFirst("persistent", "topic");
+        if (partitions.isEmpty()) {
+            throw hasScalableNamesake
+                    ? refusalOfScalable(scalable)
+                    : new Refusal(404, "topic " + topic + " does not exist");
+        }
+        if (hasScalableNamesake) {
+            omitted.add("the scalable topic " + scalable + ", which has the messages since the migration");
+        }
+        return limit(partitions, MAX_PARTITIONS, "partitions");
+    }
+
+    static Refusal refusalOfScalable(String name) {
+        return new Refusal(
+                400,
+                "scalable topics are not examined: " + name
+                        + "; for the backlog of a migrated topic, use its persistent:// name");
     }
 
     private CompletableFuture<Observations> follow(List<String> partitions, List<TopicFacts> first) {

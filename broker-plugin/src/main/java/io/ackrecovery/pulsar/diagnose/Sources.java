@@ -16,6 +16,9 @@ interface Sources {
     /** The partitions, or the topic itself if it has none. Empty if the topic does not exist. */
     CompletableFuture<List<String>> partitions(String topic);
 
+    /** Whether a scalable topic has the name of this regular topic, as it does after a migration. */
+    CompletableFuture<Boolean> hasScalableNamesake(String topic);
+
     /** The id of the broker that owns the topic's bundle now. */
     CompletableFuture<Optional<String>> owner(String topic);
 

@@ -89,15 +89,20 @@ record TransactionFindings(Observations seen, long now) {
                 .detail("It is open in its coordinator" + onBroker(transaction)
                         + ", and its client can still commit it.");
         if (transaction.holds().stream().anyMatch(Hold::terminated)) {
-            return draft.detail("The topic is terminated, so it can never deliver these messages.")
-                    .lasts()
-                    .step("Send the messages again to another topic.");
+            return undeliverable(draft);
         }
         return draft.ends(
                         "when its client ends it, or at its timeout"
                                 + (timesOutAt == null ? "" : " in " + Draft.span(timesOutAt - now)),
                         timesOutAt)
                 .step(Advice.toAbort(transaction.known().id()));
+    }
+
+    private static Draft undeliverable(Draft draft) {
+        return draft.detail("The topic is terminated, so it can never deliver these messages, or any later one.")
+                .detail("If it was migrated, stream consumers also get no new message of the scalable topic.")
+                .lasts()
+                .step("Send the messages again to another topic, also the later ones of other producers.");
     }
 
     private String onBroker(Transaction transaction) {
@@ -166,6 +171,11 @@ record TransactionFindings(Observations seen, long now) {
                     .detail("Skipped records of its coordinator may have ended it, so it does not time out.")
                     .step("If its client is still running it, let the client end it.")
                     .lasts();
+        } else if (ruling(transaction).isScalable()) {
+            draft = held(Cause.TRANSACTION_HANGING, transaction)
+                    .detail(
+                            "A client of Pulsar 5 has begun it in a scalable coordinator, which ends nothing in a regular"
+                                    + " topic or in the backlog of a migrated one.");
         } else if (transaction.holds().stream().anyMatch(Hold::inDoubt)) {
             draft = held(Cause.TRANSACTION_IN_DOUBT, transaction)
                     .detail("Skipped entries of the topic may have ended it, and its coordinator no longer has it.")
@@ -183,9 +193,7 @@ record TransactionFindings(Observations seen, long now) {
     private static Draft withEnds(Draft draft, Transaction transaction) {
         Ruling ruling = ruling(transaction);
         if (ruling.isGivenUp()) {
-            return draft.detail("An operator has ended it, but a terminated topic can never deliver these messages.")
-                    .lasts()
-                    .step("Send the messages again to another topic.");
+            return undeliverable(draft.detail("An operator has ended it."));
         }
         if (transaction.hasHiddenTopics()) {
             // A command without the hidden topics could be the wrong one.

@@ -249,13 +249,14 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
                 ruling.reason(),
                 ruling.unexamined().orElse(null),
                 ruling.needsSearch(),
-                view(ruling.end(Decision.COMMIT)),
-                view(ruling.end(Decision.ABORT)));
+                view(ruling, Decision.COMMIT),
+                view(ruling, Decision.ABORT));
     }
 
-    private static RulingView.End view(Ruling.End end) {
+    private static RulingView.End view(Ruling ruling, Decision decision) {
+        Ruling.End end = ruling.end(decision);
         return new RulingView.End(
-                end.refusal().orElse(null), end.acknowledgements().toString(), end.effect());
+                end.refusal().orElse(null), end.acknowledgements().toString(), end.effect(), !ruling.offers(decision));
     }
 
     @Override

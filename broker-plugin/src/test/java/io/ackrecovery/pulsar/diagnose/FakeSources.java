@@ -73,6 +73,11 @@ final class FakeSources implements Sources {
     }
 
     @Override
+    public CompletableFuture<Boolean> hasScalableNamesake(String topic) {
+        return completedFuture(false);
+    }
+
+    @Override
     public CompletableFuture<Optional<String>> owner(String topic) {
         return owners.getOrDefault(topic, completedFuture(Optional.empty()));
     }

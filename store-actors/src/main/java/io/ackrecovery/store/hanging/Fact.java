@@ -55,7 +55,17 @@ public enum Fact {
     /** The operator accepts that messages can be lost. */
     LOSS_ACCEPTED,
     /** A search has run, and could not read some logs. Changes only the advice. */
-    SEARCH_FAILED;
+    SEARCH_FAILED,
+
+    /**
+     * A scalable coordinator has committed a transaction with this id. These coordinators serve the client of Pulsar 5,
+     * assign the same ids as the regular ones, and end nothing in a regular topic.
+     */
+    SCALABLE_COMMITTED,
+    SCALABLE_ABORTED,
+    SCALABLE_OPEN,
+    /** A scalable coordinator has assigned this id, and its record has expired or is not understood. */
+    SCALABLE_UNKNOWN;
 
     /** What a coordinator that has the transaction says. */
     public static Fact ofCoordinator(Status status, boolean inDoubt, boolean hasTimedOut) {

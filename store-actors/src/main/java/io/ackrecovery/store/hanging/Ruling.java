@@ -86,8 +86,17 @@ public final class Ruling {
     private static final String REPAIR =
             "; the search could not read all logs: restore or repair those that it names, or"
                     + " check them in the application and add --accept-loss";
-    private static final String LOST = " Messages that wait in a terminated topic are LOST, and Pulsar may already have"
-            + " acknowledged their inputs: send them again.";
+    private static final String IF_MIGRATED =
+            " If that topic was migrated, stream consumers also get no new message of the scalable topic.";
+    private static final String LOST = " Its messages in a terminated topic are LOST with all later ones there, and"
+            + " Pulsar may already have acknowledged their inputs: send them again." + IF_MIGRATED;
+    private static final String STAYS_BLOCKED =
+            " A terminated topic still delivers no later message: send those again." + IF_MIGRATED;
+    private static final String PASSES_OTHERS =
+            " Afterwards Pulsar may abort the other transactions of its scalable coordinator in regular topics, also"
+                    + " committed and future ones: stop their clients and END THE COMMITTED ONES FIRST.";
+    private static final String OVERRULE =
+            "; if the application shows that this end is right for all that is open, add --accept-loss";
     private static final String UNASSIGNED =
             "Its coordinator has not assigned this id, so it probably comes from another"
                     + " Pulsar cluster, and no client has committed it here. If the coordinator's log was ever deleted or has"
@@ -105,6 +114,9 @@ public final class Ruling {
     /** Answers from different times can differ. The first in the order of {@link Fact} counts. */
     private final Optional<Fact> coordinator;
 
+    private final ScalableState scalable;
+
+    /** If both kinds of coordinator have assigned the id, this concerns the transaction of the regular one. */
     private final Basis basis;
 
     private Ruling(Set<Fact> facts) {
@@ -112,6 +124,7 @@ public final class Ruling {
         coordinator = EnumSet.range(RUNNING, NEVER_ASSIGNED).stream()
                 .filter(facts::contains)
                 .findFirst();
+        scalable = ScalableState.of(facts);
         basis = weigh();
     }
 
@@ -135,6 +148,9 @@ public final class Ruling {
             return Basis.of(ABORT, "its coordinator has recorded its abort")
                     .unless(has(COMMIT_MARKER), "a topic or subscription has recorded its commit");
         }
+        if (isScalable() && scalable != ScalableState.UNKNOWN) {
+            return weighScalableRecord();
+        }
         if (has(COMMIT_MARKER)) {
             return Basis.of(COMMIT, "a topic or subscription has recorded its commit")
                     .unless(
@@ -154,6 +170,9 @@ public final class Ruling {
         if (has(MESSAGES_ABORTED, ACKS_ABORTED)) {
             return ABORT_MARKER;
         }
+        if (isScalable()) {
+            return Basis.undecided("the decision is unknown: " + scalable.clause());
+        }
         if (is(NEVER_ASSIGNED) && !has(SEARCHED_ALL)) {
             return Basis.undecided("no coordinator has assigned its id, and no operator has ended it");
         }
@@ -161,26 +180,63 @@ public final class Ruling {
                 has(SEARCHED_ALL) ? "no remaining log records a decision" : "the search for a decision is incomplete");
     }
 
+    private Basis weighScalableRecord() {
+        return switch (scalable) {
+            case COMMITTED -> Basis.of(COMMIT, scalable.clause()).unless(has(MESSAGES_ABORTED), HIDDEN);
+            case ABORTED ->
+                Basis.of(ABORT, scalable.clause())
+                        .unless(has(COMMIT_MARKER), "a topic or subscription has recorded its commit");
+            default -> Basis.undecided(scalable.clause());
+        };
+    }
+
+    /** Whether only a scalable coordinator has assigned the id. */
+    public boolean isScalable() {
+        return scalable != ScalableState.NOT_ASSIGNED && is(NEVER_ASSIGNED);
+    }
+
+    /**
+     * Whether two transactions have the id, and may need different ends. No message, acknowledgement or marker shows
+     * to which of them it belongs.
+     */
+    private boolean isAmbiguous() {
+        if (scalable == ScalableState.NOT_ASSIGNED || isScalable() || mayBeRunning()) {
+            return false;
+        }
+        if (scalable == ScalableState.UNKNOWN) {
+            // Pulsar or an earlier command carries out these decisions in any case.
+            return !(is(COMMITTING)
+                    || is(ABORTING)
+                    || (is(TIMED_OUT) && !has(COMMIT_MARKER))
+                    || has(OPERATOR_COMMIT, OPERATOR_ABORT));
+        }
+        return basis.decision().filter(scalable::confirms).isEmpty();
+    }
+
     public Outcome outcome() {
-        return basis.outcome();
+        return isAmbiguous() ? Outcome.UNDECIDED : basis.outcome();
     }
 
     /** The only decision that a command may have; empty if the outcome is undecided. */
     public Optional<Decision> decision() {
-        return basis.decision();
+        return isAmbiguous() ? Optional.empty() : basis.decision();
     }
 
     /** The reason for the outcome, as a clause. */
     public String reason() {
-        return basis.reason();
+        return isAmbiguous()
+                ? "the decision is unknown: two transactions may have this id. For one, " + scalable.clause()
+                        + "; for the other, " + basis.reason()
+                : basis.reason();
     }
 
     /** Why the transaction may have participants and markers that were not examined, as a sentence. */
     public Optional<String> unexamined() {
-        if (isGone() && has(NEVER_ASSIGNED) && (has(FORGOTTEN) || (has(COMMIT_MARKER) && !has(OPERATOR_COMMIT)))) {
+        boolean isUnassigned = has(NEVER_ASSIGNED) && scalable == ScalableState.NOT_ASSIGNED;
+        if (isUnassigned && isGone() && (has(FORGOTTEN) || (has(COMMIT_MARKER) && !has(OPERATOR_COMMIT)))) {
             return Optional.of(COUNTER_WENT_BACK);
         }
-        if (is(NEVER_ASSIGNED) && !has(SEARCHED_ALL)) {
+        if (isUnassigned && is(NEVER_ASSIGNED) && !has(SEARCHED_ALL)) {
             return Optional.of(UNASSIGNED);
         }
         if (!isIncomplete()) {
@@ -188,7 +244,9 @@ public final class Ruling {
         }
         String cause = is(IN_DOUBT)
                 ? "Skipped records may have named more participants"
-                : "Its coordinator has forgotten its participants";
+                : isScalable()
+                        ? "A scalable coordinator lists no regular topics"
+                        : "Its coordinator has forgotten its participants";
         return Optional.of(cause
                 + (has(SEARCH_FAILED)
                         ? ", and the search could not read all logs."
@@ -216,11 +274,15 @@ public final class Ruling {
      * @param hasDeletedTopic whether the coordinator waits for a topic that does not exist
      */
     public List<String> commands(TxnId transaction, Collection<String> topics, boolean hasDeletedTopic) {
-        return decision()
-                .map(Stream::of)
-                .orElseGet(() -> Stream.of(Decision.values()))
+        return Stream.of(Decision.values())
+                .filter(this::offers)
                 .map(end -> EndCommand.of(transaction, end, topics, hasDeletedTopic || has(TERMINATED), needsSearch()))
                 .toList();
+    }
+
+    /** Whether to print a command for this end. Both ends can be against a record, and neither is then printed. */
+    public boolean offers(Decision end) {
+        return basis.decision().orElse(end) == end && !scalable.opposes(end);
     }
 
     public End end(Decision wanted) {
@@ -228,8 +290,9 @@ public final class Ruling {
             return new End(
                     refusal(ABORT, riskOfAbort()),
                     ABORT,
-                    "An abort hides its messages, and releases those that it has acknowledged.",
-                    !isIncomplete() || has(LOSS_ACCEPTED));
+                    "An abort hides its messages, and releases those that it has acknowledged."
+                            + (has(TERMINATED) ? STAYS_BLOCKED : "") + sideEffect(ABORT),
+                    claimsId(ABORT) && (!isIncomplete() || has(LOSS_ACCEPTED)));
         }
         Optional<String> release = reasonToRelease();
         return new End(
@@ -241,27 +304,55 @@ public final class Ruling {
                                         ". Its open acknowledgements are released and their messages come again, because "
                                                 + reason + ".")
                                 .orElse(release.isPresent() ? "." : ", and then applies its acknowledgements.")
-                        + (has(TERMINATED) ? LOST : ""),
-                true);
+                        + (has(TERMINATED) ? LOST : "") + sideEffect(COMMIT),
+                claimsId(COMMIT));
+    }
+
+    /**
+     * Whether this end may be stored, for which the regular coordinator's counter must pass the id. Its low-water mark
+     * then aborts the other transactions of a scalable coordinator. So these claim their id only if a topic would hide
+     * future messages with it, or if only the stored decision can show that a topic was given up.
+     */
+    public boolean claimsId(Decision end) {
+        return !isScalable() || has(TERMINATED) || (end == ABORT && has(MESSAGES_OPEN, MESSAGES_LATE));
+    }
+
+    private String sideEffect(Decision end) {
+        return isScalable() && claimsId(end) ? PASSES_OTHERS : "";
     }
 
     private Optional<String> refusal(Decision wanted, Optional<String> risk) {
-        if (coordinator.isEmpty() || is(RUNNING)) {
+        if (mayBeRunning()) {
             return Optional.of(reason());
+        }
+        if (!offers(wanted) && mayOverrule(wanted)) {
+            return when(!has(LOSS_ACCEPTED), reason() + OVERRULE);
         }
         if (basis.equals(ABORT_MARKER) && has(LOSS_ACCEPTED)) {
             // The application may know of a commit whose markers are trimmed.
             return Optional.empty();
         }
-        return decision()
+        return basis.decision()
                 .filter(recorded -> recorded != wanted)
                 .map(recorded ->
-                        "the recorded decision is " + recorded + ": " + reason() + "; end it with --" + recorded)
+                        "the recorded decision is " + recorded + ": " + basis.reason() + "; end it with --" + recorded)
                 .or(() -> has(LOSS_ACCEPTED) ? Optional.empty() : risk.or(this::riskOfGuessing));
     }
 
+    /** Whether the record against this end may belong to the other transaction with the id, or has no decision. */
+    private boolean mayOverrule(Decision wanted) {
+        if (!isAmbiguous()) {
+            return scalable == ScalableState.OPEN;
+        }
+        boolean isBound = is(COMMITTING)
+                || is(ABORTING)
+                || is(TIMED_OUT)
+                || (has(OPERATOR_COMMIT, OPERATOR_ABORT) && !scalable.confirms(wanted));
+        return !isBound || basis.decision().equals(Optional.of(wanted));
+    }
+
     private Optional<String> riskOfAbort() {
-        if (outcome() == Outcome.CONFLICT) {
+        if (basis.outcome() == Outcome.CONFLICT) {
             return Optional.of(reason() + "; the abort hides committed messages, so it needs --accept-loss");
         }
         // A coordinator sends the abort to each topic that it lists, also to one that has committed.
@@ -283,7 +374,7 @@ public final class Ruling {
 
     private Optional<String> riskOfGuessing() {
         return when(
-                outcome() == Outcome.UNDECIDED && has(NOT_RECOVERED) && isIncomplete(),
+                basis.outcome() == Outcome.UNDECIDED && has(NOT_RECOVERED) && isIncomplete(),
                 "what is not recovered may have the decision" + remedy());
     }
 
@@ -292,10 +383,10 @@ public final class Ruling {
         if (has(ACKS_LATE)) {
             return Optional.of("it has acknowledged after its end");
         }
-        if (has(MESSAGES_ABORTED, TERMINATED) || outcome() == Outcome.CONFLICT) {
+        if (has(MESSAGES_ABORTED, TERMINATED) || basis.outcome() == Outcome.CONFLICT) {
             return Optional.of("not all its messages can be delivered");
         }
-        if (!isGone() || has(LOSS_ACCEPTED)) {
+        if (!isGone() || has(LOSS_ACCEPTED) || (isScalable() && scalable.confirms(COMMIT))) {
             return Optional.empty();
         }
         if (!is(ERASED)) {
@@ -312,11 +403,16 @@ public final class Ruling {
     }
 
     /**
-     * Only an operator can have committed an id that was never assigned, and that decision is stored. A broker that
-     * doubts the coordinator's counter also reports the id as forgotten, which counts first.
+     * Only an operator can have committed an id that no coordinator has assigned, and that decision is stored. A broker
+     * that doubts the coordinator's counter also reports the id as forgotten, which counts first.
      */
     private boolean isIncomplete() {
-        return (is(ERASED) || is(FORGOTTEN) || is(IN_DOUBT)) && !has(SEARCHED_ALL);
+        boolean mayBeScalableCommit = isScalable() && !scalable.opposes(COMMIT);
+        return (is(ERASED) || is(FORGOTTEN) || is(IN_DOUBT) || mayBeScalableCommit) && !has(SEARCHED_ALL);
+    }
+
+    private boolean mayBeRunning() {
+        return coordinator.isEmpty() || is(RUNNING);
     }
 
     private boolean isGone() {

@@ -275,11 +275,17 @@ public record Advice(List<Step> steps) {
 
     /** @param commands those of {@link Ruling#commands} */
     public static Advice toEnd(Ruling ruling, List<String> commands) {
+        if (commands.isEmpty()) {
+            return new Advice(List.of(new Step(
+                    "No end is safe now. Without --yes, end-transaction shows what --commit or --abort needs.",
+                    List.of(),
+                    null)));
+        }
         return new Advice(commands.stream()
                 .map(command -> {
                     // The names in a command are encoded, so they contain no option.
                     Decision end = command.contains(" --commit ") ? Decision.COMMIT : Decision.ABORT;
-                    String action = commands.size() == 1
+                    String action = ruling.decision().isPresent()
                             ? "End it."
                             : "If the application has " + (end == Decision.COMMIT ? "" : "not ") + "committed it, "
                                     + end + " it.";

@@ -28,8 +28,10 @@ import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -145,7 +147,11 @@ class RulingTest {
         "erased acks_open searched_all loss_accepted, COMMIT",
         "forgotten acks_open commit_marker searched_all, ABORT",
         "forgotten acks_open commit_marker loss_accepted, COMMIT",
-        "forgotten acks_late commit_marker loss_accepted, ABORT"
+        "forgotten acks_late commit_marker loss_accepted, ABORT",
+        "never_assigned scalable_committed acks_open searched_all, COMMIT",
+        "never_assigned scalable_committed acks_open messages_aborted searched_all, ABORT",
+        "never_assigned scalable_unknown acks_open searched_all, ABORT",
+        "forgotten scalable_committed acks_open searched_all, ABORT"
     })
     void aCommitAppliesOnlyAcknowledgementsThatHaveTheirResults(String facts, Decision acknowledgements) {
         Ruling.End commit = Ruling.of(parse(facts)).end(COMMIT);
@@ -178,6 +184,73 @@ class RulingTest {
         });
     }
 
+    static Set<Fact> scalableRecords() {
+        return EnumSet.range(Fact.SCALABLE_COMMITTED, Fact.SCALABLE_UNKNOWN);
+    }
+
+    @ParameterizedTest
+    @MethodSource("coordinators")
+    void noEndAgainstAScalableRecordIsOfferedOrAllowedWithoutTheFlag(Fact coordinator) {
+        Map.of(
+                        Fact.SCALABLE_COMMITTED,
+                        Set.of(ABORT),
+                        Fact.SCALABLE_ABORTED,
+                        Set.of(COMMIT),
+                        Fact.SCALABLE_OPEN,
+                        Set.of(COMMIT, ABORT))
+                .forEach((record, against) -> assertAlways(
+                        Set.of(coordinator, record),
+                        (facts, ruling) -> against.stream()
+                                .noneMatch(end -> ruling.offers(end)
+                                        || ruling.decision().equals(Optional.of(end))
+                                        || (allows(ruling, end) && !facts.contains(LOSS_ACCEPTED)))));
+    }
+
+    @ParameterizedTest
+    @MethodSource("scalableRecords")
+    void aSecondTransactionWithTheIdAllowsNothingMoreWithoutTheFlag(Fact record) {
+        for (Fact coordinator : EnumSet.range(RUNNING, FORGOTTEN)) {
+            assertAlways(Set.of(coordinator), (facts, alone) -> {
+                Ruling shared = Ruling.of(Fact.union(facts, Set.of(record)));
+                return facts.contains(LOSS_ACCEPTED)
+                        || Stream.of(Decision.values()).allMatch(end -> allows(alone, end) || !allows(shared, end));
+            });
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "never_assigned scalable_committed, commit, commit, commit",
+        "never_assigned scalable_committed scalable_open scalable_unknown, commit, commit, commit",
+        "never_assigned scalable_committed messages_aborted, conflict, commit, commit",
+        "never_assigned scalable_aborted, abort, abort, abort",
+        "never_assigned scalable_open, undecided, '', commit abort",
+        "never_assigned scalable_unknown, undecided, commit abort, commit abort",
+        "never_assigned scalable_unknown commit_marker, commit, commit, commit",
+        "forgotten scalable_committed, undecided, commit, commit abort",
+        "forgotten scalable_committed commit_marker, commit, commit, commit",
+        "forgotten scalable_aborted commit_marker, undecided, '', commit abort",
+        "forgotten scalable_unknown commit_marker, undecided, commit, commit abort",
+        "forgotten scalable_unknown operator_commit, commit, commit, commit",
+        "aborting scalable_committed, undecided, '', abort",
+        "committing scalable_unknown, commit, commit, commit"
+    })
+    void aScalableRecordDecidesOnlyAnIdThatIsItsOwn(String facts, String outcome, String offered, String withTheFlag) {
+        Ruling ruling = Ruling.of(parse(facts + " messages_open"));
+        Ruling accepted = Ruling.of(parse(facts + " messages_open loss_accepted"));
+
+        assertThat(ruling.outcome()).hasToString(outcome);
+        assertThat(ends(ruling::offers)).isEqualTo(offered);
+        assertThat(ends(end -> allows(accepted, end))).isEqualTo(withTheFlag);
+    }
+
+    private static String ends(Predicate<Decision> condition) {
+        return Stream.of(Decision.values())
+                .filter(condition)
+                .map(Decision::toString)
+                .collect(Collectors.joining(" "));
+    }
+
     @Test
     void anAbortWithoutASearchBindsNoOtherParticipant() {
         assertThat(Ruling.of(parse("forgotten acks_open")).end(ABORT).isBinding())
@@ -199,10 +272,11 @@ class RulingTest {
         assertThat(open.withMarker(ABORT).withRecord().inTopic(false)).containsOnly(MESSAGES_ABORTED);
     }
 
-    /** With each subset of the facts that are not about the coordinator. */
+    /** With each subset of the facts that are not about a coordinator. */
     private static void assertAlways(Set<Fact> given, BiPredicate<Set<Fact>, Ruling> holds) {
         List<Fact> others = Stream.of(Fact.values())
-                .filter(fact -> !coordinators().contains(fact) && !given.contains(fact))
+                .filter(fact ->
+                        !coordinators().contains(fact) && !scalableRecords().contains(fact) && !given.contains(fact))
                 .toList();
         assertThat(IntStream.range(0, 1 << others.size())
                         .mapToObj(subset -> Fact.union(

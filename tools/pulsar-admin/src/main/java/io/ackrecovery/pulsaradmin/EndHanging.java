@@ -36,6 +36,8 @@ record EndHanging(
 
     static final String COMMIT = "commit";
     static final String ABORT = "abort";
+    static final String NO_SAFE_END =
+            "No end is safe now. Without --yes, end-transaction shows what --commit or --abort needs.";
 
     /** Half of what a broker accepts by default. */
     private static final int MAX_TOPIC_BYTES = 4096;
@@ -105,10 +107,22 @@ record EndHanging(
             refuseIfObstructed(previews);
             end(previews, facts, searchFailed, decision.orElseThrow());
         } else {
-            List<String> ends = decision.or(() -> recorded).map(List::of).orElse(List.of(COMMIT, ABORT));
+            List<String> ends = decision.map(List::of).orElseGet(() -> offered(ruling));
             ends.forEach(end -> printEffect(ruling.path(end), end));
-            out.note("Nothing was ended. Repeat the command with --" + String.join(" or --", ends) + " and --yes.");
+            out.note("Nothing was ended. "
+                    + (ends.isEmpty()
+                            ? NO_SAFE_END
+                            : "Repeat the command with --" + String.join(" or --", ends) + " and --yes."));
         }
+    }
+
+    /** The ends that may be right. A broker with an earlier version gives only the decision. */
+    static List<String> offered(JsonNode ruling) {
+        return ruling.hasNonNull("decision")
+                ? List.of(ruling.get("decision").asText())
+                : Stream.of(COMMIT, ABORT)
+                        .filter(end -> !ruling.path(end).path("withheld").asBoolean())
+                        .toList();
     }
 
     /** A failed search changes only the wording, so a broker that does not know this fact is asked without it. */

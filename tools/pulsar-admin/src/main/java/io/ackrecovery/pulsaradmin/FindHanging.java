@@ -53,6 +53,7 @@ record FindHanging(BrokerApi api, Output out) {
             out.note("No hanging transaction was found in the loaded topics and coordinators.");
         }
         out.note("Topics and coordinators that are not loaded were not examined; bin/ack-recovery audit reads them.");
+        out.note("Scalable topics are never examined.");
         if (!missing.isEmpty()) {
             throw AckRecoveryCommands.refusal(missing.toArray(String[]::new));
         }
@@ -112,9 +113,7 @@ record FindHanging(BrokerApi api, Output out) {
         String subject = finding.at("/commands/0").asText().replaceFirst(" --(commit|abort) .*", "");
         String flags =
                 (giveUp ? " --give-up" : "") + (ruling.path("needsSearch").asBoolean() ? " --search" : "");
-        List<String> ends = ruling.hasNonNull("decision")
-                ? List.of(ruling.get("decision").asText())
-                : List.of(EndHanging.COMMIT, EndHanging.ABORT);
+        List<String> ends = subject.isEmpty() ? List.of() : EndHanging.offered(ruling);
         ArrayNode commands = finding.putArray("commands");
         ends.forEach(end -> commands.add(subject + " --" + end + flags + " --yes"));
         Stream.of("decision", "outcome", "reason", "unexamined")
@@ -126,6 +125,17 @@ record FindHanging(BrokerApi api, Output out) {
                 || !report.path("notExamined").isEmpty()
                 || !report.path("notKnown").isEmpty()
                 || report.path("incomplete").asBoolean();
+    }
+
+    private static String instruction(JsonNode hanging) {
+        if (hanging.hasNonNull("decision")) {
+            return "To end it:";
+        }
+        return switch (hanging.path("commands").size()) {
+            case 0 -> EndHanging.NO_SAFE_END;
+            case 1 -> "Check in the application whether it was committed. Only if this end is right, run:";
+            default -> "No decision was found. Check in the application whether it was committed, then run one of:";
+        };
     }
 
     private void print(String broker, JsonNode report, Map<String, JsonNode> rulings) {
@@ -140,10 +150,7 @@ record FindHanging(BrokerApi api, Output out) {
             if (hanging.has("outcome")) {
                 out.ruling(hanging);
             }
-            out.note(
-                    hanging.hasNonNull("decision")
-                            ? "  To end it:"
-                            : "  No decision was found. Check in the application whether it was committed, then run one of:");
+            out.note("  " + instruction(hanging));
             JsonNode ruling = rulings.getOrDefault(hanging.path("transaction").asText(), MissingNode.getInstance());
             for (JsonNode command : hanging.path("commands")) {
                 JsonNode effect =

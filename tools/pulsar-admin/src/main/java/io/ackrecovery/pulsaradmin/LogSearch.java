@@ -2,10 +2,11 @@ package io.ackrecovery.pulsaradmin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Lets one broker search all logs for a transaction. Blocking. The broker ends a search that makes no progress. */
 record LogSearch(BrokerApi api, Output out, String transaction) {
@@ -34,10 +35,12 @@ record LogSearch(BrokerApi api, Output out, String transaction) {
         Set<String> forgotten = new LinkedHashSet<>();
         for (String broker : api.brokers()) {
             for (JsonNode hanging : api.onBroker(broker, "hanging", api::get).path("transactions")) {
-                for (JsonNode fact : hanging.path("facts")) {
-                    if (List.of("forgotten", "erased", "never_assigned").contains(fact.asText())) {
-                        forgotten.add(hanging.path("transaction").asText());
-                    }
+                Set<String> facts = new HashSet<>();
+                hanging.path("facts").forEach(fact -> facts.add(fact.asText()));
+                // An open transaction can reach more logs after the search.
+                if (Stream.of("forgotten", "erased", "never_assigned").anyMatch(facts::contains)
+                        && !facts.contains("scalable_open")) {
+                    forgotten.add(hanging.path("transaction").asText());
                 }
             }
         }

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 /** The topics and subscriptions that a coordinator lists for a transaction, on whichever broker they are. */
 public record Participants(PulsarService broker, Calls calls, UnloadedLogs unloaded) {
 
-    static final String TERMINATED = "is terminated, so it cannot end the transaction or deliver its messages";
+    static final String TERMINATED =
+            "is terminated, so it cannot end the transaction or deliver its messages and later ones";
 
     /** The participants of one transaction that are asked. Each takes up to two requests to the admin API. */
     public static final int MAX_ASKED = 64;

@@ -164,15 +164,23 @@ final class TrackedTransaction {
 
     /** Empty until its logs were searched. The state of the participants changes more often than the markers. */
     Optional<Evidence> searched() {
-        return isSearched && !is(CoordinatorAnswer.Forgotten.class) ? Optional.of(evidence) : Optional.empty();
+        return isSearched && !is(CoordinatorAnswer.Forgotten.class) && !mayStillBeDecided()
+                ? Optional.of(evidence)
+                : Optional.empty();
     }
 
     void onEvidence(Evidence found, long now) {
         evidence = found;
         isSearched = true;
-        searchAt = is(CoordinatorAnswer.Forgotten.class) && !found.facts().contains(Fact.TERMINATED)
+        searchAt = is(CoordinatorAnswer.Forgotten.class)
+                        && !found.facts().contains(Fact.TERMINATED)
+                        && !mayStillBeDecided()
                 ? Long.MAX_VALUE
                 : now + Math.min(now - kindSince, longestPause());
+    }
+
+    private boolean mayStillBeDecided() {
+        return evidence.facts().contains(Fact.SCALABLE_OPEN);
     }
 
     void searchAgain() {

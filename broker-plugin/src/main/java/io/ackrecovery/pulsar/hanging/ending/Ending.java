@@ -46,7 +46,7 @@ public record Ending(
                 && found.holders().isEmpty()
                 && ruling().decision().isEmpty()) {
             // Perhaps a mistyped id, which must not get a decision.
-            return found.coordinatorAnswer().isUnassigned()
+            return found.coordinatorAnswer().isUnassigned() && !ruling().isScalable()
                     ? refuseUnassigned()
                     : CompletableFuture.completedFuture(null);
         }
@@ -72,7 +72,7 @@ public record Ending(
 
     /** Retires an unassigned id first, or the decision would bind a future transaction with this id. */
     CompletableFuture<Void> store(long now) {
-        return found.coordinatorAnswer().isUnassigned()
+        return found.coordinatorAnswer().isUnassigned() && ruling().claimsId(decision)
                 ? new UnassignedId(coordinators, id()).retire(now).thenCompose(retired -> storeDecision())
                 : storeDecision();
     }

@@ -22,7 +22,8 @@ import org.apache.pulsar.transaction.coordinator.impl.MLTransactionMetadataStore
  * know any id near this one, so the coordinator's counter jumps far beyond it.
  *
  * <p>Pulsar's low-water mark then aborts the other ids that the jump has passed. That loses nothing, because no client
- * can commit them: the coordinator does not have them.
+ * can commit them: the coordinator does not have them. The ids of a scalable coordinator are the exception, see
+ * {@link io.ackrecovery.store.hanging.Ruling#claimsId}.
  */
 record UnassignedId(Coordinators coordinators, TxnID id) {
 

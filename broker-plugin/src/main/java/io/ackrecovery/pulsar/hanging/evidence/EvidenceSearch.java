@@ -13,6 +13,8 @@ import io.ackrecovery.pulsar.hanging.access.Participants;
 import io.ackrecovery.pulsar.hanging.access.UnloadedLogs;
 import io.ackrecovery.pulsar.logs.TxnIds;
 import io.ackrecovery.store.hanging.Fact;
+import io.ackrecovery.store.internal.ScalableRecords;
+import io.ackrecovery.store.internal.TransactionCounter;
 import io.ackrecovery.store.record.CoordinatorRecord.Status;
 import io.ackrecovery.store.record.TxnId;
 import io.ackrecovery.supervisor.status.LossPreviews;
@@ -47,7 +49,9 @@ public record EvidenceSearch(
     /** Searches the logs in the given order. They must be ready. */
     public CompletableFuture<Evidence> run(
             TxnID transaction, CoordinatorAnswer coordinatorAnswer, List<LoadedParticipant> logs, long now) {
-        return inLogs(transaction, coordinatorAnswer, logs)
+        return inScalableCoordinator(transaction)
+                .thenCompose(scalable -> inLogs(transaction, counterToVerify(coordinatorAnswer, scalable), logs)
+                        .thenApply(found -> found.and(scalable)))
                 .thenCombine(
                         isInDoubt(transaction, coordinatorAnswer),
                         (found, inDoubt) -> found.and(coordinatorAnswer.facts(inDoubt, now)))
@@ -57,6 +61,19 @@ public record EvidenceSearch(
                                 found.and(stored.map(Fact::ofOperator).stream().toList()))
                 .thenCompose(found -> withParticipants(found, coordinatorAnswer))
                 .thenCompose(found -> inListed(transaction, found).thenApply(found::and));
+    }
+
+    CompletableFuture<Set<Fact>> inScalableCoordinator(TxnID transaction) {
+        ScalableRecords records =
+                new ScalableRecords(new ShardedMetadata(participants.broker().getLocalMetadataStore()));
+        return calls.make(() -> records.facts(TxnIds.fromPulsar(transaction)));
+    }
+
+    /** An id beyond the counter casts doubt on the counter, unless a scalable coordinator explains the id. */
+    private static Optional<TransactionCounter> counterToVerify(CoordinatorAnswer answer, Set<Fact> scalable) {
+        return answer instanceof CoordinatorAnswer.Forgotten absent && absent.isUnassigned() && scalable.isEmpty()
+                ? Optional.of(absent.counter())
+                : Optional.empty();
     }
 
     /** Asks the participants for their current state. Reads no log. */
@@ -79,10 +96,10 @@ public record EvidenceSearch(
 
     /** After a failure, omits the remaining logs, each of which could take a timeout. */
     private CompletableFuture<Evidence> inLogs(
-            TxnID transaction, CoordinatorAnswer answer, List<LoadedParticipant> logs) {
+            TxnID transaction, Optional<TransactionCounter> counter, List<LoadedParticipant> logs) {
         AtomicInteger left = new AtomicInteger(MAX_LOGS);
         return Stages.forEach(logs, LOGS_AT_ONCE, log -> {
-                    MarkerSearch search = new MarkerSearch(participants.unloaded(), locks, log, transaction, answer);
+                    MarkerSearch search = new MarkerSearch(participants.unloaded(), locks, log, transaction, counter);
                     return left.getAndDecrement() <= 0
                             ? search.omit()
                             : search.run(maxEntries).exceptionallyCompose(failure -> {

@@ -129,7 +129,9 @@ public record Examination(
 
     /** Without the coordinator, what the logs say: earlier versions of pulsar-admin compare this field between brokers. */
     private Optional<Decision> decision() {
-        return evidence.and(Set.of(Fact.FORGOTTEN)).ruling().decision();
+        return (coordinatorAnswer.isUnassigned() ? evidence : evidence.and(Set.of(Fact.FORGOTTEN)))
+                .ruling()
+                .decision();
     }
 
     private List<String> mayHaveCommitted() {

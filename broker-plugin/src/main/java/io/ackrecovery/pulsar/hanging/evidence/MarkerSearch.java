@@ -6,7 +6,6 @@ import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.bookkeeper.Positions;
 import io.ackrecovery.log.survey.StoredLogs;
 import io.ackrecovery.pulsar.hanging.access.Calls;
-import io.ackrecovery.pulsar.hanging.access.CoordinatorAnswer;
 import io.ackrecovery.pulsar.hanging.access.LoadedBuffer;
 import io.ackrecovery.pulsar.hanging.access.LoadedParticipant;
 import io.ackrecovery.pulsar.hanging.access.ParticipantLocks;
@@ -16,7 +15,9 @@ import io.ackrecovery.store.hanging.Decision;
 import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.hanging.Trace;
 import io.ackrecovery.store.hanging.Traces;
+import io.ackrecovery.store.internal.TransactionCounter;
 import io.ackrecovery.store.record.TxnId;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -29,13 +30,15 @@ import org.apache.pulsar.common.naming.TopicName;
  * Searches a loaded log for an end of a transaction. A message or acknowledgement that arrives after that end opens the
  * transaction again, and the marker is then the only record of the decision. Reads from the bookies, because the entry
  * cache belongs to the consumers.
+ *
+ * @param counter of the coordinator, if the markers should show whether it has gone back
  */
 record MarkerSearch(
         UnloadedLogs unloaded,
         ParticipantLocks locks,
         LoadedParticipant holder,
         TxnID transaction,
-        CoordinatorAnswer answer) {
+        Optional<TransactionCounter> counter) {
 
     private static final long MAX_BYTES = 64L << 20;
 
@@ -95,9 +98,8 @@ record MarkerSearch(
 
     private boolean isAlsoUnassigned(TxnId other) {
         return other.mostBits() == transaction.getMostSigBits()
-                && answer instanceof CoordinatorAnswer.Forgotten absent
-                && absent.isUnassigned()
-                && absent.counter().whyAbsent(other.leastBits()) == Fact.NEVER_ASSIGNED;
+                && counter.isPresent()
+                && counter.get().whyAbsent(other.leastBits()) == Fact.NEVER_ASSIGNED;
     }
 
     /**

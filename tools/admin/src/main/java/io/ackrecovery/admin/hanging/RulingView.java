@@ -13,5 +13,10 @@ public record RulingView(
         End abort) {
 
     /** What one of the two commands would do. */
-    public record End(@Nullable String refusal, String acknowledgements, String effect) {}
+    public record End(@Nullable String refusal, String acknowledgements, String effect, boolean withheld) {
+
+        public End(@Nullable String refusal, String acknowledgements, String effect) {
+            this(refusal, acknowledgements, effect, false);
+        }
+    }
 }

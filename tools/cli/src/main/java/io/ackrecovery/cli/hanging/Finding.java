@@ -24,6 +24,7 @@ import java.util.stream.Stream;
  *
  * @param logged the transaction in its coordinator's log; empty if that log does not have it
  * @param ofOperator the decision that a command has stored
+ * @param scalable what a scalable coordinator has recorded under the id
  */
 record Finding(
         TxnId id,
@@ -31,6 +32,7 @@ record Finding(
         Optional<CoordinatedTransaction> logged,
         Map<Participant, ParticipantState> participants,
         Optional<Decision> ofOperator,
+        Set<Fact> scalable,
         Absence absence) {
 
     /** Why a coordinator does not have a transaction. */
@@ -88,6 +90,7 @@ record Finding(
         Set<Fact> facts = EnumSet.of(logged.map(late -> Fact.ofCoordinator(late.status(), late.inDoubt(), true))
                 .orElse(absence == Absence.FORGOTTEN ? Fact.FORGOTTEN : Fact.NEVER_ASSIGNED));
         ofOperator.map(Fact::ofOperator).ifPresent(facts::add);
+        facts.addAll(scalable);
         participants.forEach((participant, state) -> {
             if (state instanceof Read read) {
                 facts.addAll(
@@ -106,6 +109,9 @@ record Finding(
 
     private String why() {
         String coordinator = "coordinator " + id.mostBits();
+        if (Ruling.of(facts()).isScalable()) {
+            return "scalable " + coordinator + " has assigned this id, and ends nothing in a regular topic";
+        }
         if (absence == Absence.NO_COORDINATOR) {
             return coordinator + " does not exist";
         }

@@ -7,7 +7,7 @@ import io.ackrecovery.store.internal.Advice;
 import java.io.PrintWriter;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -63,13 +63,13 @@ public record HangingTable(PrintWriter out, Colors paint, boolean all) {
         detail(
                 "decision",
                 ruling.outcome() + ": " + ruling.reason()
-                        + (found.decision() == null
+                        + (found.commands().size() > 1
                                 ? "; it may have been committed, so choose one of these commands"
                                 : ""));
         ruling.unexamined().ifPresent(text -> detail("search", text));
         for (Advice.Step step : Advice.toEnd(ruling, found.commands()).steps()) {
             detail("remedy", step.text());
-            detail("end", Objects.requireNonNull(step.command()));
+            Optional.ofNullable(step.command()).ifPresent(command -> detail("end", command));
         }
     }
 

@@ -36,6 +36,9 @@ final class Look {
     private final Set<String> notKnown;
     private final Set<Long> nonexistentCoordinators = ConcurrentHashMap.newKeySet();
 
+    /** For each coordinator without a log, the line for {@link #notKnown}. */
+    private final Map<Long, String> withoutLog = new ConcurrentHashMap<>();
+
     /**
      * @param timeout the time that {@code logs} may take to read one log
      * @param notKnown receives what could not be compared; must be thread-safe
@@ -63,11 +66,17 @@ final class Look {
                         .ifPresent(candidates::add);
             }
         });
+        Map<TxnId, Set<Fact>> scalable = scalable(candidates);
+        candidates.removeIf(each -> !scalable.containsKey(each.id()));
         Map<Participant, ParticipantState> states = participants(candidates);
         Map<TxnId, Decision> decisions = decisions(candidates);
         Map<Long, TransactionCounter> counters = counters(candidates);
         return candidates.stream()
-                .map(candidate -> candidate.with(states, decisions, absence(candidate.id(), counters)))
+                .map(candidate -> candidate.with(
+                        states,
+                        decisions,
+                        scalable.getOrDefault(candidate.id(), Set.of()),
+                        absence(candidate.id(), counters)))
                 .filter(Finding::remains)
                 .toList();
     }
@@ -75,6 +84,9 @@ final class Look {
     private Finding.Absence absence(TxnId id, Map<Long, TransactionCounter> counters) {
         if (nonexistentCoordinators.contains(id.mostBits())) {
             return Finding.Absence.NO_COORDINATOR;
+        }
+        if (withoutLog.containsKey(id.mostBits())) {
+            return Finding.Absence.NEVER_ASSIGNED;
         }
         TransactionCounter counter = counters.get(id.mostBits());
         return counter != null && counter.whyAbsent(id.leastBits()) == Fact.NEVER_ASSIGNED
@@ -89,7 +101,7 @@ final class Look {
                 candidates.stream()
                         .filter(each -> each.logged().isEmpty())
                         .map(each -> each.id().mostBits())
-                        .filter(id -> !nonexistentCoordinators.contains(id))
+                        .filter(id -> !nonexistentCoordinators.contains(id) && !withoutLog.containsKey(id))
                         .distinct()
                         .toList(),
                 id -> logs.counter(id)
@@ -111,10 +123,13 @@ final class Look {
         }
 
         Finding with(
-                Map<Participant, ParticipantState> states, Map<TxnId, Decision> decisions, Finding.Absence absence) {
+                Map<Participant, ParticipantState> states,
+                Map<TxnId, Decision> decisions,
+                Set<Fact> scalable,
+                Finding.Absence absence) {
             Map<Participant, ParticipantState> own = new TreeMap<>();
             participants.forEach(participant -> own.put(participant, Objects.requireNonNull(states.get(participant))));
-            return new Finding(id, kind, logged, own, Optional.ofNullable(decisions.get(id)), absence);
+            return new Finding(id, kind, logged, own, Optional.ofNullable(decisions.get(id)), scalable, absence);
         }
     }
 
@@ -134,6 +149,9 @@ final class Look {
                     .exceptionally(failure -> {
                         if (Causes.unwrap(failure) instanceof TransactionLogs.NoSuchCoordinator) {
                             nonexistentCoordinators.add(id);
+                            read.put(id, Map.of());
+                        } else if (Causes.unwrap(failure) instanceof TransactionLogs.NoLog missing) {
+                            withoutLog.put(id, which + missing.getMessage());
                             read.put(id, Map.of());
                         } else {
                             notKnown.add(which + Causes.text(failure));
@@ -175,6 +193,31 @@ final class Look {
                             return null;
                         }));
         return decisions;
+    }
+
+    /**
+     * Omits the transactions that cannot be judged. Only a scalable coordinator explains an id whose regular
+     * coordinator has no log.
+     */
+    private Map<TxnId, Set<Fact>> scalable(List<Candidate> candidates) throws InterruptedException {
+        Map<TxnId, Set<Fact>> records = new ConcurrentHashMap<>();
+        forEach(
+                candidates,
+                each -> logs.scalable(each.id())
+                        .thenAccept(facts -> {
+                            String missingLog = withoutLog.get(each.id().mostBits());
+                            if (facts.isEmpty() && missingLog != null) {
+                                notKnown.add(missingLog);
+                            } else {
+                                records.put(each.id(), facts);
+                            }
+                        })
+                        .exceptionally(failure -> {
+                            notKnown.add("transactions whose records in the metadata store were not read: "
+                                    + Causes.text(failure));
+                            return null;
+                        }));
+        return records;
     }
 
     private <T> void forEach(List<T> all, Function<T, CompletionStage<Void>> read) throws InterruptedException {

@@ -22,7 +22,9 @@ import io.ackrecovery.store.LogRecovery;
 import io.ackrecovery.store.PendingAckFailurePolicy;
 import io.ackrecovery.store.PendingAckRecovery;
 import io.ackrecovery.store.hanging.Decision;
+import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.hanging.Traces;
+import io.ackrecovery.store.internal.ScalableRecords;
 import io.ackrecovery.store.internal.TransactionCounter;
 import io.ackrecovery.store.record.CoordinatorRecord;
 import io.ackrecovery.store.record.CoordinatorRecordReader;
@@ -118,7 +120,7 @@ final class StoredTransactionLogs implements TransactionLogs {
                 .thenApply(metadata ->
                         id < 0 || metadata.filter(json -> isBeyond(id, json)).isPresent()
                                 ? new NoSuchCoordinator()
-                                : new LogRefused("log " + LogKind.logOfCoordinator(id) + " does not exist", null));
+                                : new NoLog(LogKind.logOfCoordinator(id)));
     }
 
     private static boolean isBeyond(long id, String metadata) {
@@ -145,6 +147,12 @@ final class StoredTransactionLogs implements TransactionLogs {
     @Override
     public CompletionStage<Optional<Decision>> decision(TxnId transaction) {
         return limited(stored.text(Decision.pathOf(transaction)).thenApply(text -> text.map(Decision::valueOf)));
+    }
+
+    /** This client of the metadata store has no partition keys, so a record in Oxia can look expired. */
+    @Override
+    public CompletionStage<Set<Fact>> scalable(TxnId transaction) {
+        return limited(new ScalableRecords((path, partitionKey) -> stored.text(path)).facts(transaction));
     }
 
     /** A replay omits the markers before the snapshot or cursor. A broker needs none of those entries to load the log. */

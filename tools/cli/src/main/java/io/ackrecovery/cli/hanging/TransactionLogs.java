@@ -1,6 +1,7 @@
 package io.ackrecovery.cli.hanging;
 
 import io.ackrecovery.store.hanging.Decision;
+import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.internal.TransactionCounter;
 import io.ackrecovery.store.record.TxnId;
 import java.util.List;
@@ -26,6 +27,15 @@ interface TransactionLogs extends AutoCloseable {
         private static final long serialVersionUID = 1L;
     }
 
+    /** No broker has ever loaded the coordinator, or its log was deleted. */
+    final class NoLog extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        NoLog(String log) {
+            super("log " + log + " does not exist");
+        }
+    }
+
     /** Fails with {@link NoSuchCoordinator} only if the coordinator is known not to exist. */
     CompletionStage<List<CoordinatedTransaction>> coordinator(long id, Predicate<CoordinatedTransaction> wanted);
 
@@ -36,6 +46,9 @@ interface TransactionLogs extends AutoCloseable {
 
     /** The decision that an operator has stored for this transaction. */
     CompletionStage<Optional<Decision>> decision(TxnId transaction);
+
+    /** What a scalable coordinator has recorded under this id. */
+    CompletionStage<Set<Fact>> scalable(TxnId transaction);
 
     @Override
     void close();

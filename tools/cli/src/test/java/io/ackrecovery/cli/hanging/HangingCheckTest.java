@@ -7,6 +7,7 @@ import io.ackrecovery.cli.hanging.ParticipantState.Hold;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.store.hanging.Decision;
 import io.ackrecovery.store.hanging.EndCommand;
+import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.hanging.HangingKind;
 import io.ackrecovery.store.internal.TransactionCounter;
 import io.ackrecovery.store.record.CoordinatorRecord.Status;
@@ -45,8 +46,19 @@ class HangingCheckTest {
 
     private Instant now = START;
     private Optional<Decision> stored = Optional.empty();
+    private CompletionStage<Set<Fact>> scalable = CompletableFuture.completedFuture(Set.of());
     private int steps;
     private int pauses;
+
+    @Test
+    void noEndIsOfferedWhileAScalableRecordCannotBeRead() throws Exception {
+        scalable = CompletableFuture.failedFuture(new IllegalStateException("no answer"));
+
+        HangingReport report = check();
+
+        assertThat(report.transactions()).isEmpty();
+        assertThat(report.notKnown()).singleElement().asString().contains("no answer");
+    }
 
     @ParameterizedTest
     @CsvSource({"OPEN, OVERDUE, ABORT", "COMMITTING, STUCK_COMMITTING, COMMIT", "ABORTING, STUCK_ABORTING, ABORT"})
@@ -221,6 +233,11 @@ class HangingCheckTest {
         @Override
         public CompletionStage<Optional<Decision>> decision(TxnId transaction) {
             return CompletableFuture.completedFuture(stored);
+        }
+
+        @Override
+        public CompletionStage<Set<Fact>> scalable(TxnId transaction) {
+            return scalable;
         }
 
         private <T> CompletionStage<T> read(Supplier<T> result) {
