@@ -182,10 +182,13 @@ final class BufferLoadRequest implements LoadRequest {
             reload();
             return;
         }
-        transactions
-                .aborted()
-                .forEach((transaction, marker) -> recovery.putAbortedTxnAndPosition(
-                        TxnIds.toPulsar(transaction), Positions.toManagedLedger(marker)));
+        // As in Pulsar's replay: statistics read the processor under this lock.
+        synchronized (buffer) {
+            transactions
+                    .aborted()
+                    .forEach((transaction, marker) -> recovery.putAbortedTxnAndPosition(
+                            TxnIds.toPulsar(transaction), Positions.toManagedLedger(marker)));
+        }
         Map<TxnID, Position> open = new LinkedHashMap<>();
         transactions
                 .open()

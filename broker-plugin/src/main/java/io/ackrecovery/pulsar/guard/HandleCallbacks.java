@@ -53,10 +53,12 @@ public final class HandleCallbacks {
         this.onBypassed = onBypassed;
     }
 
-    /** Completes like a write of Pulsar's store, on the thread on which the handle wants its callback. */
+    /**
+     * Completes like a write of Pulsar's store, on the thread on which the handle wants its callback. A failure passes
+     * at once: the handle changes threads for it, and a second change would let later writes overtake it.
+     */
     public CompletableFuture<Void> deliver(CompletableFuture<Void> written) {
-        return wanted.thenCompose(
-                executor -> executor == thread ? written.whenCompleteAsync((none, failure) -> {}, thread) : written);
+        return wanted.thenCompose(executor -> executor == thread ? written.thenRunAsync(() -> {}, thread) : written);
     }
 
     /** What the handle calls. Both arguments must pass their writes through {@link #deliver}. */

@@ -3,9 +3,12 @@ package io.ackrecovery.pulsar.pendingack;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.store.PendingAckEntry;
 import io.ackrecovery.store.record.MalformedRecord;
+import io.ackrecovery.store.record.TxnId;
 import io.ackrecovery.supervisor.policy.Ticker;
+import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -13,6 +16,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
 import org.apache.pulsar.broker.transaction.pendingack.proto.PendingAckMetadataEntry;
+import org.apache.pulsar.broker.transaction.pendingack.proto.PendingAckOp;
 
 /**
  * Applies the records of one batch on a shared executor, and yields to its other tasks after 2 ms, or after one record if that takes longer.
@@ -96,15 +100,19 @@ final class TimeSlices {
             return;
         }
         long start = ticker.nanos();
+        Set<TxnId> committed = new HashSet<>();
         try {
             while (hasNext()) {
+                if (followsItsCommit(entry.record(done), committed)) {
+                    endSlice();
+                    return;
+                }
                 handler.accept(entry.record(done++));
                 if (done == count) {
                     onEntry.accept(entries.get(parsed - 1).position(), count);
                 }
                 if (ticker.nanos() - start >= SLICE_NANOS && hasNext()) {
-                    state.set(State.QUEUED);
-                    submit();
+                    endSlice();
                     return;
                 }
             }
@@ -113,6 +121,25 @@ final class TimeSlices {
         } catch (Throwable thrown) {
             applied.completeExceptionally(thrown);
         }
+    }
+
+    private void endSlice() {
+        state.set(State.QUEUED);
+        submit();
+    }
+
+    /**
+     * Pulsar 5.0.2 forgets a committed transaction in a later task. A late acknowledgement must wait for that task, or
+     * the handle would hold its messages without a transaction that can end.
+     *
+     * @param committed the transactions that this slice has committed; a commit is added
+     */
+    private static boolean followsItsCommit(PendingAckMetadataEntry record, Set<TxnId> committed) {
+        TxnId transaction = new TxnId(record.getTxnidMostBits(), record.getTxnidLeastBits());
+        if (record.getPendingAckOp() == PendingAckOp.COMMIT) {
+            committed.add(transaction);
+        }
+        return record.getPendingAckOp() == PendingAckOp.ACK && committed.contains(transaction);
     }
 
     private boolean hasNext() throws MalformedRecord {

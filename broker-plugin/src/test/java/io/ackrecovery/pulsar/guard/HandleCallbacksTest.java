@@ -3,6 +3,7 @@ package io.ackrecovery.pulsar.guard;
 import static io.ackrecovery.pulsar.guard.FakeSubscription.FIRST;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,6 +76,19 @@ class HandleCallbacksTest {
 
         assertThat(events).isEmpty();
         assertThat(tasks).hasSize(1);
+    }
+
+    @Test
+    void aLaterWriteDoesNotOvertakeAFailedOne() {
+        store.abort(FIRST, AckType.Individual).thenRunAsync(callback, thread);
+        CompletableFuture<Void> earlier = new CompletableFuture<>();
+        callbacks.deliver(earlier).whenCompleteAsync((none, failure) -> events.add("failed"), thread);
+
+        earlier.completeExceptionally(new IOException());
+        log.stored.complete(null);
+        runTasks();
+
+        assertThat(events).containsSubsequence("failed", "callback");
     }
 
     @ParameterizedTest

@@ -106,6 +106,18 @@ class HandleTargetTest {
     }
 
     @Test
+    void letsTheHandleForgetACommittedTransactionBeforeItsLateAcknowledgement() {
+        PendingAckRecord late = new PendingAckRecord.IndividualAck(new TxnId(0, 1), List.of(new AckedPosition(3, 7)));
+        target.apply(List.of(entry(commit(1)), entry(commit(2)), entry(late), entry(commit(1))));
+
+        executor.remove().run();
+        assertThat(handled).containsExactly(1L, 2L);
+        executor.remove().run();
+
+        assertThat(handled).containsExactly(1L, 2L, 1L, 1L);
+    }
+
+    @Test
     void withdrawsABatchThatHasNotStarted() {
         target.apply(List.of(entry(commit(1)), entry(commit(2))));
 

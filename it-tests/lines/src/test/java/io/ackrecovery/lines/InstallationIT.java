@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import org.apache.pulsar.PulsarVersion;
 import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.transaction.Transaction;
@@ -131,12 +132,18 @@ class InstallationIT {
             cluster.run(BrokerCluster.STOCK).close();
             install(cluster.metadataUrl(), PROVIDER, "ackRecoveryStoreOpenTimeout=30000");
             renameFieldOfHandle("individualAckOfTransaction");
-            assertThat(check(0)).contains("warning  No checkpoints", "warning  ackRecoveryStoreOpenTimeout");
+            String untested = claimAnUntestedVersion();
+            assertThat(check(0))
+                    .contains(
+                            "warning  Pulsar " + untested + " is untested",
+                            "warning  No checkpoints",
+                            "warning  ackRecoveryStoreOpenTimeout");
             try (JavaProcess broker = JavaProcess.broker(home)) {
                 broker.awaitReady();
                 assertThat(deliveredAfterACommit()).containsExactly(2);
                 assertThat(broker.out())
                         .anyMatch(line -> line.contains("checkpoints=none"))
+                        .anyMatch(line -> line.contains("pulsar=" + untested + " tested=false"))
                         .filteredOn(line -> line.contains("A feature of Ack Recovery is off"))
                         .hasSize(1);
                 broker.signal("TERM");
@@ -174,20 +181,30 @@ class InstallationIT {
         int number = 0;
         for (String part : System.getProperty("java.class.path").split(File.pathSeparator)) {
             String name = Path.of(part).getFileName().toString();
-            if (name.matches("pulsar-broker-\\d.*")) {
-                Files.copy(Path.of(part), lib.resolve("broker.jar"));
+            if (name.matches("pulsar-(broker|common)-\\d.*")) {
+                Files.copy(Path.of(part), lib.resolve(name.split("-", -1)[1] + ".jar"));
             } else if (name.endsWith(".jar") && !name.startsWith("ack-recovery-")) {
                 Files.createSymbolicLink(lib.resolve(number++ + "-" + name), Path.of(part));
             }
         }
     }
 
-    /** The name is one constant of the class file, so the class still works. */
     private void renameFieldOfHandle(String field) throws IOException {
-        try (FileSystem jar = FileSystems.newFileSystem(home.resolve("lib/broker.jar"))) {
-            Path handle = jar.getPath(PendingAckHandleImpl.class.getName().replace('.', '/') + ".class");
-            String code = Files.readString(handle, StandardCharsets.ISO_8859_1);
-            Files.writeString(handle, code.replace(field, field.toUpperCase(Locale.ROOT)), StandardCharsets.ISO_8859_1);
+        replaceConstant("broker.jar", PendingAckHandleImpl.class, field, field.toUpperCase(Locale.ROOT));
+    }
+
+    private String claimAnUntestedVersion() throws IOException {
+        String untested = PulsarVersion.getVersion().replaceAll("\\d$", "9");
+        replaceConstant("common.jar", PulsarVersion.class, PulsarVersion.getVersion(), untested);
+        return untested;
+    }
+
+    /** With a text of the same length, the class still works. */
+    private void replaceConstant(String library, Class<?> type, String text, String replacement) throws IOException {
+        try (FileSystem jar = FileSystems.newFileSystem(home.resolve("lib").resolve(library))) {
+            Path file = jar.getPath(type.getName().replace('.', '/') + ".class");
+            String code = Files.readString(file, StandardCharsets.ISO_8859_1);
+            Files.writeString(file, code.replace(text, replacement), StandardCharsets.ISO_8859_1);
         }
     }
 
