@@ -191,6 +191,10 @@ public record Advice(List<Step> steps) {
                                         + " abort a forgotten one when a later one ends.",
                                 "Every broker must have the plug-in, because a stock broker lets transactions in doubt time out.");
                 });
+        if (mayReturn && kind == LogKind.TRANSACTION_BUFFER) {
+            warnings.add("If any bookie of the ledger still has its data, consumers can get ABORTED messages:"
+                    + " see docs/operations.md#a-ledger-stays-unavailable first.");
+        }
         if (mayReturn && kind == LogKind.COORDINATOR) {
             warnings.add("After the skip, delete the ledger before you commit a transaction in doubt.");
         }
@@ -252,7 +256,8 @@ public record Advice(List<Step> steps) {
         return new Advice(List.of(
                 Step.of("Start them. Recoveries and consumers then continue by themselves."),
                 Step.of("If one is gone for good, list the logs that depend on it with 'audit --bookie ID', then"
-                        + " decommission it, which deletes its cookie."),
+                        + " decommission it, which deletes its cookie. Keep the cookie while a coordinator's log"
+                        + " depends on that bookie."),
                 Step.of("If a bookie is retired and no ledger needs it, delete its cookie with"
                         + " 'bookkeeper shell cookie_delete HOST:PORT'. For an id of another form, delete"
                         + " /ledgers/cookies/ID in BookKeeper's metadata store. Until then,"
