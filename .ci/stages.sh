@@ -3,7 +3,7 @@
 
 # The releases whose public classes are compared, the oldest first.
 # shellcheck disable=SC2034
-releases=(89fa5b84 f582c965 efd829a0)
+releases=(89fa5b84 f582c965 efd829a0 d5b4ac4c)
 
 # The tests of it-tests/lines that .ci/run has. .ci/long has all others.
 short_set=AcknowledgementsIT,AutoSkipIT,CompatibilityTableIT,FixturesLinkIT,LostLedgerIT,OutageIT,ParityIT,WebPortIT

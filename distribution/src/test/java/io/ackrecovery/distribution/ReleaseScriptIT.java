@@ -18,6 +18,7 @@ class ReleaseScriptIT {
     private static final Path ROOT = Path.of("").toAbsolutePath().getParent();
     private static final String POM = """
             <project>
+              <artifactId>ack-recovery</artifactId>
               <version>1.2.3-SNAPSHOT</version>
               <project.build.outputTimestamp>2020-01-01T00:00:00Z</project.build.outputTimestamp>
             </project>
@@ -61,6 +62,17 @@ class ReleaseScriptIT {
         assertThat(git("show", "HEAD:module/pom.xml")).contains("<version>1.3.1-SNAPSHOT</version>");
         assertThat(git("show", "HEAD:CHANGELOG.md")).startsWith("# Changelog\n\n## Unreleased\n\n## 1.3.0, ");
         assertThat(git("status", "--porcelain")).isEmpty();
+    }
+
+    @Test
+    void leavesALibraryWithTheSameVersionAlone() throws Exception {
+        String library = "<artifactId>config</artifactId>\n<version>1.3.0</version>";
+        Files.writeString(repository.resolve("module/pom.xml"), POM + library);
+        git("commit", "--quiet", "--all", "--message=Second");
+
+        release("true", "1.3.0").succeeded();
+
+        assertThat(git("show", "HEAD:module/pom.xml")).contains(library, "1.3.1-SNAPSHOT");
     }
 
     @Test
