@@ -54,7 +54,7 @@ final class TakeoverBenchmark implements Sides.Workload {
                     for (int round = 0; round < options.number("--warm-ups", 2); round++) {
                         sides.prepare("healthy " + BookieLoad.UNLIMITED);
                     }
-                    for (String rate : options.list("--rates", "2000,6000," + BookieLoad.UNLIMITED)) {
+                    for (String rate : rates(name, options)) {
                         boolean hangs = name.equals("hanging");
                         // A stock broker avoids a bookie for a while after it has hung.
                         Rounds rounds = new Rounds(0, options.number("--rounds", hangs ? 1 : 3));
@@ -67,6 +67,16 @@ final class TakeoverBenchmark implements Sides.Workload {
         findings.write();
     }
 
+    private static List<String> rates(String name, Options options) {
+        return isBusy(name)
+                ? options.list("--busy-rates", "1500")
+                : options.list("--rates", "2000,6000," + BookieLoad.UNLIMITED);
+    }
+
+    private static boolean isBusy(String name) {
+        return name.startsWith("busy");
+    }
+
     private static Map<String, Double> compared(Samples samples, boolean hangs) {
         for (String figure : hangs ? List.of("spared", "all") : List.of("half", "all", "slowest other")) {
             samples.withRatio("ours/stock " + figure, "ours " + figure + " s", "stock " + figure + " s");
@@ -77,14 +87,16 @@ final class TakeoverBenchmark implements Sides.Workload {
     @Override
     public Map<String, Double> run(List<String> command) throws Exception {
         if (command.get(0).equals("write")) {
-            isBusy = command.get(1).startsWith("busy");
+            isBusy = isBusy(command.get(1));
             Callable<Takeover> write = () -> write(command.get(1), Integer.parseInt(command.get(2)));
             takeover = isBusy ? cluster.writeOn(BUSY_BOOKIES, write) : write.call();
             return Map.of();
         }
         int rate = Integer.parseInt(command.get(1));
         cluster.loads().forEach(bookie -> bookie.reset(rate));
-        Map<String, Double> figures = command.get(0).equals("hanging") ? withHangingBookie() : withNeighbour();
+        Map<String, Double> figures = command.get(0).equals("hanging")
+                ? withHangingBookie()
+                : withNeighbour(isBusy && rate != BookieLoad.UNLIMITED);
         figures.put("reads per entry", takeover.readsPerEntry());
         figures.put("refused", (double)
                 cluster.loads().stream().mapToInt(BookieLoad::refused).sum());
@@ -110,9 +122,9 @@ final class TakeoverBenchmark implements Sides.Workload {
         return written;
     }
 
-    private Map<String, Double> withNeighbour() throws Exception {
+    private Map<String, Double> withNeighbour(boolean hasBacklogs) throws Exception {
         OtherReads.Seen<List<Double>> seen =
-                neighbour.during(() -> isBusy ? neighbour.withBacklogs(this::load) : load());
+                neighbour.during(() -> hasBacklogs ? neighbour.withBacklogs(this::load) : load());
         List<Double> seconds = seen.result().stream().sorted().toList();
         Map<String, Double> figures = new LinkedHashMap<>();
         figures.put("half s", seconds.get(seconds.size() / 2));

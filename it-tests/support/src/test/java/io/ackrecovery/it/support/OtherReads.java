@@ -21,7 +21,7 @@ import org.apache.bookkeeper.client.api.WriteHandle;
 /** A neighbour of the recoveries: reads other ledgers through a broker's client, as its consumers do. Blocking. */
 public final class OtherReads {
     private static final int LEDGERS = 16;
-    private static final int ENTRIES = 100;
+    private static final int BACKLOG = 100;
     private static final int COPIES = 2;
     private static final int INTERVAL_MILLIS = 50;
 
@@ -44,7 +44,7 @@ public final class OtherReads {
                     .execute()
                     .get(1, TimeUnit.MINUTES);
             CompletableFuture.allOf(Stream.generate(() -> ledger.appendAsync(new byte[100]))
-                            .limit(ENTRIES)
+                            .limit(1 + BACKLOG)
                             .toArray(CompletableFuture<?>[]::new))
                     .get(1, TimeUnit.MINUTES);
             ledger.close();
@@ -58,7 +58,7 @@ public final class OtherReads {
         AtomicInteger next = new AtomicInteger();
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
         ScheduledFuture<?> reading = timer.scheduleAtFixedRate(
-                () -> reads.add(read(ledgers.get(next.getAndIncrement() % LEDGERS), 1)),
+                () -> reads.add(read(ledgers.get(next.getAndIncrement() % LEDGERS), 0, 0)),
                 0,
                 INTERVAL_MILLIS,
                 TimeUnit.MILLISECONDS);
@@ -90,8 +90,9 @@ public final class OtherReads {
         }
     }
 
+    /** Leaves entry 0 to {@link #during}: the client gives a response to any request for the same entry. */
     private static CompletableFuture<Void> readUntil(AtomicBoolean done, ReadHandle ledger) {
-        return read(ledger, ENTRIES).thenCompose(read -> {
+        return read(ledger, 1, BACKLOG).thenCompose(read -> {
             if (read.failed()) {
                 throw new IllegalStateException("a read of ledger " + ledger.getId() + " has failed");
             }
@@ -99,9 +100,9 @@ public final class OtherReads {
         });
     }
 
-    private static CompletableFuture<Read> read(ReadHandle ledger, int count) {
+    private static CompletableFuture<Read> read(ReadHandle ledger, int first, int last) {
         long began = System.nanoTime();
-        return ledger.readAsync(0, count - 1).handle((entries, failure) -> {
+        return ledger.readAsync(first, last).handle((entries, failure) -> {
             if (failure == null) {
                 entries.close();
             }
