@@ -125,6 +125,20 @@ final class BookieRange implements EntrySource.Range {
         return receivedBytes / Math.max(1, receivedCount);
     }
 
+    /** Whether a bookie has answered that it lacks an entry, or cannot read it. */
+    synchronized boolean hasMetHole() {
+        for (int code : codes) {
+            if (code != Code.OK && resultOf(code) == Read.Result.INCOMPLETE) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    synchronized boolean hasLastEntry() {
+        return received[received.length - 1] != null;
+    }
+
     /** Returns the code of the response, unless the entry does not match its digest. */
     private int receive(int offset, int code, @Nullable ByteBuf stored) {
         if (stored == null) {

@@ -43,6 +43,12 @@ final class BookieSource implements EntrySource {
     /** The bookie that has answered last comes first: it has read ahead, and it has the entries. */
     private final Map<Stripe, List<BookieId>> copies = new ConcurrentHashMap<>();
 
+    /**
+     * A batch ends at the first entry that its bookie lacks, so each such hole costs round trips. From a hole on, the
+     * ledger is read entry by entry, until a whole range has none.
+     */
+    private volatile boolean hasHoles;
+
     /** @param copy returns the needed bytes of a payload */
     BookieSource(ReadHandle handle, ClientLedger ledger, Function<ByteBuf, byte[]> copy) {
         this.handle = handle;
@@ -71,7 +77,8 @@ final class BookieSource implements EntrySource {
     @Override
     public boolean readsBatch(long first) {
         LedgerMetadata metadata = handle.getLedgerMetadata();
-        return first <= handle.getLastAddConfirmed()
+        return !hasHoles
+                && first <= handle.getLastAddConfirmed()
                 && ledger.supportsBatches(
                         copies(metadata, stripe(metadata, first)).get(0));
     }
@@ -89,8 +96,10 @@ final class BookieSource implements EntrySource {
     @Override
     public Range range(long first, int wanted, int maxBatchBytes, long averageBytes) {
         LedgerMetadata metadata = handle.getLedgerMetadata();
-        boolean mayBatch =
-                maxBatchBytes > 0 && !isStriped(metadata) && first + wanted - 1 <= handle.getLastAddConfirmed();
+        boolean mayBatch = maxBatchBytes > 0
+                && !hasHoles
+                && !isStriped(metadata)
+                && first + wanted - 1 <= handle.getLastAddConfirmed();
         int count = inEnsemble(metadata, first, mayBatch ? wanted : Math.min(wanted, MAX_SINGLE_READS));
         BookieRange range = new BookieRange(ledger, copy, first, count, mayBatch ? maxBatchBytes : 0, averageBytes);
         for (int offset = 0; offset < Math.min(count, stripes(metadata)); offset++) {
@@ -99,7 +108,7 @@ final class BookieSource implements EntrySource {
                     offset,
                     stripes(metadata),
                     copies(metadata, stripe),
-                    bookie -> prefer(stripe, bookie),
+                    bookie -> onServed(range, stripe, bookie),
                     () -> !handle.getLedgerMetadata().getAllEnsembles().equals(metadata.getAllEnsembles()));
         }
         return range;
@@ -127,7 +136,8 @@ final class BookieSource implements EntrySource {
                 .toList();
     }
 
-    private void prefer(Stripe stripe, BookieId bookie) {
+    private void onServed(BookieRange range, Stripe stripe, BookieId bookie) {
+        hasHoles = range.hasMetHole() || (hasHoles && !range.hasLastEntry());
         copies.computeIfPresent(stripe, (same, before) -> {
             List<BookieId> after = new ArrayList<>(before);
             after.remove(bookie);

@@ -29,7 +29,7 @@ final class LongReplayBenchmark implements Sides.Workload {
 
     private static final List<String> CASES = List.of("small", "small-striped", "large", "parts", "client", "holes");
     private static final int CLIENT_RECORDS = 55_000;
-    private static final int RECORDS_WITH_HOLES = 10_000;
+    private static final int RECORDS_WITH_HOLES = 3_000;
     private static final int LARGE_ENTRIES = 1_500;
     private static final int LARGE_BYTES = 128_000;
     private static final int LARGE_AT_ONCE = 50;
@@ -100,10 +100,7 @@ final class LongReplayBenchmark implements Sides.Workload {
     /** Each of the three copies lacks every third entry. */
     private ClientLog withHoles(ClientLog log) throws Exception {
         for (long ledger : log.ledgers()) {
-            List<Integer> bookies = cluster.bookiesOf(ledger);
-            for (int bookie : bookies) {
-                cluster.loads().get(bookie).hide(ledger, entry -> entry % bookies.size() == bookies.indexOf(bookie));
-            }
+            cluster.hideInTurn(ledger, 0);
         }
         return log;
     }

@@ -137,6 +137,26 @@ class TakeoverIT {
         Pause.until(() -> sum(owner, "ack_recovery_reads_") == 0);
     }
 
+    @Test
+    @Tag("long")
+    void copiesWithManyHolesAreNotReadInBatches() throws Exception {
+        Takeover takeover = new Takeover(cluster, "holes", 1, Quorums.TRIPLED).withSubscriptions(1, 1, 2_000);
+        Takeover.Log log = takeover.logs().get(0);
+        // The first load connects the client for batch reads.
+        takeover.unload();
+        awaitAll(takeover.load());
+        takeover.unload();
+        cluster.hideInTurn(log.ledgers().iterator().next(), 1_000);
+        int before = takeover.owner(log).tap().failedReads();
+
+        awaitAll(takeover.load());
+
+        assertThat(takeover.owner(log).tap().failedReads() - before)
+                .as("failed batches")
+                .isLessThan(50);
+        assertReplayed(takeover);
+    }
+
     private static void assertConsiderate(Takeover takeover, int readsPerSecond, int brokers) throws Exception {
         takeover.unload();
         limitReads(readsPerSecond);

@@ -210,6 +210,15 @@ public final class ProductionCluster implements AutoCloseable {
         return stored.getEnsembleAt(0).stream().map(all::indexOf).toList();
     }
 
+    /** From this entry of the ledger on, each entry is missing on one bookie of the ensemble, in turn. */
+    public void hideInTurn(long ledger, long from) throws Exception {
+        List<Integer> bookies = bookiesOf(ledger);
+        for (int bookie : bookies) {
+            loads().get(bookie)
+                    .hide(ledger, entry -> entry >= from && entry % bookies.size() == bookies.indexOf(bookie));
+        }
+    }
+
     /** Lets the ledgers of these steps be created on the given bookies, by stopping the others meanwhile. */
     public <T> T writeOn(List<Integer> bookies, Callable<T> steps) throws Exception {
         inject(
