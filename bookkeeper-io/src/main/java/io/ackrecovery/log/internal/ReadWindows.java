@@ -156,7 +156,7 @@ public final class ReadWindows {
 
     private int share(int windowsInUse) {
         int stockLoad = STOCK_ENTRIES_PER_THREAD * stockLogs();
-        return Math.max(Limit.MIN, Math.min(Window.MAX_MESSAGES, stockLoad / Math.max(1, windowsInUse)));
+        return Math.max(Limit.MIN_SHARE, Math.min(Window.MAX_MESSAGES, stockLoad / Math.max(1, windowsInUse)));
     }
 
     private Window window(String bookie, long now) {

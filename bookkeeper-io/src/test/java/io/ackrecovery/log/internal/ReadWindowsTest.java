@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ReadWindowsTest {
     private static final Duration HEDGE_AFTER = ofMillis(500);
@@ -20,7 +22,7 @@ class ReadWindowsTest {
     private final ReadWindows windows = new ReadWindows(time);
     private final List<Sent> sent = new ArrayList<>();
 
-    private record Sent(Read read, String bookie, CompletableFuture<Result> answer) {}
+    private record Sent(Read read, String bookie, Runnable onResponse, CompletableFuture<Result> answer) {}
 
     private final class TestRead implements Read {
         private final int entries;
@@ -43,7 +45,7 @@ class ReadWindowsTest {
         @Override
         public Request requestTo(String copy) {
             return new Request(entries, bytes, messages, onResponse -> {
-                Sent request = new Sent(this, copy, new CompletableFuture<>());
+                Sent request = new Sent(this, copy, onResponse, new CompletableFuture<>());
                 sent.add(request);
                 return request.answer();
             });
@@ -135,6 +137,33 @@ class ReadWindowsTest {
         }
 
         assertThat(unanswered("a").size() * (640 << 10)).isBetween(6 << 20, 9 << 20);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, 6", "450, 50"})
+    void largeEntriesGetMoreRoomOnlyBehindOtherReaders(int firstResponseMillis, int mebibytes) {
+        submit(new TestRead(8, 1 << 20, 8, "a"));
+        time.advance(ofMillis(firstResponseMillis));
+        sent.get(0).onResponse().run();
+        answer("a", ofMillis(400), Result.COMPLETE);
+        submit(8, "a");
+
+        for (int i = 0; i < 100; i++) {
+            submit(new TestRead(8, 1 << 20, 8, "a"));
+        }
+        answer("a", ofSeconds(1), Result.COMPLETE);
+
+        assertThat(unanswered("a")).hasSize(mebibytes);
+    }
+
+    @Test
+    void eachBookieOfAStripedLedgerGetsTwoReads() {
+        Priority log = windows.priority(false, 10_000);
+        for (int i = 0; i < 30; i++) {
+            windows.submit(new TestRead(Limit.MIN, 0, Limit.MIN, "bookie" + i % 3), log, i < 3, HEDGE_AFTER);
+        }
+
+        assertThat(sent).hasSize(6);
     }
 
     @Test
