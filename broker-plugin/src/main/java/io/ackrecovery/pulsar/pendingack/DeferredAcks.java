@@ -24,7 +24,7 @@ import org.apache.pulsar.common.api.proto.CommandAck.AckType;
  * handle's own rule: if the cursor has one of its entries, or a transaction holds one.
  *
  * <p>The handle has more rules for parts of batches and cumulative acknowledgements. From the first such record on,
- * nothing waits here. Not thread-safe.
+ * nothing waits here, and only the records that the cursor covers are dropped. Not thread-safe.
  */
 final class DeferredAcks {
 
@@ -56,10 +56,6 @@ final class DeferredAcks {
 
     /** Does not keep the record. */
     void apply(PendingAckMetadataEntry record) {
-        if (!isDeferring) {
-            handle.apply(record);
-            return;
-        }
 
         boolean isIndividual = record.getAckType() == AckType.Individual;
         boolean isAck = record.getPendingAckOp() == PendingAckOp.ACK;
@@ -68,7 +64,7 @@ final class DeferredAcks {
             return;
         }
 
-        if (!isIndividual || !isWellFormed || hasPart(record)) {
+        if (!isDeferring || !isIndividual || !isWellFormed || hasPart(record)) {
             finish();
             handle.apply(record);
         } else if (isAck) {

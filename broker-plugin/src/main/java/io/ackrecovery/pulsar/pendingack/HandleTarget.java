@@ -32,12 +32,18 @@ final class HandleTarget implements PendingAckTarget {
     /** Enough to have a committed one among those of open and aborted transactions. */
     private static final int HIGHEST_BATCHES = 1_000;
 
+    private static final int RECENT_BATCHES = 64;
+
     private final Ticker ticker;
     private volatile Attached attached;
     private volatile boolean untouched = true;
     private final CumulativeAcks cumulativeAcks =
             new CumulativeAcks(() -> attached.markDelete().get());
     private final TreeSet<TopicPosition> highestBatches = new TreeSet<>();
+
+    /** By entry id. Each message of a batch has a record, and only the first needs to search the sorted set. */
+    private final @Nullable TopicPosition[] recentBatches = new TopicPosition[RECENT_BATCHES];
+
     private TimeSlices last;
     private int appliedOfNext;
     private long ackedLedgerId = TopicPosition.EARLIEST.ledgerId();
@@ -138,7 +144,15 @@ final class HandleTarget implements PendingAckTarget {
     }
 
     private void addBatch(PendingAckMetadata position) {
-        highestBatches.add(new TopicPosition(position.getLedgerId(), position.getEntryId()));
+        int slot = Math.floorMod(position.getEntryId(), recentBatches.length);
+        TopicPosition recent = recentBatches[slot];
+        if (recent != null
+                && recent.entryId() == position.getEntryId()
+                && recent.ledgerId() == position.getLedgerId()) {
+            return;
+        }
+        recentBatches[slot] = new TopicPosition(position.getLedgerId(), position.getEntryId());
+        highestBatches.add(recentBatches[slot]);
         if (highestBatches.size() > HIGHEST_BATCHES) {
             highestBatches.pollFirst();
         }
@@ -148,6 +162,7 @@ final class HandleTarget implements PendingAckTarget {
     List<TopicPosition> takeHighestBatches() {
         List<TopicPosition> batches = List.copyOf(highestBatches);
         highestBatches.clear();
+        Arrays.fill(recentBatches, null);
         return batches;
     }
 

@@ -19,7 +19,20 @@ import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.api.proto.CommandAck.AckType;
 
 /** A handle that receives replayed records. Use it on the handle's thread, before it learns how its load has ended. */
-record ReplayedHandle(PendingAckHandleImpl handle, MLPendingAckReplyCallBack callBack, ManagedCursor cursor) {
+final class ReplayedHandle {
+    private final PendingAckHandleImpl handle;
+    private final MLPendingAckReplyCallBack callBack;
+    private final ManagedCursor cursor;
+
+    /** Saves a lookup for each record of a log that has only parts of batches. */
+    private boolean mayHoldWholeEntry;
+
+    ReplayedHandle(PendingAckHandleImpl handle, MLPendingAckReplyCallBack callBack, ManagedCursor cursor) {
+        this.handle = handle;
+        this.callBack = callBack;
+        this.cursor = cursor;
+        mayHoldWholeEntry = handle.getIndividualAckPositions() != null;
+    }
 
     void apply(PendingAckMetadataEntry record) {
         if (cannotReplay(record)) {
@@ -46,7 +59,9 @@ record ReplayedHandle(PendingAckHandleImpl handle, MLPendingAckReplyCallBack cal
     private boolean cannotReplay(PendingAckMetadataEntry record) {
         for (int i = 0; record.getAckType() == AckType.Individual && i < record.getPendingAckMetadatasCount(); i++) {
             PendingAckMetadata part = record.getPendingAckMetadataAt(i);
-            if (part.getAckSetsCount() > 0) {
+            if (part.getAckSetsCount() == 0) {
+                mayHoldWholeEntry = true;
+            } else if (mayHoldWholeEntry) {
                 Position held =
                         handle.getPositionInPendingAck(PositionFactory.create(part.getLedgerId(), part.getEntryId()));
                 if (held != null && !AckSetStateUtil.hasAckSet(held)) {
