@@ -15,9 +15,11 @@ public final class TopicNames {
 
     private static final String DOMAIN = "persistent";
     private static final String SCHEME = DOMAIN + "://";
-    private static final Pattern TOPIC = Pattern.compile("(?s)persistent://((?:[^/]+/){2,3}+)(.+)");
     private static final Pattern MANAGED_LEDGER = Pattern.compile("((?:[^/]+/){2,3})persistent/([^/]+)");
     private static final Pattern PARTITION = Pattern.compile("-partition-\\d+\\z");
+
+    /** @param namespace two or three names, each followed by a slash */
+    private record Parts(String full, String namespace, String local) {}
 
     private TopicNames() {}
 
@@ -27,13 +29,13 @@ public final class TopicNames {
      * @throws IllegalArgumentException if this is not the name of a persistent topic
      */
     public static String fullName(String topic) {
-        return parse(topic).group();
+        return parse(topic).full();
     }
 
     /** @throws IllegalArgumentException if this is not the name of a persistent topic */
     public static String managedLedgerOf(String topic) {
-        Matcher parts = parse(topic);
-        return parts.group(1) + DOMAIN + "/" + encode(parts.group(2));
+        Parts parts = parse(topic);
+        return parts.namespace() + DOMAIN + "/" + encode(parts.local());
     }
 
     /** Empty if no persistent topic has a managed ledger with this name. */
@@ -52,17 +54,22 @@ public final class TopicNames {
         return PARTITION.matcher(topic).replaceFirst("");
     }
 
-    private static Matcher parse(String topic) {
+    /** Without a pattern, because a starting broker calls this dozens of times for each subscription. */
+    private static Parts parse(String topic) {
         String full = topic;
         if (!topic.contains("://")) {
             int count = topic.split("/", -1).length;
             full = count == 1 ? SCHEME + "public/default/" + topic : count == 3 ? SCHEME + topic : topic;
         }
-        Matcher parts = TOPIC.matcher(full);
-        if (!parts.matches() || parts.group(2).isBlank()) {
+        int local = SCHEME.length();
+        int levels = 0;
+        for (; levels < 3 && full.indexOf('/', local) > local; levels++) {
+            local = full.indexOf('/', local) + 1;
+        }
+        if (!full.startsWith(SCHEME) || levels < 2 || full.substring(local).isBlank()) {
             throw new IllegalArgumentException("the topic must be TOPIC or [persistent://]TENANT/NAMESPACE/TOPIC");
         }
-        return parts;
+        return new Parts(full, full.substring(SCHEME.length(), local), full.substring(local));
     }
 
     static String encode(String name) {

@@ -87,6 +87,7 @@ public final class BrokerSupervisions {
         measure(broker);
         ServiceConfiguration conf = broker.getConfiguration();
         BrokerSettings settings = BrokerSettings.read(conf, warning -> LOG.warn("Check this setting: {}", warning));
+        GUARDS.putIfAbsent(broker, settings.guards().active());
         BrokerSupervision supervision = new BrokerSupervision(settings, broker);
         supervision.watch(settings.watchInterval(), () -> {
             PulsarService.State state = broker.getState();
