@@ -11,6 +11,9 @@ import java.util.Map;
  * latest result of each recovery counts. Keeps the results of at most {@code capacity} recoveries.
  */
 public final class OutageBreaker {
+    /** After four successes, all permits are available: an outage of few recoveries has no more successes to give. */
+    private static final int DOUBLES_BELOW = 8;
+
     private final OutageSettings settings;
     private final int maxPermits;
     private final int capacity;
@@ -58,7 +61,7 @@ public final class OutageBreaker {
         if (state == OutageState.CLOSED || !first) {
             return;
         }
-        permitLimit = Math.min(maxPermits, permitLimit * 2);
+        permitLimit = permitLimit < DOUBLES_BELOW ? Math.min(maxPermits, permitLimit * 2) : maxPermits;
         boolean isFullyOpen = state == OutageState.HALF_OPEN && permitLimit == maxPermits;
         state = isFullyOpen ? OutageState.CLOSED : OutageState.HALF_OPEN;
     }

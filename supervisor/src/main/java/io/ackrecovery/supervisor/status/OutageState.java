@@ -6,6 +6,6 @@ public enum OutageState {
     CLOSED,
     /** Outage: one retry at a time probes whether it is over. */
     OPEN,
-    /** A probe succeeded: the number of retry permits doubles with each further success until all are available. */
+    /** A probe succeeded: the number of retry permits doubles with each further success until the fourth frees all. */
     HALF_OPEN
 }

@@ -85,6 +85,20 @@ class OutageBreakerTest {
     }
 
     @Test
+    void theSmallestOutageEndsWithAnyNumberOfPermits() {
+        OutageBreaker wide = new OutageBreaker(settings, 64, 1000);
+        for (int i = 0; i < settings.minRecoveries(); i++) {
+            wide.failed("r" + i, now);
+        }
+        for (int i = 0; i < settings.minRecoveries(); i++) {
+            wide.succeeded("r" + i, now);
+        }
+
+        assertThat(wide.state()).isEqualTo(OutageState.CLOSED);
+        assertThat(wide.permitLimit()).isEqualTo(64);
+    }
+
+    @Test
     void repeatedSuccessOfOneRecoveryCountsOnce() {
         fail(0, 5);
         for (int i = 0; i < 100; i++) {
