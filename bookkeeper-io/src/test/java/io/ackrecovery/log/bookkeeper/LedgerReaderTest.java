@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ackrecovery.log.Answers;
 import io.ackrecovery.log.LogEntry;
+import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -85,7 +86,7 @@ class LedgerReaderTest {
     void aWrongDigestProvesNothingAboutTheOtherCopies() {
         handle.response = CompletableFuture.failedFuture(new BKException.BKDigestMatchException());
 
-        CompletionException failure = Answers.failure(read(reader, 0, 5), CompletionException.class);
+        IOException failure = Answers.failure(read(reader, 0, 5), IOException.class);
 
         assertThat(FailureClassifier.kindOf(failure)).isEqualTo(FailureKind.UNAVAILABLE);
     }

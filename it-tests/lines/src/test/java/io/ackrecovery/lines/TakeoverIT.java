@@ -3,6 +3,7 @@ package io.ackrecovery.lines;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.ackrecovery.it.support.BookieLoad;
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.LogLines;
@@ -79,7 +80,8 @@ class TakeoverIT {
         assertConsiderate(takeover, 2_000, 1);
 
         for (Takeover.Log log : takeover.logs()) {
-            assertThat(recovery(takeover, log).get().get("attempts").asInt()).isOne();
+            JsonNode status = recovery(takeover, log).get();
+            assertThat(status.get("attempts").asInt()).as("%s", status).isOne();
         }
     }
 

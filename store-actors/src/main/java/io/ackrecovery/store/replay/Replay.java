@@ -85,7 +85,8 @@ final class Replay {
 
     /** Entries before this position are read one at a time, to find out which of them is lost. */
     LogPosition singleReadsUntil() {
-        return singleReadsUntil;
+        LogPosition ofAttempt = suspectEntry.searchesUntil();
+        return ofAttempt.isAfter(singleReadsUntil) ? ofAttempt : singleReadsUntil;
     }
 
     Progress progress() {

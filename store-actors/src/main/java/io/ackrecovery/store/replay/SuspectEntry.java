@@ -19,6 +19,7 @@ final class SuspectEntry {
     private int failuresAtLastCheck;
     private String evidence;
     private boolean readFailed;
+    private boolean searching;
 
     SuspectEntry(int suspectAfter) {
         this.suspectAfter = suspectAfter;
@@ -26,6 +27,7 @@ final class SuspectEntry {
 
     void beginAttempt() {
         evidence = null;
+        searching = false;
         readFailed = false;
     }
 
@@ -55,6 +57,15 @@ final class SuspectEntry {
     /** There is no evidence; the next request follows after {@code suspect-after} more failed attempts. */
     void onNoEvidence() {
         failuresAtLastCheck = failures;
+        searching = true;
+    }
+
+    /**
+     * Without evidence against the first entry of the failed read, a later one may be unreadable. The current attempt
+     * then reads the entries before this position one at a time. Later attempts do not, so an outage ends at full speed.
+     */
+    LogPosition searchesUntil() {
+        return searching ? requestedUntil() : LogPosition.EARLIEST;
     }
 
     /** A read that was never sent neither counts nor resets the count. */

@@ -154,6 +154,24 @@ class EscalationTest {
     }
 
     @Test
+    void searchesTheFailedRangeIfItsFirstEntryIsIntact() {
+        store.logs.on(LOG, Call.READ, 1, OUT).on(LOG, Call.READ, 2, OUT);
+
+        begin(3);
+
+        assertThat(store.target.batchSizes()).containsExactly(1, 1, 1, 3, 3);
+    }
+
+    @Test
+    void readsWholeBatchesAfterAnOutageThatHasOutlastedTheSearch() {
+        store.logs.on(LOG, Call.READ, 1, OUT).on(LOG, Call.READ, 2, OUT).on(LOG, Call.READ, 3, OUT);
+
+        begin(4);
+
+        assertThat(store.target.batchSizes()).containsExactly(3, 3, 3);
+    }
+
+    @Test
     void gathersAgainAfterSuspectAfterFurtherFailures() {
         makeUnreadable(0);
         makeUnreadable(1);
