@@ -44,7 +44,7 @@ public final class OtherReads {
                     .execute()
                     .get(1, TimeUnit.MINUTES);
             CompletableFuture.allOf(Stream.generate(() -> ledger.appendAsync(new byte[100]))
-                            .limit(1 + BACKLOG)
+                            .limit(2 * BACKLOG)
                             .toArray(CompletableFuture<?>[]::new))
                     .get(1, TimeUnit.MINUTES);
             ledger.close();
@@ -58,7 +58,7 @@ public final class OtherReads {
         AtomicInteger next = new AtomicInteger();
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
         ScheduledFuture<?> reading = timer.scheduleAtFixedRate(
-                () -> reads.add(read(ledgers.get(next.getAndIncrement() % LEDGERS), 0, 0)),
+                () -> reads.add(readOne(next.getAndIncrement())),
                 0,
                 INTERVAL_MILLIS,
                 TimeUnit.MILLISECONDS);
@@ -90,9 +90,14 @@ public final class OtherReads {
         }
     }
 
-    /** Leaves entry 0 to {@link #during}: the client gives a response to any request for the same entry. */
+    /** No two requests in flight are for the same entry, because the client lets the later one take the response. */
+    private CompletableFuture<Read> readOne(int number) {
+        int entry = BACKLOG + number / LEDGERS % BACKLOG;
+        return read(ledgers.get(number % LEDGERS), entry, entry);
+    }
+
     private static CompletableFuture<Void> readUntil(AtomicBoolean done, ReadHandle ledger) {
-        return read(ledger, 1, BACKLOG).thenCompose(read -> {
+        return read(ledger, 0, BACKLOG - 1).thenCompose(read -> {
             if (read.failed()) {
                 throw new IllegalStateException("a read of ledger " + ledger.getId() + " has failed");
             }
