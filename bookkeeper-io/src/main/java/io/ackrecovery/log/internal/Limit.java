@@ -31,17 +31,6 @@ final class Limit {
     /** Up to here, prompt answers double the limit in each round trip. */
     private static final int DOUBLES_BELOW = 400;
 
-    /** Large reads that wait this long for their first entry are behind other readers: ours alone queue for less. */
-    private static final long CONTENDED_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-
-    /** Smaller entries fill a window by their number, and then wait behind each other. */
-    private static final int LARGE_ENTRY_BYTES = 16 << 10;
-
-    private static final int SMOOTHING = 4;
-
-    /** The moving average of the nanoseconds until a read of large entries gets its first response. */
-    private long largeReadWait;
-
     private long grown;
     private long ceiling = MAX;
     private long fastestResponse = Long.MAX_VALUE;
@@ -61,11 +50,6 @@ final class Limit {
         return Math.max(request.entries(), request.bytes() * logs / BYTES_PER_UNIT);
     }
 
-    /** A bookie serves its readers in proportion to what they have requested, so behind others each log adds bytes. */
-    long weigh(Read.Request request, int logs) {
-        return weight(request, largeReadWait > CONTENDED_NANOS ? 1 : logs);
-    }
-
     long get(int share) {
         return Math.min(ceiling, Math.max(share, grown));
     }
@@ -75,10 +59,6 @@ final class Limit {
         long growth = (turn.weight + ANSWERS_PER_UNIT - 1) / ANSWERS_PER_UNIT;
         fastestResponse = Math.min(fastestResponse, Math.min(took, turn.firstResponseNanos));
         ceiling = Math.min(MAX, ceiling + growth);
-        if (turn.request.bytes() > (long) turn.request.entries() * LARGE_ENTRY_BYTES
-                && turn.firstResponseNanos <= took) {
-            largeReadWait += (turn.firstResponseNanos - largeReadWait) / SMOOTHING;
-        }
         if (took > fastestResponse + PROMPT_NANOS) {
             if (shrinksFor(turn, now)) {
                 grown = Math.max(grown / 2, grown * (fastestResponse + PROMPT_NANOS) / took);
@@ -104,6 +84,5 @@ final class Limit {
     /** After a pause, the bookie may have other work, and other ledgers may not be in its cache. */
     void startOver() {
         grown = 0;
-        largeReadWait = 0;
     }
 }

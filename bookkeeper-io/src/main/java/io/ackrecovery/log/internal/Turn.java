@@ -35,7 +35,7 @@ final class Turn {
         this.window = window;
         this.isHedge = isHedge;
         request = ticket.read.requestTo(window.bookie);
-        weight = window.weigh(request, logs);
+        weight = Limit.weight(request, logs);
     }
 
     /** Called for each entry, so it takes no lock. */

@@ -76,10 +76,6 @@ final class Window {
         usedAt = now;
     }
 
-    long weigh(Read.Request request, int logs) {
-        return limit.weigh(request, logs);
-    }
-
     void add(Turn turn) {
         waiting.add(turn);
         waitingWeight += turn.weight;

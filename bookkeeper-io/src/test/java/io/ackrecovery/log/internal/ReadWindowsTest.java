@@ -11,8 +11,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 class ReadWindowsTest {
     private static final Duration HEDGE_AFTER = ofMillis(500);
@@ -22,7 +20,7 @@ class ReadWindowsTest {
     private final ReadWindows windows = new ReadWindows(time);
     private final List<Sent> sent = new ArrayList<>();
 
-    private record Sent(Read read, String bookie, Runnable onResponse, CompletableFuture<Result> answer) {}
+    private record Sent(Read read, String bookie, CompletableFuture<Result> answer) {}
 
     private final class TestRead implements Read {
         private final int entries;
@@ -45,7 +43,7 @@ class ReadWindowsTest {
         @Override
         public Request requestTo(String copy) {
             return new Request(entries, bytes, messages, onResponse -> {
-                Sent request = new Sent(this, copy, onResponse, new CompletableFuture<>());
+                Sent request = new Sent(this, copy, new CompletableFuture<>());
                 sent.add(request);
                 return request.answer();
             });
@@ -137,23 +135,6 @@ class ReadWindowsTest {
         }
 
         assertThat(unanswered("a").size() * (640 << 10)).isBetween(6 << 20, 9 << 20);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"10, 6", "450, 50"})
-    void largeEntriesGetMoreRoomOnlyBehindOtherReaders(int firstResponseMillis, int mebibytes) {
-        submit(new TestRead(8, 1 << 20, 8, "a"));
-        time.advance(ofMillis(firstResponseMillis));
-        sent.get(0).onResponse().run();
-        answer("a", ofMillis(400), Result.COMPLETE);
-        submit(8, "a");
-
-        for (int i = 0; i < 100; i++) {
-            submit(new TestRead(8, 1 << 20, 8, "a"));
-        }
-        answer("a", ofSeconds(1), Result.COMPLETE);
-
-        assertThat(unanswered("a")).hasSize(mebibytes);
     }
 
     @Test
