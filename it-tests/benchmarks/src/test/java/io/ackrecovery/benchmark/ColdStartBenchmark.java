@@ -25,11 +25,13 @@ import org.apache.bookkeeper.mledger.Position;
 import org.apache.commons.lang3.tuple.MutablePair;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.ServiceConfiguration;
+import org.apache.pulsar.broker.namespace.NamespaceService;
 import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.api.proto.CommandSubscribe.InitialPosition;
 import org.apache.pulsar.common.api.proto.TxnAction;
+import org.apache.pulsar.common.naming.TopicName;
 
 /**
  * How long a new broker process takes to load all its subscriptions at once: nothing is warm then. Before, another broker has used
@@ -120,6 +122,7 @@ final class ColdStartBenchmark {
             ProductionCluster.configure(conf, cluster.metadataUrl());
             withoutHousekeeping(conf);
         })) {
+            acquireNamespace(broker);
             List<Future<?>> used = new ArrayList<>();
             for (int i = 0; i < topics; i++) {
                 String topic = topic(name, i);
@@ -134,6 +137,15 @@ final class ColdStartBenchmark {
         } finally {
             users.shutdownNow();
         }
+    }
+
+    /** Since Pulsar 5.0.2, loading a topic does not acquire its bundle. The namespace has one. */
+    private static void acquireNamespace(PulsarService broker) throws Exception {
+        NamespaceService namespaces = broker.getNamespaceService();
+        namespaces
+                .getOwnershipCache()
+                .tryAcquiringOwnership(namespaces.getBundle(TopicName.get(topic(SHARED, 0))))
+                .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
     /** Each transaction acknowledges one message. The last ones stay open. */
@@ -225,6 +237,7 @@ final class ColdStartBenchmark {
         PulsarService broker = new PulsarService(conf);
         broker.start();
         // Clients find the broker, connect and look up their topics first.
+        acquireNamespace(broker);
         TimeUnit.SECONDS.sleep(options.number("--pause", 2));
         String directory = options.text("--jfr", "");
         if (directory.isEmpty()) {

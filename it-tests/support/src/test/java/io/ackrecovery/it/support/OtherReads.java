@@ -58,10 +58,7 @@ public final class OtherReads {
         AtomicInteger next = new AtomicInteger();
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
         ScheduledFuture<?> reading = timer.scheduleAtFixedRate(
-                () -> reads.add(readOne(next.getAndIncrement())),
-                0,
-                INTERVAL_MILLIS,
-                TimeUnit.MILLISECONDS);
+                () -> reads.add(readOne(next.getAndIncrement())), 0, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
         T result;
         try {
             result = work.call();
