@@ -6,6 +6,9 @@ import io.ackrecovery.pulsar.compat.StockInternals;
 import io.ackrecovery.pulsar.logs.Cursors;
 import io.ackrecovery.supervisor.policy.Ticker;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Map;
+import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -42,6 +45,18 @@ public record GuardedSubscription(
     private static final boolean CAN_READ_INDIVIDUAL_ACKS =
             Compatibility.ofBroker().supports(Feature.CHECKPOINTS);
 
+    /** What {@link LateAck} remembers for each handle. */
+    private static final Map<PendingAckHandleImpl, RecentAborts> ABORTS =
+            Collections.synchronizedMap(new WeakHashMap<>());
+
+    /** For an aborted id that a coordinator may still assign: the acknowledgements of that transaction are not late. */
+    public static void allowReuse(PendingAckHandleImpl handle, TxnID aborted) {
+        RecentAborts aborts = ABORTS.get(handle);
+        if (aborts != null) {
+            aborts.remove(aborted);
+        }
+    }
+
     /**
      * Puts the active guards in front of the log. The last guard here sees a request first.
      *
@@ -61,7 +76,9 @@ public record GuardedSubscription(
                     appends, this, new CoordinatorQueries(broker)::hasEnded, settings.conflictCheckInterval(), ticker);
         }
         if (settings.isOn(Guard.LATE_ACK)) {
-            appends = new LateAck(appends, this, RecentAborts.of(broker), settings.isOn(Guard.ABORT_DEADLOCK));
+            RecentAborts aborts = RecentAborts.of(broker);
+            ABORTS.put(handle, aborts);
+            appends = new LateAck(appends, this, aborts, settings.isOn(Guard.ABORT_DEADLOCK));
         }
         if (settings.isOn(Guard.REPEATED_END)) {
             appends = new RepeatedEnd(appends, this, settings.markDeleteTimeout(), ticker);

@@ -4,6 +4,7 @@ import io.ackrecovery.admin.hanging.Participant;
 import io.ackrecovery.admin.hanging.TransactionRequest;
 import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.pulsar.guard.GuardedSubscription;
 import io.ackrecovery.pulsar.hanging.access.Calls;
 import io.ackrecovery.pulsar.hanging.access.CoordinatorAnswer;
 import io.ackrecovery.pulsar.hanging.access.Coordinators;
@@ -200,7 +201,9 @@ public record Ending(
         return search.locks()
                 .call(
                         holder,
-                        () -> (holder.open().contains(id()) ? holder.end(id(), action) : alreadyEnded())
+                        () -> (holder.open().contains(id())
+                                        ? holder.end(id(), action).thenRun(() -> allowReuse(holder))
+                                        : alreadyEnded())
                                 .handle((none, failure) -> Optional.ofNullable(failure)))
                 .thenCompose(failure -> search.locks()
                         .call(holder, () -> CompletableFuture.completedFuture(holder.trace(id(), Set.of())))
@@ -219,6 +222,12 @@ public record Ending(
                             ? refusal
                             : notEnded(holder.topic().getName(), Causes.text(failure));
                 });
+    }
+
+    private void allowReuse(LoadedParticipant holder) {
+        if (!ruling().claimsId(decision) && holder instanceof LoadedSubscription subscription) {
+            GuardedSubscription.allowReuse(subscription.handle(), id());
+        }
     }
 
     /** Without a coordinator, a low-water mark may have aborted it. The repeated command finds that marker. */

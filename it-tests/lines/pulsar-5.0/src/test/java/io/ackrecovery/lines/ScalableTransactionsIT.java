@@ -169,6 +169,27 @@ class ScalableTransactionsIT {
     }
 
     @Test
+    void anAbortOfAcknowledgementsDoesNotAffectTheRegularTransactionWithTheSameId() throws Exception {
+        start(conf -> {});
+        broker.getAdminClient().scalableTopics().createScalableTopic(SCALABLE, 1);
+        sendPlain(TOPIC, 0);
+        try (QueueConsumer<Integer> consumer = subscribe(TOPIC)) {
+            process(consumer).abort();
+        }
+        api.awaitHanging(FIRST);
+        assertThat(api.send(FIRST, "abort", TOPIC)).startsWith("200");
+
+        try (TransactionClient regular = new TransactionClient(broker)) {
+            var transaction = regular.begin();
+            assertThat(transaction.getTxnID()).isEqualTo(FIRST);
+            TransactionClient.ack(regular.subscribe(TOPIC), transaction, 1);
+            TransactionClient.commit(transaction);
+        }
+
+        assertThat(delivered()).isEmpty();
+    }
+
+    @Test
     void theDecisionIsUnknownIfBothKindsOfCoordinatorHaveAssignedTheId() throws Exception {
         start(conf -> {});
         commitWithRegularClient(TOPIC + "-other", 0);
