@@ -226,7 +226,11 @@ class CumulativeCommitIT {
                 Consumer<Integer> consumer = stock.client().subscribe(skipped, SubscriptionType.Failover)) {
             assertThatThrownBy(() -> commitAfterSkip(stock, consumer)).hasMessageContaining(REFUSED);
             Transaction refused = acknowledgePartOfFirstBatch(stock, firstBatch);
-            assertThatThrownBy(() -> TransactionClient.commit(refused)).hasMessageContaining(REFUSED);
+            if (Release.isAtLeast("5.0.2")) {
+                TransactionClient.commit(refused);
+            } else {
+                assertThatThrownBy(() -> TransactionClient.commit(refused)).hasMessageContaining(REFUSED);
+            }
         }
     }
 

@@ -64,10 +64,11 @@ class SeekIT {
             TransactionClient.ack(consumer, transaction, 3);
             ManagedLedgerImpl log =
                     (ManagedLedgerImpl) broker.cursorOfLog(topic).getManagedLedger();
+            long entries = log.getEntriesAddedCounter();
             SubscriptionRequests.interceptStore(broker.subscription(topic), (store, method, arguments) -> {
                 Object result = Interception.proceed(store, method, arguments);
                 if (method.getName().equals("appendCommitMark")) {
-                    ((CompletableFuture<?>) result).get(15, TimeUnit.SECONDS);
+                    Pause.until(() -> log.getEntriesAddedCounter() > entries);
                     // The log's thread also runs the callbacks.
                     CompletableFuture.runAsync(() -> {}, log.getExecutor()).get(15, TimeUnit.SECONDS);
                 }

@@ -269,7 +269,8 @@ class StockDefectsIT {
 
             // As after a crash of the new owner.
             try (Consumer<Integer> consumer = stock.client().subscribe(topic)) {
-                assertThat(stock.client().deliveredBeforeNext(consumer)).contains(2);
+                assertThat(stock.client().deliveredBeforeNext(consumer).contains(2))
+                        .isEqualTo(!Release.isAtLeast("5.0.2"));
             }
         }
     }
