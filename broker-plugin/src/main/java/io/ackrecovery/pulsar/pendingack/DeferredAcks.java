@@ -56,7 +56,6 @@ final class DeferredAcks {
 
     /** Does not keep the record. */
     void apply(PendingAckMetadataEntry record) {
-
         boolean isIndividual = record.getAckType() == AckType.Individual;
         boolean isAck = record.getPendingAckOp() == PendingAckOp.ACK;
         boolean isWellFormed = !isAck || isWellFormed(record);
