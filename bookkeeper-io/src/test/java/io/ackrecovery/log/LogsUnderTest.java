@@ -32,10 +32,7 @@ public abstract class LogsUnderTest {
     /** Deletes the ledger. The log still lists it. */
     protected abstract void deleteLedger(String log, long ledger);
 
-    /**
-     * Makes an entry unreadable, but not its neighbours. Does nothing if the implementation finds evidence without
-     * reading the entry.
-     */
+    /** Makes an entry unreadable, but not its neighbours. */
     protected abstract void makeUnreadable(String log, LogPosition entry);
 
     protected final List<LogPosition> write(int ledgers, int perLedger) {

@@ -53,7 +53,7 @@ class ManagedLedgerLogContractTest extends PendingAckLogContract {
 
     @Override
     protected void makeUnreadable(String log, LogPosition entry) {
-        // Only neighbours are read to find evidence.
+        BookieServers.makeUnreadable(logs.bookKeeper, entry);
     }
 
     @Override

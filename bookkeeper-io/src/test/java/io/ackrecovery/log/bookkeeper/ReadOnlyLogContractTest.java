@@ -32,7 +32,7 @@ class ReadOnlyLogContractTest extends PendingAckReadContract {
 
     @Override
     protected void makeUnreadable(String log, LogPosition entry) {
-        // Only neighbours are read to find evidence.
+        BookieServers.makeUnreadable(logs.bookKeeper, entry);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.ackrecovery.it.support;
 
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.LogUnavailable;
+import io.ackrecovery.log.bookkeeper.BookieServers;
 import io.ackrecovery.log.bookkeeper.LedgerDamage;
 import io.ackrecovery.log.bookkeeper.ManagedLedgerLogs;
 import io.ackrecovery.log.bookkeeper.ReadSettings;
@@ -9,18 +10,15 @@ import io.ackrecovery.log.embedded.EmbeddedBookKeeper;
 import io.ackrecovery.store.record.PendingAckRecordFormat;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import org.apache.bookkeeper.client.BookKeeper;
-import org.apache.bookkeeper.common.component.LifecycleComponentStack;
 import org.apache.bookkeeper.mledger.ManagedLedger;
 import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
 import org.apache.bookkeeper.mledger.impl.ManagedLedgerFactoryImpl;
 import org.apache.bookkeeper.proto.BookieServer;
-import org.apache.bookkeeper.server.service.BookieService;
 import org.apache.pulsar.common.api.proto.CommandSubscribe.InitialPosition;
 
 /** Three real bookies in this JVM, and logs written to them in the way a broker does. Blocking. */
@@ -52,17 +50,7 @@ public final class Bookies implements AutoCloseable {
     }
 
     public static List<BookieServer> running(EmbeddedBookKeeper bookKeeper) throws ReflectiveOperationException {
-        List<BookieServer> servers = new ArrayList<>();
-        for (Object bookie : (Collection<?>) Interception.field(EmbeddedBookKeeper.class, "bookies", bookKeeper)) {
-            LifecycleComponentStack running =
-                    (LifecycleComponentStack) Interception.field(bookie.getClass(), "running", bookie);
-            for (int i = 0; running != null && i < running.getNumComponents(); i++) {
-                if (running.getComponent(i) instanceof BookieService service) {
-                    servers.add(service.getServer());
-                }
-            }
-        }
-        return servers;
+        return BookieServers.running(bookKeeper);
     }
 
     public BookKeeper client() {
