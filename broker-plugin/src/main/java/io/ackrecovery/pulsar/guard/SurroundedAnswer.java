@@ -51,7 +51,7 @@ final class SurroundedAnswer extends CompletableFuture<Void> {
 
     @Override
     public CompletableFuture<Void> thenAcceptAsync(Consumer<? super Void> callback, Executor executor) {
-        return super.thenAcceptAsync(none -> around.accept(() -> callback.accept(none)), onCallback.apply(executor));
+        return super.thenAcceptAsync(none -> around.accept(() -> callback.accept(null)), onCallback.apply(executor));
     }
 
     @Override
@@ -73,7 +73,7 @@ final class SurroundedAnswer extends CompletableFuture<Void> {
     public CompletableFuture<Void> whenCompleteAsync(
             BiConsumer<? super Void, ? super Throwable> callback, Executor executor) {
         return super.whenCompleteAsync(
-                (none, failure) -> around.accept(() -> callback.accept(none, failure)), onCallback.apply(executor));
+                (none, failure) -> around.accept(() -> callback.accept(null, failure)), onCallback.apply(executor));
     }
 
     @Override
@@ -83,7 +83,7 @@ final class SurroundedAnswer extends CompletableFuture<Void> {
 
     @Override
     public <U> CompletableFuture<U> thenApplyAsync(Function<? super Void, ? extends U> callback, Executor executor) {
-        return super.thenApplyAsync(none -> surround(() -> callback.apply(none)), onCallback.apply(executor));
+        return super.thenApplyAsync(none -> surround(() -> callback.apply(null)), onCallback.apply(executor));
     }
 
     @Override
@@ -94,7 +94,7 @@ final class SurroundedAnswer extends CompletableFuture<Void> {
     @Override
     public <U> CompletableFuture<U> thenComposeAsync(
             Function<? super Void, ? extends CompletionStage<U>> callback, Executor executor) {
-        return super.thenComposeAsync(none -> surround(() -> callback.apply(none)), onCallback.apply(executor));
+        return super.thenComposeAsync(none -> surround(() -> callback.apply(null)), onCallback.apply(executor));
     }
 
     @Override
@@ -106,7 +106,7 @@ final class SurroundedAnswer extends CompletableFuture<Void> {
     public <U> CompletableFuture<U> handleAsync(
             BiFunction<? super Void, Throwable, ? extends U> callback, Executor executor) {
         return super.handleAsync(
-                (none, failure) -> surround(() -> callback.apply(none, failure)), onCallback.apply(executor));
+                (none, failure) -> surround(() -> callback.apply(null, failure)), onCallback.apply(executor));
     }
 
     private <U> U surround(Supplier<U> callback) {

@@ -25,7 +25,6 @@ class HandleCallbacksTest {
     }
 
     private final List<String> events = new ArrayList<>();
-    private final Runnable callback = () -> events.add("callback");
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private final Executor thread = tasks::add;
     private final HandleCallbacks callbacks = new HandleCallbacks(thread, () -> events.add("bypassed"));
@@ -52,7 +51,7 @@ class HandleCallbacksTest {
     @ParameterizedTest
     @MethodSource("knownWays")
     void theCallbackRunsWithinTheGuard(Way way) {
-        way.add(store.abort(FIRST, AckType.Individual), callback, thread);
+        way.add(store.abort(FIRST, AckType.Individual), this::callback, thread);
         log.stored.complete(null);
         runTasks();
 
@@ -62,14 +61,14 @@ class HandleCallbacksTest {
     @ParameterizedTest
     @MethodSource("knownWays")
     void anAnswerWithoutAWriteIsProcessedInTheTaskOfItsRequest(Way way) {
-        way.add(store.commit(FIRST, AckType.Individual), callback, thread);
+        way.add(store.commit(FIRST, AckType.Individual), this::callback, thread);
 
         assertThat(events).containsExactly("callback");
     }
 
     @Test
     void aHandleThatAsksForItsThreadIsNotCalledOnThatOfTheWrite() {
-        store.abort(FIRST, AckType.Individual).thenRunAsync(callback, thread);
+        store.abort(FIRST, AckType.Individual).thenRunAsync(this::callback, thread);
         runTasks();
 
         log.stored.complete(null);
@@ -80,7 +79,7 @@ class HandleCallbacksTest {
 
     @Test
     void aLaterWriteDoesNotOvertakeAFailedOne() {
-        store.abort(FIRST, AckType.Individual).thenRunAsync(callback, thread);
+        store.abort(FIRST, AckType.Individual).thenRunAsync(this::callback, thread);
         CompletableFuture<Void> earlier = new CompletableFuture<>();
         callbacks.deliver(earlier).whenCompleteAsync((none, failure) -> events.add("failed"), thread);
 
@@ -94,11 +93,11 @@ class HandleCallbacksTest {
     @ParameterizedTest
     @MethodSource("unknownWays")
     void aBypassIsReportedOnceAndLaterRequestsGoToTheLog(Way way) {
-        way.add(store.abort(FIRST, AckType.Individual), callback, thread);
-        way.add(store.abort(FIRST, AckType.Cumulative), callback, thread);
+        way.add(store.abort(FIRST, AckType.Individual), this::callback, thread);
+        way.add(store.abort(FIRST, AckType.Cumulative), this::callback, thread);
         log.stored.complete(null);
         runTasks();
-        way.add(store.commit(FIRST, AckType.Individual), callback, thread);
+        way.add(store.commit(FIRST, AckType.Individual), this::callback, thread);
         runTasks();
 
         assertThat(events)
@@ -110,11 +109,15 @@ class HandleCallbacksTest {
 
     @Test
     void oneKindOfRequestCanBypassTheGuards() {
-        store.commit(FIRST, AckType.Individual).thenRun(callback);
-        store.abort(FIRST, AckType.Individual).thenRunAsync(callback, thread);
+        store.commit(FIRST, AckType.Individual).thenRun(this::callback);
+        store.abort(FIRST, AckType.Individual).thenRunAsync(this::callback, thread);
         runTasks();
 
         assertThat(events).contains("bypassed");
+    }
+
+    private void callback() {
+        events.add("callback");
     }
 
     private static CompletableFuture<Void> call(Runnable callback) {
