@@ -22,6 +22,7 @@ import org.apache.pulsar.broker.ServiceConfiguration;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.transaction.coordinator.proto.TxnStatus;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -71,7 +72,13 @@ class AuditHangingIT {
                 OperatorShell shell = new OperatorShell(folder, broker.getWebServiceAddress());
                 // The overdue one first, while its coordinator is not loaded.
                 for (int i = found.size() - 1; i >= 0; i--) {
-                    shell.paste(found.get(i).at("/commands/0").asText());
+                    if (Release.isAtLeast("5.0.2") && summary(found.get(i)).startsWith("stuck_aborting")) {
+                        // The coordinator finishes this abort when it has loaded.
+                        long stuck = left.get(i).getLeastSigBits();
+                        Pause.until(() -> !Coordinators.of(broker).unfinished(0).contains(stuck));
+                    } else {
+                        shell.paste(found.get(i).at("/commands/0").asText());
+                    }
                 }
 
                 assertThat(hanging(cluster, 0, "audit", "--fail-on-hanging").get("transactions"))
@@ -110,8 +117,14 @@ class AuditHangingIT {
             TxnID lateAck = cases.acknowledgeAfterAbort(TOPIC + "late-ack");
             TxnID lateMessage = cases.sendAfterCommit(TOPIC + "late-message");
             TxnID stuck = cases.sendAndDeleteNamespace(TOPIC + "survivor", "public/deleted", HOUR);
-            cases.disown("public/deleted", broker);
-            broker.broker().getTransactionMetadataStoreService().endTransactionForTimeout(stuck);
+            if (Release.isAtLeast("5.0.2")) {
+                // These releases leave out a deleted namespace, so only an interrupted abort stays.
+                coordinators.update(stuck, TxnStatus.OPEN, TxnStatus.ABORTING);
+                broker.loaded(TOPIC + "survivor").getTransactionBuffer().abortTxn(stuck, -1);
+            } else {
+                cases.disown("public/deleted", broker);
+                broker.broker().getTransactionMetadataStoreService().endTransactionForTimeout(stuck);
+            }
             Pause.until(() ->
                     broker.loaded(TOPIC + "survivor").getTransactionBuffer().getOngoingTxnCount() == 0);
             Transaction overdue = cases.send(TOPIC + "overdue", SHORT_TIMEOUT);

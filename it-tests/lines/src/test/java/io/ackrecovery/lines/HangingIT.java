@@ -1,6 +1,8 @@
 package io.ackrecovery.lines;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ackrecovery.it.support.BrokerCluster;
@@ -8,6 +10,7 @@ import io.ackrecovery.it.support.Coordinators;
 import io.ackrecovery.it.support.HangingCases;
 import io.ackrecovery.it.support.HangingResource;
 import io.ackrecovery.it.support.Metrics;
+import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RecoveryResource;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.TransactionClient;
@@ -243,7 +246,19 @@ class HangingIT {
     }
 
     @Test
+    void laterReleasesLeaveOutADeletedNamespaceByThemselves() throws Exception {
+        assumeTrue(Release.isAtLeast("5.0.2"));
+        TxnID transaction = cases.sendAndDeleteNamespace(FAR + "survivor", "public/deleted", HOUR);
+
+        near.broker().getTransactionMetadataStoreService().endTransactionForTimeout(transaction);
+
+        Pause.until(() -> !Coordinators.of(near.broker()).unfinished(0).contains(transaction.getLeastSigBits()));
+        assertThat(delivered(FAR + "survivor")).containsExactly(1);
+    }
+
+    @Test
     void thePrintedCommandGivesUpADeletedNamespace() throws Exception {
+        assumeFalse(Release.isAtLeast("5.0.2"));
         TxnID transaction = cases.sendAndDeleteNamespace(FAR + "survivor", "public/deleted", HOUR);
         cases.disown("public/deleted", near, far);
         near.broker().getTransactionMetadataStoreService().endTransactionForTimeout(transaction);
