@@ -167,6 +167,7 @@
       <properties>
         <pulsar.version>${other.pulsar}</pulsar.version>
         <bookkeeper.version>${other.bookkeeper}</bookkeeper.version>
+        <opentelemetry.version>${other.opentelemetry}</opentelemetry.version>
       </properties>
     </profile>
   </profiles>
