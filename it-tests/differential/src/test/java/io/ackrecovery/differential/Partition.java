@@ -117,7 +117,9 @@ final class Partition {
         } else {
             attach().seek(position(message));
         }
-        detach();
+        // The broker has detached the consumer. Until the connection forgets it, a request to close it would fail.
+        consumer.close();
+        consumer = null;
     }
 
     Answer skip(int count) throws Exception {
