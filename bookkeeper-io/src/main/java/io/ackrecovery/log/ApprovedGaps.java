@@ -1,6 +1,7 @@
 package io.ackrecovery.log;
 
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -42,9 +43,22 @@ public record ApprovedGaps(Set<Long> ledgers, Set<LogPosition> entries) {
             return NONE;
         }
         if (failure instanceof LedgerLost || failure instanceof LogUnavailable) {
-            return new ApprovedGaps(Set.of(gap.first().ledgerId()), Set.of());
+            return ofRange(gap);
         }
         return gap.isSingleEntry() ? new ApprovedGaps(Set.of(), Set.of(gap.first())) : NONE;
+    }
+
+    /**
+     * For a gap of which no entry can be read. The first and the last entry stand for a part of a ledger, so that the
+     * approval does not cover a later outage of its other parts.
+     */
+    public static ApprovedGaps ofRange(LogGap gap) {
+        long ledger = gap.first().ledgerId();
+        if (!gap.isWithinLedger()) {
+            return new ApprovedGaps(Set.of(ledger), Set.of());
+        }
+        LogPosition last = new LogPosition(ledger, gap.resumeAt().entryId() - 1);
+        return new ApprovedGaps(Set.of(), Set.copyOf(List.of(gap.first(), last)));
     }
 
     public boolean isEmpty() {

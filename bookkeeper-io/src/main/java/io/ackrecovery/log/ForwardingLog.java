@@ -1,6 +1,7 @@
 package io.ackrecovery.log;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -76,6 +77,16 @@ public abstract class ForwardingLog implements PendingAckLog {
     @Override
     public LogGap restOfLedger(LogPosition from) {
         return log.restOfLedger(from);
+    }
+
+    @Override
+    public LogGap unavailableFrom(LogPosition from) {
+        return log.unavailableFrom(from);
+    }
+
+    @Override
+    public List<LogGap> givenUp() {
+        return log.givenUp();
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.ackrecovery.log;
 
-/** A ledger after the mark-delete position is missing from the metadata or from all its bookies. */
+/** A ledger after the mark-delete position is missing from the metadata, or from all bookies of one of its fragments. */
 public final class LedgerLost extends LogLoss {
     private static final long serialVersionUID = 1L;
 

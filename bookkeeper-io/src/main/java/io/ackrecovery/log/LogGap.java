@@ -15,6 +15,11 @@ public record LogGap(LogPosition first, LogPosition resumeAt, long entries) {
         return entries == 1;
     }
 
+    /** Whether reading resumes in the same ledger. */
+    public boolean isWithinLedger() {
+        return resumeAt.ledgerId() == first.ledgerId();
+    }
+
     @Override
     public String toString() {
         if (isSingleEntry()) {

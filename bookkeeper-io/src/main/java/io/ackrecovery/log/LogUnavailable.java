@@ -12,7 +12,7 @@ public final class LogUnavailable extends LogException {
         this(message, null, cause);
     }
 
-    /** @param gap the rest of a ledger that has been unavailable for so long that an operator may decide to skip it */
+    /** @param gap entries that have been unavailable for so long that an operator may decide to skip them */
     public LogUnavailable(String message, LogGap gap, Throwable cause) {
         this(message, gap, Set.of(), cause);
     }

@@ -1,6 +1,7 @@
 package io.ackrecovery.log;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -111,6 +112,23 @@ public interface PendingAckLog {
      */
     default LogGap restOfLedger(LogPosition from) {
         return null;
+    }
+
+    /**
+     * What a skip would leave out, after the latest read has found this position unavailable: only entries that are
+     * unavailable for the same reason. The gap resumes in the same ledger if its bookies may have other entries. A
+     * single such entry is certain only if the read has asked for no other. Null if unknown. Makes no remote call.
+     */
+    default LogGap unavailableFrom(LogPosition from) {
+        return restOfLedger(from);
+    }
+
+    /**
+     * The entries that an operator has given up for good, in order. Reads leave them out without a failure. Such a gap
+     * can enclose other entries, which it does not count. Makes no remote call.
+     */
+    default List<LogGap> givenUp() {
+        return List.of();
     }
 
     /** The gaps that replays of this log may skip, without those that are already trimmed. Makes no remote call. */

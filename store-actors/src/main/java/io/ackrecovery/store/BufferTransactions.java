@@ -72,6 +72,11 @@ public final class BufferTransactions implements RecordHandler<MessageRecord> {
         gaps.add(gap);
     }
 
+    /** The parts of the topic that were not read. */
+    public List<LogGap> gaps() {
+        return List.copyOf(gaps);
+    }
+
     /** Whether any message or marker belonged to a transaction. */
     public boolean foundAny() {
         return found;
@@ -96,7 +101,7 @@ public final class BufferTransactions implements RecordHandler<MessageRecord> {
     public Set<TxnId> inDoubt() {
         Set<TxnId> doubtful = new HashSet<>();
         open.forEach((transaction, first) -> {
-            if (gaps.stream().anyMatch(gap -> gap.first().isAfter(first))) {
+            if (gaps.stream().anyMatch(gap -> gap.resumeAt().isAfter(first))) {
                 doubtful.add(transaction);
             }
         });

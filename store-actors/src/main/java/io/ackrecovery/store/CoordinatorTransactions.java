@@ -236,7 +236,7 @@ public final class CoordinatorTransactions implements RecordHandler<List<Coordin
         return transaction.status == Status.OPEN
                 && (!transaction.begun
                         || transaction.first().ledgerId() < lastDropped
-                        || gaps.stream().anyMatch(gap -> gap.first().isAfter(transaction.first())));
+                        || gaps.stream().anyMatch(gap -> gap.resumeAt().isAfter(transaction.first())));
     }
 
     /** The highest transaction number that the log has, or -1. */

@@ -6,10 +6,12 @@ import io.ackrecovery.log.LogClosed;
 import io.ackrecovery.log.LogEntry;
 import io.ackrecovery.log.LogException;
 import io.ackrecovery.log.LogGap;
+import io.ackrecovery.log.LogLoss;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.LogRefused;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.PendingAckLog;
+import io.ackrecovery.log.internal.loss.Losses;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Ledger;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Offloaded;
 import java.time.Duration;
@@ -31,13 +33,14 @@ import java.util.function.Supplier;
  * entries of the current one are read. Subclasses define who owns the log. Stages complete on threads of BookKeeper and
  * the managed ledger. Thread-safe.
  */
-abstract class BookKeeperLog implements PendingAckLog {
+abstract class BookKeeperLog implements PendingAckLog, Losses.Reader {
 
     /** Limits of one read. */
     private record Limits(int entries, int bytes) {}
 
     private final LedgerOpener opener;
     private final LedgerChain chain;
+    private final LogPosition markDelete;
     private final LogPosition first;
     private final LedgerReader.Lane lane;
     private final Set<Long> abandoned;
@@ -52,12 +55,18 @@ abstract class BookKeeperLog implements PendingAckLog {
     private final AtomicReference<CompletableFuture<Void>> closed = new AtomicReference<>();
     private final AtomicLong reads = new AtomicLong();
     private volatile Duration failoverTime = Duration.ZERO;
+    private volatile Losses losses = Losses.NONE;
+
+    /** Of the latest read; null before the first. */
+    private volatile FailedRange latest;
+
     /** The read that the caller waits for. Cleared at its end, so that an idle log keeps no entries. */
     private final AtomicReference<LedgerRead> awaited = new AtomicReference<>();
 
     BookKeeperLog(LedgerOpener opener, LedgerChain chain, LogPosition markDelete, Set<Long> abandoned) {
         this.opener = opener;
         this.chain = chain;
+        this.markDelete = markDelete;
         this.abandoned = Set.copyOf(abandoned);
         first = chain.nextValid(markDelete.next());
         lane = opener.lane(chain.log(), chain.count(first));
@@ -107,6 +116,30 @@ abstract class BookKeeperLog implements PendingAckLog {
     }
 
     @Override
+    public final LogGap unavailableFrom(LogPosition from) {
+        FailedRange read = latest;
+        return read != null && read.rest().first().equals(nextNeeded(from)) ? read.unavailable() : null;
+    }
+
+    @Override
+    public final void leaveOut(Losses givenUp) {
+        losses = givenUp;
+    }
+
+    @Override
+    public final List<LogGap> givenUp() {
+        return losses.gaps(
+                Math.max(markDelete.ledgerId(), chain.firstLedger()),
+                entry -> entry.isAfter(markDelete)
+                        && chain.ledger(entry.ledgerId()) != null
+                        && skipDeleted(entry).equals(entry));
+    }
+
+    private LogPosition skipUnneeded(LogPosition from) {
+        return losses.skipGone(skipDeleted(from));
+    }
+
+    @Override
     public final Duration failoverTime() {
         return failoverTime;
     }
@@ -149,7 +182,7 @@ abstract class BookKeeperLog implements PendingAckLog {
 
     /** A read from a deleted entry starts at a later one, so its failure says nothing about this entry. */
     private CompletableFuture<Optional<String>> findEvidence(LogPosition position) {
-        return skipDeleted(position).equals(position)
+        return skipUnneeded(position).equals(position)
                 ? new LossEvidence(opener, chain, this::stillNeeded).against(position)
                 : CompletableFuture.completedFuture(Optional.empty());
     }
@@ -173,10 +206,10 @@ abstract class BookKeeperLog implements PendingAckLog {
 
     private LogPosition nextNeeded(LogPosition from) {
         LogPosition next = chain.nextValid(from);
-        LogPosition needed = skipDeleted(next);
+        LogPosition needed = skipUnneeded(next);
         while (needed.isAfter(next) && !next.isAfter(chain.end())) {
             next = chain.nextValid(needed);
-            needed = skipDeleted(next);
+            needed = skipUnneeded(next);
         }
         return next;
     }
@@ -192,6 +225,7 @@ abstract class BookKeeperLog implements PendingAckLog {
         failoverTime = Duration.ZERO;
         long number = reads.incrementAndGet();
         LogGap rest = chain.restOf(ledger, start);
+        latest = FailedRange.whole(rest);
         CompletableFuture<LedgerReader> reader = slot.reader(key(ledger, copy), () -> open(ledger, copy));
         boolean offloaded = copy.isPresent();
         return Stages.classified(
@@ -217,7 +251,8 @@ abstract class BookKeeperLog implements PendingAckLog {
     private CompletableFuture<LogBatch> readEntries(
             LedgerReader reader, boolean offloaded, LogPosition start, LogGap rest, Limits limits) {
         failoverTime = offloaded ? Duration.ZERO : opener.batches().failoverTime(reader.metadata());
-        long end = start.entryId() + rest.entries();
+        latest = offloaded ? FailedRange.whole(rest) : reader.ifFailed(rest);
+        long end = Math.min(start.entryId() + rest.entries(), losses.nextGone(start));
         LedgerRead read = reader.pipeline().read(start.entryId(), end, limits.entries(), limits.bytes());
         awaited.set(read);
         read.entries().whenComplete((entries, failure) -> awaited.compareAndSet(read, null));
@@ -258,7 +293,10 @@ abstract class BookKeeperLog implements PendingAckLog {
     /** Skips a ledger that was trimmed or abandoned, and reads the offloaded copy of one that was offloaded. */
     private CompletableFuture<LogBatch> skipOrReadOffloaded(
             LedgerLost lost, Ledger ledger, boolean wasOffloaded, LogPosition start, Limits limits) {
-        if (abandoned.contains(ledger.id())) {
+        FailedRange failed = latest;
+        // The caller has given up this read if it has begun another.
+        LogLoss exact = failed.rest().first().equals(start) ? failed.narrow(lost, limits.entries()) : lost;
+        if (abandoned.contains(ledger.id()) && !exact.gap().isWithinLedger()) {
             return read(chain.afterLedger(ledger.id()), limits);
         }
         return Stages.call(() -> stillNeeded(ledger)).thenCompose(needed -> {
@@ -270,7 +308,7 @@ abstract class BookKeeperLog implements PendingAckLog {
                 return read(start, limits);
             }
             if (copy.isEmpty() || wasOffloaded) {
-                return CompletableFuture.failedFuture(lost);
+                return CompletableFuture.failedFuture(exact);
             }
             offloadedSinceOpen.put(ledger.id(), copy.get());
             return readLedger(ledger, copy, start, limits);

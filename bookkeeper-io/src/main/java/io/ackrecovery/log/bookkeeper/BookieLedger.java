@@ -33,4 +33,7 @@ interface BookieLedger {
 
     /** Returns the payload of a stored entry, in the same buffer. */
     ByteBuf verify(long entryId, ByteBuf entry) throws BKException.BKDigestMatchException;
+
+    /** A bookie that has the ledger lacks this entry, or cannot read it. */
+    default void onHole(long entryId) {}
 }

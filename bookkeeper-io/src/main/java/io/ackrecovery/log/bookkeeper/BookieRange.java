@@ -169,6 +169,9 @@ final class BookieRange implements EntrySource.Range {
             codes[offset] = code;
         }
         failedCopies[offset]++;
+        if (code == Code.NoSuchEntryException || code == Code.DigestMatchException || code == Code.ReadException) {
+            ledger.onHole(first + offset);
+        }
     }
 
     private static Read.Result resultOf(int code) {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.apache.bookkeeper.client.BookiesHealthInfo;
 import org.apache.bookkeeper.client.DistributionSchedule.WriteSet;
@@ -144,5 +145,10 @@ final class BookieSource implements EntrySource {
             after.add(0, bookie);
             return after;
         });
+    }
+
+    @Override
+    public LongSupplier lastHole() {
+        return ledger.lastHole()::get;
     }
 }

@@ -2,6 +2,7 @@ package io.ackrecovery.log.bookkeeper;
 
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.internal.Reply;
+import io.ackrecovery.log.internal.loss.LedgerCopies;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -9,7 +10,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.IntStream;
 import org.apache.bookkeeper.client.BKException;
 import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
@@ -43,10 +43,7 @@ final class Bookies {
 
     /** The bookies that the entry was written to. */
     static List<BookieId> of(LedgerMetadata metadata, long entry) {
-        List<BookieId> ensemble = metadata.getEnsembleAt(entry);
-        return IntStream.range(0, metadata.getWriteQuorumSize())
-                .mapToObj(copy -> ensemble.get((int) ((entry + copy) % ensemble.size())))
-                .toList();
+        return LedgerCopies.bookiesOf(metadata, entry);
     }
 
     /** Checks which bookies of the Pulsar cluster have the entry. Used for a ledger without metadata, whose ensemble is unknown. */

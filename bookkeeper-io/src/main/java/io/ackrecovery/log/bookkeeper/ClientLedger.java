@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.bookkeeper.client.BKException;
 import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.bookkeeper.net.BookieId;
@@ -26,7 +27,8 @@ record ClientLedger(
         BookKeeper client,
         DigestManager digests,
         BatchReads batches,
-        CompletableFuture<Optional<BookKeeper>> batchClient)
+        CompletableFuture<Optional<BookKeeper>> batchClient,
+        AtomicLong lastHole)
         implements BookieLedger {
 
     @Override
@@ -104,5 +106,10 @@ record ClientLedger(
     @Override
     public ByteBuf verify(long entryId, ByteBuf entry) throws BKException.BKDigestMatchException {
         return digests.verifyDigestAndReturnData(entryId, entry);
+    }
+
+    @Override
+    public void onHole(long entryId) {
+        lastHole.accumulateAndGet(entryId, Math::max);
     }
 }

@@ -5,6 +5,7 @@ import io.ackrecovery.log.internal.Read;
 import io.ackrecovery.log.internal.ReadWindows;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.LongSupplier;
 
 /** Turns ranges of one ledger into reads for the {@link ReadWindows}. Thread-safe. */
 sealed interface EntrySource permits BookieSource, HandleSource {
@@ -48,4 +49,9 @@ sealed interface EntrySource permits BookieSource, HandleSource {
      * @param averageBytes the expected size of an entry
      */
     Range range(long first, int count, int maxBatchBytes, long averageBytes);
+
+    /** See {@link FailedRange#lastHole}; -1 if there is none, or the bookies are unknown. */
+    default LongSupplier lastHole() {
+        return () -> -1;
+    }
 }

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.slf4j.Logger;
@@ -21,13 +22,15 @@ import org.slf4j.LoggerFactory;
  * removes it from its list on opening, and its loss can no longer be detected.
  *
  * @param knownLost ledgers that had entries, even if the bookies have collected them since
+ * @param ifExists a further check
  */
-record LastLedgerCheck(StoredMetadata stored, Set<Long> knownLost) {
+record LastLedgerCheck(
+        StoredMetadata stored, Set<Long> knownLost, Function<LedgerMetadata, CompletableFuture<Void>> ifExists) {
 
     private static final Logger LOG = LoggerFactory.getLogger(LastLedgerCheck.class);
 
     LastLedgerCheck(StoredMetadata stored) {
-        this(stored, Set.of());
+        this(stored, Set.of(), exists -> CompletableFuture.completedFuture(null));
     }
 
     /**
@@ -54,7 +57,8 @@ record LastLedgerCheck(StoredMetadata stored, Set<Long> knownLost) {
             // A mock of BookKeeper, as in Pulsar's own tests: skip the check.
             return CompletableFuture.completedFuture(null);
         }
-        return found.thenCompose(metadata -> checkPassword(log, ledger, metadata))
+        return found.thenCompose(
+                        metadata -> checkPassword(log, ledger, metadata).thenCompose(right -> ifExists.apply(metadata)))
                 .exceptionallyCompose(failure -> FailureClassifier.kindOf(failure) == FailureKind.LEDGER_LOST
                         ? checkNotNeeded(log, ledger, failure)
                         : CompletableFuture.failedFuture(failure));

@@ -48,6 +48,11 @@ final class LedgerChain {
         return end;
     }
 
+    /** {@link Long#MAX_VALUE} if there is none. */
+    long firstLedger() {
+        return ledgers.isEmpty() ? Long.MAX_VALUE : ledgers.firstKey();
+    }
+
     Ledger ledger(long id) {
         return ledgers.get(id);
     }

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToIntFunction;
 import org.apache.bookkeeper.client.api.BookKeeper;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
@@ -90,7 +91,9 @@ record LedgerOpener(
                                 ? batches.clientFor(ledger.id(), metadata, own)
                                 : CompletableFuture.completedFuture(Optional.empty());
                 return new BookieSource(
-                        handle, new ClientLedger(ledger.id(), own, digests.get(), batches, batchClient), this::copy);
+                        handle,
+                        new ClientLedger(ledger.id(), own, digests.get(), batches, batchClient, new AtomicLong(-1)),
+                        this::copy);
             }
         }
         return new HandleSource(handle, HandleSource.UNKNOWN_BOOKIES, this::copy);

@@ -1,6 +1,7 @@
 package io.ackrecovery.log.bookkeeper;
 
 import io.ackrecovery.log.LogEntry;
+import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.internal.Priority;
 import io.ackrecovery.log.internal.Read;
 import io.ackrecovery.log.internal.ReadWindows;
@@ -84,6 +85,10 @@ final class LedgerReader {
     /** Null if the handle has none. */
     LedgerMetadata metadata() {
         return handle.getLedgerMetadata();
+    }
+
+    FailedRange ifFailed(LogGap rest) {
+        return new FailedRange(rest, handle.getLedgerMetadata(), source.lastHole());
     }
 
     /** The ids of the bookies in the ensembles of these entries; empty if the handle has no metadata. */

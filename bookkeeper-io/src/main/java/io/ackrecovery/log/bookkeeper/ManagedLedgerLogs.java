@@ -1,7 +1,9 @@
 package io.ackrecovery.log.bookkeeper;
 
+
 import io.ackrecovery.log.ApprovedGaps;
 import io.ackrecovery.log.LogEntry;
+import io.ackrecovery.log.LogException;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.PendingAckLog;
@@ -10,11 +12,13 @@ import io.ackrecovery.log.bookkeeper.ReadOnlyLogs.Rest;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.bookkeeper.client.BookKeeper;
+import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.bookkeeper.mledger.ManagedLedger;
 import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
 import org.apache.bookkeeper.mledger.PositionFactory;
@@ -34,6 +38,9 @@ public final class ManagedLedgerLogs implements PendingAckLogs {
 
     /** An owner trims longer logs itself: it also deletes their ledgers. */
     private static final int MAX_IDLE = 1_000;
+
+    private static final Function<LedgerMetadata, CompletableFuture<Void>> ANY_LEDGER =
+            last -> CompletableFuture.completedFuture(null);
 
     private final ManagedLedgerFactoryImpl factory;
     private final BookKeeper client;
@@ -83,7 +90,13 @@ public final class ManagedLedgerLogs implements PendingAckLogs {
     @Override
     public CompletionStage<PendingAckLog> open(String name, Set<Long> abandoned) {
         Set<Long> ledgersToSkip = Set.copyOf(abandoned);
-        return open(name, ledgersToSkip, Set.of(), () -> true, parts -> ManagedLedgerLog.owning(parts, ledgersToSkip));
+        return open(
+                name,
+                ledgersToSkip,
+                Set.of(),
+                ANY_LEDGER,
+                () -> true,
+                parts -> ManagedLedgerLog.owning(parts, ledgersToSkip));
     }
 
     /**
@@ -107,7 +120,20 @@ public final class ManagedLedgerLogs implements PendingAckLogs {
     /** @param approved a missing last ledger among these counts as lost, although it may look unused by now */
     public CompletableFuture<LogParts> openParts(
             String name, Set<Long> abandoned, ApprovedGaps approved, BooleanSupplier mayOpen) {
-        return open(name, Set.copyOf(abandoned), approved.ledgers(), mayOpen, parts -> parts);
+        return openParts(name, abandoned, approved.ledgers(), ANY_LEDGER, mayOpen);
+    }
+
+    /**
+     * @param knownLost a missing last ledger among these counts as lost
+     * @param lastLedger checks the last ledger before it is recovered, if it exists; its failure fails the call
+     */
+    public CompletableFuture<LogParts> openParts(
+            String name,
+            Set<Long> abandoned,
+            Set<Long> knownLost,
+            Function<LedgerMetadata, CompletableFuture<Void>> lastLedger,
+            BooleanSupplier mayOpen) {
+        return open(name, Set.copyOf(abandoned), knownLost, lastLedger, mayOpen, parts -> parts);
     }
 
     /**
@@ -147,18 +173,39 @@ public final class ManagedLedgerLogs implements PendingAckLogs {
             String name,
             Set<Long> abandoned,
             Set<Long> knownLost,
+            Function<LedgerMetadata, CompletableFuture<Void>> lastLedger,
             BooleanSupplier mayOpen,
             Function<LogParts, T> convert) {
+        AtomicReference<LedgerMetadata> last = new AtomicReference<>();
+        Function<LedgerMetadata, CompletableFuture<Void>> noted = found -> {
+            last.set(found);
+            return lastLedger.apply(found);
+        };
         CompletableFuture<T> opened = Stages.call(() -> CompletableFuture.completedFuture(config(name)))
                 .thenCompose(config -> new LastLedgerCheck(
-                                new StoredMetadata(factory.getMetaStore(), client, config), knownLost)
+                                new StoredMetadata(factory.getMetaStore(), client, config), knownLost, noted)
                         .check(name, abandoned)
                         .thenCompose(ok -> mayOpen.getAsBoolean()
-                                ? Callbacks.open(factory, name, config, () -> isOwned(name))
+                                ? openManagedLedger(name, config, last.get())
                                 : CompletableFuture.failedFuture(superseded(name))))
                 .thenCompose(managedLedger -> openCursor(managedLedger, convert))
                 .exceptionallyCompose(failure -> checkBadVersion(name, failure));
         return Stages.classified(opened, FailureContext.of(name, "open"));
+    }
+
+    /** A managed ledger does not say which ledger it has failed to recover. {@code last} may be null. */
+    private CompletableFuture<ManagedLedger> openManagedLedger(
+            String name, ManagedLedgerConfig config, LedgerMetadata last) {
+        return Callbacks.open(factory, name, config, () -> isOwned(name)).exceptionallyCompose(failure -> {
+            if (last == null || FailureClassifier.kindOf(failure) != FailureKind.UNAVAILABLE) {
+                return CompletableFuture.failedFuture(failure);
+            }
+            LogException unnamed = FailureClassifier.classify(failure, FailureContext.of(name, "open"));
+            return CompletableFuture.failedFuture(new LogUnavailable(
+                    unnamed.getMessage() + "; its last ledger " + last.getLedgerId() + " ends on bookies "
+                            + last.getAllEnsembles().lastEntry().getValue(),
+                    unnamed.getCause()));
+        });
     }
 
     private static LogUnavailable superseded(String name) {

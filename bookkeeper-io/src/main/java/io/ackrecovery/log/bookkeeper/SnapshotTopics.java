@@ -40,8 +40,8 @@ public final class SnapshotTopics {
     static final String INDEXES = SINGLE + "_indexes";
     static final String SEGMENTS = SINGLE + "_segments";
 
-    private static final String COMPACTION_CURSOR = "__compaction";
-    private static final String COMPACTED_LEDGER = "CompactedTopicLedger";
+    static final String COMPACTION_CURSOR = "__compaction";
+    static final String COMPACTED_LEDGER = "CompactedTopicLedger";
     private static final int READ_ENTRIES = 1_000;
     private static final int READ_BYTES = 1 << 20;
 

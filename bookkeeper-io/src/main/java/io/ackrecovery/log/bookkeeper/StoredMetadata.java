@@ -123,6 +123,20 @@ public record StoredMetadata(MetaStore metaStore, BookKeeper client, ManagedLedg
                 LogPosition.EARLIEST);
     }
 
+    /** The ledger with the latest states of a cursor; empty if the metadata store has the latest. */
+    public CompletableFuture<Optional<Long>> cursorLedger(String log, String cursor) {
+        return orIfAbsent(
+                metadata(log, cursor)
+                        .thenApply(found -> isClosed(found) ? Optional.empty() : Optional.of(found.ledgerId())),
+                Optional.empty());
+    }
+
+    /** The result of the topic's last compaction; empty if there is none. */
+    public CompletableFuture<Optional<Long>> compactedLedger(String topic) {
+        return cursor(topic, SnapshotTopics.COMPACTION_CURSOR)
+                .thenApply(cursor -> cursor.property(SnapshotTopics.COMPACTED_LEDGER));
+    }
+
     private CompletableFuture<Cursor> metadata(String log, String cursor) {
         return Stages.call(() -> FORMAT.cursor(metaStore, log, cursor));
     }

@@ -14,7 +14,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads what is left of a range of a log, and omits what is lost.
@@ -51,13 +50,23 @@ record LogHistory(PendingAckLog log, Executor executor, Predicate<LogEntry> entr
     }
 
     /** Whether the loss names the range of a read, of which some entries may be readable or skipped. */
-    private boolean isVague(LogLoss loss) {
-        return ApprovedGaps.of(loss).isEmpty() && !isSkipped(loss.gap());
+    private static boolean isVague(LogLoss loss) {
+        return ApprovedGaps.of(loss).isEmpty();
     }
 
-    /** Whether an operator has skipped the whole ledger of the gap. */
-    private boolean isSkipped(@Nullable LogGap gap) {
-        return gap != null && log.approved().ledgers().contains(gap.first().ledgerId());
+    /** Continues after the unavailable entries if an operator has skipped them. */
+    private void onUnavailable(
+            LogUnavailable failure, LogPosition from, LogPosition rangeEnd, CompletableFuture<Void> done) {
+        LogGap gap = log.unavailableFrom(from);
+        if (gap == null || log.approved().isEmpty()) {
+            done.completeExceptionally(new CompletionException(failure));
+        } else if (gap.isWithinLedger() && gap.isSingleEntry() && !rangeEnd.isAfter(from)) {
+            read(from, new LogPosition(gap.first().ledgerId(), gap.first().entryId() + READ_ENTRIES), done);
+        } else if (log.approved().covers(ApprovedGaps.ofRange(gap))) {
+            onBatch(new LogBatch(List.of(), gap.resumeAt()), from, rangeEnd, done);
+        } else {
+            done.completeExceptionally(new CompletionException(failure));
+        }
     }
 
     /** @param rangeEnd entries before this position are read singly, to find those that a read has failed for */
@@ -68,14 +77,8 @@ record LogHistory(PendingAckLog log, Executor executor, Predicate<LogEntry> entr
                         (batch, failure) -> {
                             if (failure == null) {
                                 onBatch(batch, from, rangeEnd, done);
-                            } else if (failure instanceof LogUnavailable && isSkipped(log.restOfLedger(from))) {
-                                onBatch(
-                                        new LogBatch(
-                                                List.of(),
-                                                log.restOfLedger(from).resumeAt()),
-                                        from,
-                                        rangeEnd,
-                                        done);
+                            } else if (failure instanceof LogUnavailable unavailable) {
+                                onUnavailable(unavailable, from, rangeEnd, done);
                             } else if (!(failure instanceof LogLoss loss && loss.gap() != null)) {
                                 done.completeExceptionally(new CompletionException(failure));
                             } else if (!singly

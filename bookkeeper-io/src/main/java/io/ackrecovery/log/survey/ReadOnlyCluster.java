@@ -21,6 +21,7 @@ import io.ackrecovery.log.bookkeeper.StoredCursor;
 import io.ackrecovery.log.bookkeeper.StoredMetadata;
 import io.ackrecovery.log.bookkeeper.TopicApprovals;
 import io.ackrecovery.log.bookkeeper.TopicSnapshot;
+import io.ackrecovery.log.internal.loss.StoredLosses;
 import io.ackrecovery.log.survey.FoundLog.Subscription;
 import java.util.EnumSet;
 import java.util.List;
@@ -107,11 +108,13 @@ public final class ReadOnlyCluster implements AutoCloseable {
         allBatches.add(batches);
         PendingAckLogs logs = new ReadOnlyLogs(stored, batches, snapshots);
         TopicApprovals approvals = new TopicApprovals(store);
-        return (name, abandoned) -> LogKind.of(name) == LogKind.TRANSACTION_BUFFER
-                ? Stages.classified(
-                        logs.open(name, abandoned).thenCompose(topic -> approvals.confirmed(topic, stored.metaStore())),
-                        FailureContext.of(name, "open"))
-                : logs.open(name, abandoned);
+        return (name, abandoned) -> Stages.classified(
+                logs.open(name, abandoned)
+                        .thenCompose(new StoredLosses(store)::applyTo)
+                        .thenCompose(log -> LogKind.of(name) == LogKind.TRANSACTION_BUFFER
+                                ? approvals.confirmed(log, stored.metaStore())
+                                : CompletableFuture.completedFuture(log)),
+                FailureContext.of(name, "open"));
     }
 
     /** All matching logs of these kinds, ordered by name. Omits topics that never had a transaction. */
@@ -267,6 +270,7 @@ public final class ReadOnlyCluster implements AutoCloseable {
         return Stages.classified(
                 new ReadOnlyLogs(stored, single, snapshots)
                         .openWhole(log)
+                        .thenCompose(new StoredLosses(store)::applyTo)
                         .thenCompose(whole -> new LogHistory(whole, executor, entries).readFrom(from)),
                 FailureContext.of(log, "read its earlier entries"));
     }

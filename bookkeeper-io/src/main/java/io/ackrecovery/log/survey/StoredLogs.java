@@ -12,6 +12,7 @@ import io.ackrecovery.log.bookkeeper.ReadOnlyLogs;
 import io.ackrecovery.log.bookkeeper.ReadSettings;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.bookkeeper.StoredMetadata;
+import io.ackrecovery.log.internal.loss.StoredLosses;
 import java.nio.charset.StandardCharsets;
 import java.util.EnumSet;
 import java.util.List;
@@ -81,19 +82,22 @@ public final class StoredLogs {
      * @return false if something is lost that no operator has skipped
      */
     public CompletableFuture<Boolean> readLast(String log, long count, Predicate<LogEntry> entries) {
-        return Stages.call(() -> logs.openWhole(log))
-                .thenCompose(whole -> read(whole, after(whole, whole.size() - count), entries));
+        return openWhole(log).thenCompose(whole -> read(whole, after(whole, whole.size() - count), entries));
     }
 
     /** Like {@link #readLast}, for the entries up to and including a position. */
     public CompletableFuture<Boolean> readUpTo(String log, LogPosition last, long count, Predicate<LogEntry> entries) {
-        return Stages.call(() -> logs.openWhole(log))
+        return openWhole(log)
                 .thenCompose(whole -> read(
                         whole,
                         after(whole, countUpTo(whole, last) - count),
                         entry -> !entry.position().isAfter(last)
                                 && entries.test(entry)
                                 && last.isAfter(entry.position())));
+    }
+
+    private CompletableFuture<PendingAckLog> openWhole(String log) {
+        return Stages.call(() -> logs.openWhole(log)).thenCompose(new StoredLosses(store)::applyTo);
     }
 
     private static long countUpTo(PendingAckLog log, LogPosition last) {
@@ -129,7 +133,7 @@ public final class StoredLogs {
 
     /** See {@link ReadOnlyLogs#open}. */
     public CompletableFuture<PendingAckLog> open(String log, Set<Long> abandoned) {
-        return Stages.call(() -> logs.open(log, abandoned));
+        return Stages.call(() -> logs.open(log, abandoned)).thenCompose(new StoredLosses(store)::applyTo);
     }
 
     /** Reads what a replay would read, without what is lost, and closes the log. Returns as {@link #readLast}. */

@@ -313,7 +313,9 @@ final class BufferLoadRequest implements LoadRequest {
             return reading.thenCompose(read -> start)
                     .thenCompose(from ->
                             ManagedLedgerLog.ofTopic(parts, Positions.fromManagedLedger(from.after()), abandoned))
-                    .thenCompose(opened -> BufferProvider.approvals(topic).confirmed(opened, parts.metaStore()));
+                    .thenApply(recovery.losses()::withoutGone)
+                    .thenCompose(opened -> BufferProvider.approvals(topic).confirmed(opened, parts.metaStore()))
+                    .thenApply(opened -> recovery.losses().recordingGaps(opened, transactions::gaps));
         }
 
         /** Otherwise the topics of one namespace could hold all retry permits, only to wait for each other. */

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.apache.bookkeeper.mledger.AsyncCallbacks.UpdatePropertiesCallback;
 import org.apache.bookkeeper.mledger.ManagedLedgerException;
 import org.apache.bookkeeper.mledger.Position;
@@ -39,6 +40,7 @@ final class BufferRecovery implements AbortedTxnProcessor {
     private final PersistentTopic topic;
     private final BufferSnapshot snapshot;
     private final TopicReloads reloads;
+    private final TopicLosses losses;
     private final CompletableFuture<SupervisedTransactionBuffer> buffer = new CompletableFuture<>();
     private volatile CompletableFuture<Position> recovered = new CompletableFuture<>();
     private final AtomicBoolean marked = new AtomicBoolean();
@@ -49,6 +51,11 @@ final class BufferRecovery implements AbortedTxnProcessor {
         this.topic = topic;
         this.snapshot = snapshot;
         this.reloads = reloads;
+        losses = new TopicLosses(topic);
+    }
+
+    TopicLosses losses() {
+        return losses;
     }
 
     /** The buffer begins its recovery before it is complete, so it is attached later. */
@@ -62,7 +69,7 @@ final class BufferRecovery implements AbortedTxnProcessor {
         recovered = answer;
         failed.set(false);
         answer.thenRun(() -> reloads.onRecovered(topic.getName()));
-        CompletableFuture<BufferStart> start = snapshot.read();
+        CompletableFuture<BufferStart> start = withLosses(snapshot::read);
         // A delayed read continues under supervision, where an operator can see and skip it.
         CompletableFuture.anyOf(start, snapshot.whenDelayed()).whenComplete((first, failure) -> {
             if (first instanceof BufferStart found && found.source() == Source.NO_TRANSACTIONS) {
@@ -82,12 +89,20 @@ final class BufferRecovery implements AbortedTxnProcessor {
         return hasEnded()
                 ? CompletableFuture.completedFuture(new BufferStart(
                         Source.SNAPSHOT, topic.getManagedLedger().getLastConfirmedEntry()))
-                : snapshot.read();
+                : withLosses(snapshot::read);
     }
 
     /** See {@link BufferSnapshot#skip}. */
     CompletableFuture<BufferStart> skipSnapshot() {
-        return snapshot.skip();
+        return withLosses(snapshot::skip);
+    }
+
+    private CompletableFuture<BufferStart> withLosses(Supplier<CompletableFuture<BufferStart>> read) {
+        return losses.load()
+                .thenCompose(loaded -> read.get())
+                .thenApply(start -> start.source() == Source.NO_TRANSACTIONS && losses.isSnapshotDiscarded()
+                        ? new BufferStart(Source.MISSING_SNAPSHOT, PositionFactory.EARLIEST)
+                        : start);
     }
 
     boolean isSnapshotQueued() {
@@ -99,7 +114,7 @@ final class BufferRecovery implements AbortedTxnProcessor {
     }
 
     boolean hadTransactions() {
-        return snapshot.hadTransactions();
+        return snapshot.hadTransactions() || losses.isSnapshotDiscarded();
     }
 
     /**
@@ -171,7 +186,7 @@ final class BufferRecovery implements AbortedTxnProcessor {
     /** Marks the topic as one that has transactions. Nothing waits for it: a send must not need the metadata store. */
     private void mark() {
         // A terminated topic would store its ledgers without the empty last one, which its next load needs.
-        if (hadTransactions() || topic.getManagedLedger().isTerminated() || marked.getAndSet(true)) {
+        if (snapshot.hadTransactions() || topic.getManagedLedger().isTerminated() || marked.getAndSet(true)) {
             return;
         }
         topic.getManagedLedger()
@@ -207,7 +222,9 @@ final class BufferRecovery implements AbortedTxnProcessor {
 
     @Override
     public void trimExpiredAbortedTxns() {
-        snapshot.processor().trimExpiredAbortedTxns();
+        if (!losses.hasDroppedMarkers()) {
+            snapshot.processor().trimExpiredAbortedTxns();
+        }
     }
 
     @Override
@@ -221,6 +238,7 @@ final class BufferRecovery implements AbortedTxnProcessor {
             // The topic is being deleted. A record that stays behind is harmless: ledger ids are not used again.
             BufferProvider.approvals(topic).delete(topic.getManagedLedger().getName());
         }
+        losses.onTopicDeleted();
         return snapshot.processor().clearAbortedTxnSnapshot();
     }
 

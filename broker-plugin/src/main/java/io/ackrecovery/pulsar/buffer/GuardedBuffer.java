@@ -10,11 +10,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
-import org.apache.pulsar.broker.transaction.buffer.AbortedTxnProcessor;
 import org.apache.pulsar.broker.transaction.buffer.AbortedTxnProcessor.SnapshotType;
 import org.apache.pulsar.broker.transaction.buffer.impl.RecentAborts;
 import org.apache.pulsar.broker.transaction.buffer.impl.SupervisedTransactionBuffer;
 import org.apache.pulsar.client.api.transaction.TxnID;
+import org.jspecify.annotations.Nullable;
 
 /** A supervised transaction buffer with its active guards. */
 final class GuardedBuffer extends SupervisedTransactionBuffer {
@@ -22,9 +22,11 @@ final class GuardedBuffer extends SupervisedTransactionBuffer {
     private final Optional<IgnoredAbort> ignoredAbort;
     private final Optional<LateMessage> lateMessage;
     private final Leftovers leftovers;
+    private final TopicLosses losses;
 
-    GuardedBuffer(PersistentTopic topic, AbortedTxnProcessor processor, SnapshotType type, Set<Guard> guards) {
-        super(topic, processor, type);
+    GuardedBuffer(PersistentTopic topic, BufferRecovery recovery, SnapshotType type, Set<Guard> guards) {
+        super(topic, recovery, type);
+        losses = recovery.losses();
         leftovers = new Leftovers(topic, this);
         ignoredAbort = guards.contains(Guard.IGNORED_ABORT)
                 ? Optional.of(new IgnoredAbort(this, topic.getName()))
@@ -33,6 +35,12 @@ final class GuardedBuffer extends SupervisedTransactionBuffer {
                 ? Optional.of(new LateMessage(
                         this, RecentAborts.of(topic.getBrokerService().getPulsar())))
                 : Optional.empty();
+    }
+
+    /** Dispatchers and replicators ask this for each message of a transaction. */
+    @Override
+    public synchronized boolean isTxnAborted(TxnID txn, @Nullable Position message) {
+        return (message != null && losses.hides(message)) || super.isTxnAborted(txn, message);
     }
 
     @Override

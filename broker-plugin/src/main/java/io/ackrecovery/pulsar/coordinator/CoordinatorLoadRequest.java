@@ -6,6 +6,8 @@ import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.bookkeeper.LogParts;
 import io.ackrecovery.log.bookkeeper.ManagedLedgerLogs;
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.log.internal.loss.LedgerCopies;
+import io.ackrecovery.log.internal.loss.StoredLosses;
 import io.ackrecovery.pulsar.logs.BrokerLog;
 import io.ackrecovery.pulsar.logs.BrokerLogs;
 import io.ackrecovery.pulsar.logs.LoadRequest;
@@ -24,9 +26,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import org.apache.bookkeeper.client.BookKeeper;
+import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
 import org.apache.bookkeeper.mledger.ManagedLedgerFactory;
 import org.apache.bookkeeper.mledger.impl.ManagedLedgerFactoryImpl;
@@ -65,7 +70,9 @@ final class CoordinatorLoadRequest implements LoadRequest {
     private final AtomicReference<Object> opening = new AtomicReference<>();
 
     private volatile Exception notOwned;
-    private volatile ApprovedGaps approved = ApprovedGaps.NONE;
+
+    /** The ledgers that count as lost if they are missing: those that were skipped, or that an attempt has seen. */
+    private final Set<Long> used = ConcurrentHashMap.newKeySet();
 
     /** @param stock creates the store with Pulsar's own provider, for logs that are not in BookKeeper */
     CoordinatorLoadRequest(
@@ -132,15 +139,15 @@ final class CoordinatorLoadRequest implements LoadRequest {
                             name -> config,
                             supervision.batches(),
                             () -> confirmOwner().thenApply(owned -> true));
-                    return Optional.of(abandoned -> open(logs, abandoned));
+                    return Optional.of(abandoned -> open(logs, client, abandoned));
                 })
                 : CompletableFuture.completedFuture(Optional.empty());
     }
 
     /** One managed ledger at a time: each sets the store's transaction number as it opens, however late that is. */
-    private CompletionStage<OpenLog> open(ManagedLedgerLogs logs, Set<Long> abandoned) {
+    private CompletionStage<OpenLog> open(ManagedLedgerLogs logs, BookKeeper client, Set<Long> abandoned) {
         Object attempt = new Object();
-        return logs.openParts(log, abandoned, approved, () -> !answer.isDone() && opening.compareAndSet(null, attempt))
+        return logs.openParts(log, abandoned, used, last -> checkLastLedger(client, last), () -> beginOpen(attempt))
                 .whenComplete((parts, failure) -> {
                     if (failure != null) {
                         opening.compareAndSet(attempt, null);
@@ -149,9 +156,26 @@ final class CoordinatorLoadRequest implements LoadRequest {
                 .thenApply(OpenCoordinatorLog::new);
     }
 
+    private boolean beginOpen(Object attempt) {
+        boolean isOnly = !answer.isDone() && opening.compareAndSet(null, attempt);
+        if (isOnly) {
+            store.numbers().beforeOpen();
+        }
+        return isOnly;
+    }
+
+    private CompletableFuture<Void> checkLastLedger(BookKeeper client, LedgerMetadata last) {
+        if (last.getState() == LedgerMetadata.State.IN_RECOVERY || last.getLastEntryId() >= 0) {
+            // Any other ledger may be one whose creation has failed, and which its broker is about to delete.
+            used.add(last.getLedgerId());
+        }
+        store.numbers().expect(last.getLedgerId());
+        return new LedgerCopies(client, broker.getLocalMetadataStore(), last).requireRecoverable(log);
+    }
+
     @Override
     public LogRecovery recovery(ApprovedGaps approved) {
-        this.approved = approved;
+        used.addAll(approved.ledgers());
         return new TransactionRecovery(log, store.transactions(), approved);
     }
 
@@ -278,7 +302,9 @@ final class CoordinatorLoadRequest implements LoadRequest {
 
         @Override
         public CompletionStage<PendingAckLog> read(Set<Long> abandoned) {
-            return CompletableFuture.completedFuture(new CoordinatorLog(parts, abandoned, firstBatch));
+            return new StoredLosses(broker.getLocalMetadataStore())
+                    .of(log)
+                    .thenApply(losses -> new CoordinatorLog(parts, abandoned, losses, firstBatch));
         }
 
         @Override

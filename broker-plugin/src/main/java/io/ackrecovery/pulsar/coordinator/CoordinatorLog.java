@@ -11,6 +11,7 @@ import io.ackrecovery.log.bookkeeper.FailureContext;
 import io.ackrecovery.log.bookkeeper.LogParts;
 import io.ackrecovery.log.bookkeeper.ManagedLedgerLog;
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.log.internal.loss.Losses;
 import io.ackrecovery.store.record.CoordinatorRecord.Operation;
 import io.ackrecovery.store.record.CoordinatorRecordReader;
 import io.ackrecovery.store.record.MalformedRecord;
@@ -42,19 +43,27 @@ final class CoordinatorLog extends ForwardingLog {
     private final CompletableFuture<LogPosition> firstBatch;
 
     /** @param firstBatch completed by this log; the same for all attempts of a replay */
-    CoordinatorLog(LogParts parts, Set<Long> abandoned, CompletableFuture<LogPosition> firstBatch) {
-        super(ManagedLedgerLog.over(parts, abandoned, upTo -> {}));
-        withDeleted = ManagedLedgerLog.withDeleted(parts, abandoned);
+    CoordinatorLog(LogParts parts, Set<Long> abandoned, Losses losses, CompletableFuture<LogPosition> firstBatch) {
+        super(losses.applyTo(ManagedLedgerLog.over(parts, abandoned, upTo -> {})));
+        withDeleted = losses.applyTo(ManagedLedgerLog.withDeleted(parts, abandoned));
         this.firstBatch = firstBatch;
     }
 
     @Override
     public CompletionStage<LogBatch> read(LogPosition from, int maxEntries, int maxBytes) {
-        CompletionStage<LogBatch> read =
-                firstBatch.isDone() && !firstBatch.getNow(from).isAfter(from)
-                        ? readWithDeleted(from, maxEntries, maxBytes)
-                        : super.read(from, maxEntries, maxBytes).thenApply(this::upToFirstBatch);
+        CompletionStage<LogBatch> read = includesDeleted(from)
+                ? readWithDeleted(from, maxEntries, maxBytes)
+                : super.read(from, maxEntries, maxBytes).thenApply(this::upToFirstBatch);
         return Stages.classified(read, FailureContext.of(name(), "read from " + from));
+    }
+
+    private boolean includesDeleted(LogPosition from) {
+        return firstBatch.isDone() && !firstBatch.getNow(from).isAfter(from);
+    }
+
+    @Override
+    public LogGap unavailableFrom(LogPosition from) {
+        return includesDeleted(from) ? withDeleted.unavailableFrom(from) : super.unavailableFrom(from);
     }
 
     @Override

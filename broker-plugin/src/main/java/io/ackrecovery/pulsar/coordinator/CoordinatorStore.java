@@ -1,9 +1,11 @@
 package io.ackrecovery.pulsar.coordinator;
 
+import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.bookkeeper.DroppedLedgers;
 import io.ackrecovery.log.bookkeeper.LogParts;
 import io.ackrecovery.log.bookkeeper.Positions;
+import io.ackrecovery.log.internal.loss.StoredLosses;
 import io.ackrecovery.pulsar.compat.StockInternals;
 import io.ackrecovery.pulsar.guard.GivenUpEnd;
 import io.ackrecovery.pulsar.guard.Guard;
@@ -21,10 +23,8 @@ import io.ackrecovery.store.record.TxnId;
 import io.netty.buffer.Unpooled;
 import io.netty.util.Timer;
 import java.util.BitSet;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -58,12 +58,9 @@ import org.apache.pulsar.transaction.coordinator.proto.TxnStatus;
  */
 final class CoordinatorStore extends MLTransactionLogImpl implements CoordinatorTransactions.Owner {
 
-    /** More transaction numbers than a lost ledger can have used. */
-    private static final long NUMBERS_OF_A_GAP = 1L << 32;
-
     private static final String HIGHEST_ID = MLTransactionSequenceIdGenerator.MAX_LOCAL_TXN_ID;
 
-    private final MLTransactionSequenceIdGenerator ids;
+    private final TransactionNumbers ids;
     private final TransactionStore store;
     private final Tracker tracker;
     private final Optional<SkippedTopic> topics;
@@ -88,7 +85,8 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
             TxnLogBufferedWriterConfig writer,
             Timer timer) {
         super(id, factory, config, writer, timer, StockInternals.coordinatorWriterMetrics());
-        ids = new MLTransactionSequenceIdGenerator();
+        ids = new TransactionNumbers(
+                LogKind.logOfCoordinator(id.getId()), new StoredLosses(broker.getLocalMetadataStore()));
         config.setManagedLedgerInterceptor(ids);
         tracker = new Tracker(recovered);
         Set<Guard> guards = BrokerSupervisions.guards(broker);
@@ -96,6 +94,10 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
         store = new TransactionStore(
                 id, this, timeouts, ids, maxActive, read -> givenUp.ifPresent(guard -> guard.onRead(read)));
         topics = guards.contains(Guard.SKIPPED_TOPIC) ? Optional.of(new SkippedTopic(broker, store)) : Optional.empty();
+    }
+
+    TransactionNumbers numbers() {
+        return ids;
     }
 
     /** Receives the replayed records. */
@@ -227,16 +229,14 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
      * are left. The reserved numbers are durable before the first is assigned.
      */
     private CompletableFuture<Void> reserveIds() {
-        Map<String, String> current = new HashMap<>();
-        ids.onUpdateManagedLedgerInfo(current);
-        long last = Long.parseLong(current.get(HIGHEST_ID));
-        long highest = Math.max(last, transactions.highestId()) + (transactions.isIncomplete() ? NUMBERS_OF_A_GAP : 0);
+        long last = ids.last();
+        long highest = Math.max(last, transactions.highestId())
+                + (transactions.isIncomplete() ? TransactionNumbers.OF_A_GAP : 0);
         if (highest == last) {
             return CompletableFuture.completedFuture(null);
         }
-        String reserved = String.valueOf(highest);
-        ids.onManagedLedgerPropertiesInitialize(Map.of(HIGHEST_ID, reserved));
-        return LogProperties.set(getManagedLedger(), HIGHEST_ID, reserved);
+        ids.moveTo(highest);
+        return LogProperties.set(getManagedLedger(), HIGHEST_ID, String.valueOf(highest));
     }
 
     private void publish(Unfinished transaction) {

@@ -14,9 +14,9 @@ import org.apache.pulsar.broker.ServiceConfiguration;
  * @param down the bookies that have a cookie and are not registered
  * @param needed the writable bookies that a new ledger needs with the broker's defaults
  */
-record BookieFacts(int writable, List<String> readOnly, List<String> down, int needed) {
+public record BookieFacts(int writable, List<String> readOnly, List<String> down, int needed) {
 
-    static CompletableFuture<BookieFacts> of(PulsarService broker) {
+    public static CompletableFuture<BookieFacts> of(PulsarService broker) {
         RegistrationClient registry =
                 broker.getBookKeeperClient().getMetadataClientDriver().getRegistrationClient();
         int needed = needed(broker.getConfiguration());

@@ -68,7 +68,7 @@ public final class UnfinishedRecoveries implements RecoveryObserver {
         return phase == RecoveryPhase.RECOVERED || phase == RecoveryPhase.CLOSING;
     }
 
-    Stream<String> logs() {
+    public Stream<String> logs() {
         return unfinished.keySet().stream();
     }
 

@@ -7,6 +7,7 @@ import io.ackrecovery.log.bookkeeper.BatchReads;
 import io.ackrecovery.log.bookkeeper.ManagedLedgerLogs;
 import io.ackrecovery.log.bookkeeper.ReadOnlyLogs;
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.log.internal.loss.StoredLosses;
 import io.ackrecovery.pulsar.compat.StockInternals;
 import io.ackrecovery.store.RecoverySettings;
 import io.ackrecovery.store.record.MalformedRecord;
@@ -52,8 +53,9 @@ public record TopicLog(
     /** Opens the broker's pending-ack logs read-only: does not fence the owner or write anything. */
     public static PendingAckLogs readOnly(BrokerService broker, BatchReads batches) {
         return (name, abandoned) -> Stages.call(() -> of(broker, name).ledgers())
-                .thenCompose(found -> found.map(
-                                ledgers -> ledgers.readOnly(batches).open(name, abandoned))
+                .thenCompose(found -> found.map(ledgers -> ledgers.readOnly(batches)
+                                .open(name, abandoned)
+                                .thenCompose(new StoredLosses(broker.getPulsar().getLocalMetadataStore())::applyTo))
                         .orElseGet(() -> CompletableFuture.failedFuture(new LogRefused(
                                 "log " + name + " cannot be read: it is not stored in BookKeeper", null))));
     }

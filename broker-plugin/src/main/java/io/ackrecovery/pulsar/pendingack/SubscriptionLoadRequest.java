@@ -5,6 +5,7 @@ import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.bookkeeper.LogParts;
 import io.ackrecovery.log.bookkeeper.ManagedLedgerLog;
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.log.internal.loss.StoredLosses;
 import io.ackrecovery.pulsar.checkpoint.CheckpointSchedule;
 import io.ackrecovery.pulsar.guard.Guard;
 import io.ackrecovery.pulsar.logs.BrokerLog;
@@ -270,8 +271,8 @@ final class SubscriptionLoadRequest implements LoadRequest {
 
         @Override
         public CompletionStage<PendingAckLog> read(Set<Long> abandoned) {
-            return CompletableFuture.completedFuture(
-                    ManagedLedgerLog.over(parts, abandoned, store.trimming()::beforeTrim));
+            return new StoredLosses(subscription.broker().getLocalMetadataStore())
+                    .applyTo(ManagedLedgerLog.over(parts, abandoned, store.trimming()::beforeTrim));
         }
 
         @Override

@@ -117,6 +117,9 @@ final class GapSurveyReader {
         if (failure instanceof LogLoss loss) {
             return loss.gap();
         }
+        if (failure instanceof LogUnavailable && gap.isWithinLedger()) {
+            return gap;
+        }
         return failure instanceof LogUnavailable && !gap.isSingleEntry() ? log.restOfLedger(at) : null;
     }
 

@@ -76,7 +76,7 @@ final class GatheringEvidence extends ReplayPhase {
     private Behavior<Message> fail(String why, Throwable cause) {
         String what = "log " + setup.logName() + ": cannot gather evidence about entry " + suspect + ": ";
         replay.suspectEntry().onGatheringFailed();
-        LogUnavailable failure = replay.onUnavailable(replay.slot().log(), new LogUnavailable(what + why, cause));
+        LogUnavailable failure = replay.onUnavailable(new LogUnavailable(what + why, cause));
         return AwaitingVerdict.enter(setup, replay, attempt, failure);
     }
 }

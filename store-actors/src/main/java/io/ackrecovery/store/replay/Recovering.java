@@ -1,12 +1,14 @@
 package io.ackrecovery.store.replay;
 
 import io.ackrecovery.log.LogBatch;
+import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogLoss;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.supervisor.RecoveryReport;
 import io.ackrecovery.supervisor.policy.AttemptGivenUp;
 import io.ackrecovery.supervisor.policy.Causes;
+import io.ackrecovery.supervisor.status.Gap;
 import io.ackrecovery.supervisor.status.RecoveryPhase;
 import java.time.Duration;
 import java.util.OptionalInt;
@@ -45,12 +47,25 @@ final class Recovering<R> extends ReplayPhase {
     static Behavior<Message> enter(Setup setup, Replay replay, int attempt) {
         try {
             replay.opened(replay.slot().log());
+            reportGivenUp(setup, replay, attempt);
         } catch (Throwable thrown) {
             replay.slot().close();
             return AwaitingVerdict.enter(setup, replay, attempt, thrown);
         }
         setup.report(new RecoveryReport.PhaseEntered(setup.id(), attempt, RecoveryPhase.RECOVERING));
         return new Recovering<>(setup, replay, attempt, setup.records()).proceed();
+    }
+
+    /** The log leaves these entries out without a failure, so they need no verdict. */
+    private static void reportGivenUp(Setup setup, Replay replay, int attempt) {
+        for (LogGap lost : replay.slot().log().givenUp()) {
+            Gap gap = LogReplay.describe(lost);
+            if (!replay.gaps().contains(gap)) {
+                replay.remember(gap);
+                setup.records().onSkipped(lost, false);
+                setup.report(new RecoveryReport.Skipped(setup.id(), attempt, gap));
+            }
+        }
     }
 
     private Behavior<Message> proceed() {
@@ -294,7 +309,8 @@ final class Recovering<R> extends ReplayPhase {
         if (failure instanceof LogLoss loss) {
             replay.onLossInRead(loss, reads.requested());
         } else if (failure instanceof LogUnavailable unavailable) {
-            failure = replay.onUnavailable(log, unavailable);
+            replay.onUnavailableRead(log, reads.requested());
+            failure = replay.onUnavailable(unavailable);
         }
         return AwaitingVerdict.enter(setup, replay, attempt, failure);
     }

@@ -23,13 +23,11 @@ final class Replay {
      *
      * @param atOpen whether the log could not be opened: entries before the gap may be readable and not applied yet
      */
-    private record SkippableLoss(LogGap gap, boolean isLedger, boolean atOpen, boolean mayReturn) {
+    private record SkippableLoss(LogGap gap, boolean isRange, boolean atOpen, boolean mayReturn) {
 
         /** The approval with which a later replay skips the same loss without asking. */
         ApprovedGaps approval() {
-            return isLedger
-                    ? new ApprovedGaps(Set.of(gap.first().ledgerId()), Set.of())
-                    : new ApprovedGaps(Set.of(), Set.of(gap.first()));
+            return isRange ? ApprovedGaps.ofRange(gap) : new ApprovedGaps(Set.of(), Set.of(gap.first()));
         }
     }
 
@@ -54,6 +52,9 @@ final class Replay {
     private int attemptsWithoutProgress;
     private boolean progressed;
     private SkippableLoss skippable;
+
+    /** What the latest failed read has found unavailable; null if that is not known. */
+    private LogGap unavailable;
 
     /** @param approved in addition to the approvals stored with the log */
     Replay(LogSlot slot, SuspectEntry suspectEntry, ApprovedGaps approved) {
@@ -138,6 +139,11 @@ final class Replay {
         }
         startingPoint = log.startingPoint();
         next = next == null || log.first().isAfter(next) ? log.first() : next;
+        LogGap rest = log.restOfLedger(next);
+        if (rest != null && rest.entries() == 0 && log.end().isAfter(next)) {
+            // The last fragment of a ledger was skipped.
+            next = rest.resumeAt();
+        }
         end = end == null || log.end().isAfter(end) ? log.end() : end;
         expected = Math.max(expected, log.size());
         approved = approved.and(log.approved());
@@ -217,29 +223,41 @@ final class Replay {
         }
     }
 
+    /** A read of this many entries was unavailable. Finds out what a skip would leave out. */
+    void onUnavailableRead(PendingAckLog log, int requested) {
+        LogGap gap = log.unavailableFrom(next);
+        boolean isVague = gap != null && gap.isWithinLedger() && gap.isSingleEntry() && requested > 1;
+        unavailable = isVague ? null : gap;
+        if (isVague && !approved.isEmpty()) {
+            extendSingleReads(
+                    new LogPosition(gap.first().ledgerId(), gap.first().entryId() + requested));
+        } else if (isVague && suspectEntry.isPersistent()) {
+            extendSingleReads(gap.resumeAt());
+        }
+    }
+
     /**
-     * The next entry is unavailable. If it has been unavailable for many attempts, or a skip is approved, the rest of its ledger can
-     * be skipped, and the returned failure has that gap.
+     * The next entry is unavailable. If it has been unavailable for many attempts, or a skip is approved, it can be
+     * skipped with the entries that share its fate, and the returned failure has that gap.
      */
-    LogUnavailable onUnavailable(PendingAckLog log, LogUnavailable failure) {
-        LogGap rest = log.restOfLedger(next);
-        if (rest == null || !rest.resumeAt().isAfter(next)) {
+    LogUnavailable onUnavailable(LogUnavailable failure) {
+        if (unavailable == null || !unavailable.resumeAt().isAfter(next)) {
             return failure;
         }
-        SkippableLoss ledger = new SkippableLoss(rest, true, false, true);
-        if (!suspectEntry.isPersistent() && !approved.covers(ledger.approval())) {
+        SkippableLoss range = new SkippableLoss(unavailable, true, false, true);
+        if (!suspectEntry.isPersistent() && !approved.covers(range.approval())) {
             return failure;
         }
-        skippable = ledger;
-        String what = "ledger " + next.ledgerId() + " stays unavailable: ";
-        return new LogUnavailable(what + failure.getMessage(), rest, failure.bookies(), failure.getCause());
+        skippable = range;
+        String what = "ledger " + unavailable.first().ledgerId() + " stays unavailable: ";
+        return new LogUnavailable(what + failure.getMessage(), unavailable, failure.bookies(), failure.getCause());
     }
 
     /** Skips the loss at which the last attempt failed and records the gap. */
     LogGap skip() {
         LogGap lost = skippable.gap();
         skipped = skipped.and(skippable.approval());
-        if (skippable.isLedger()) {
+        if (skippable.isRange() && !lost.isWithinLedger()) {
             Set<Long> more = new HashSet<>(abandonedLedgers);
             more.add(lost.first().ledgerId());
             abandonedLedgers = Set.copyOf(more);

@@ -1,6 +1,5 @@
 package io.ackrecovery.pulsar.hanging.access;
 
-import io.ackrecovery.log.ApprovedGaps;
 import io.ackrecovery.log.LogEntry;
 import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogKind;
@@ -141,16 +140,18 @@ public record UnloadedLogs(PulsarService broker, Calls calls) {
     private CompletableFuture<Open> openBeforeLastSkip(long coordinator, Optional<LogPosition> withoutSkip) {
         String name = LogKind.logOfCoordinator(coordinator);
         return calls.read(isAwaited -> open().thenCompose(logs -> logs.open(name, Set.of())
-                .thenCompose(log -> lastSkip(log.approved())
+                .thenCompose(log -> lastSkip(log)
                         .or(() -> withoutSkip)
                         .map(position -> openBefore(logs, log, position, entry -> isAwaited.getAsBoolean()))
                         .orElseGet(() -> log.close().thenApply(closed -> new Open(Map.of(), true))))));
     }
 
-    private static Optional<LogPosition> lastSkip(ApprovedGaps skips) {
-        return Stream.concat(
-                        skips.entries().stream(),
-                        skips.ledgers().stream().map(ledger -> new LogPosition(ledger, Long.MAX_VALUE)))
+    private static Optional<LogPosition> lastSkip(PendingAckLog log) {
+        return Stream.of(
+                        log.approved().entries().stream(),
+                        log.approved().ledgers().stream().map(ledger -> new LogPosition(ledger, Long.MAX_VALUE)),
+                        log.givenUp().stream().map(LogGap::resumeAt))
+                .flatMap(skips -> skips)
                 .max(Comparator.naturalOrder());
     }
 
