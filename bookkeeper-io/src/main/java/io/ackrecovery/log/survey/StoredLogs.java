@@ -56,6 +56,13 @@ public final class StoredLogs {
                 .thenApply(found -> found.map(value -> new String(value.getValue(), StandardCharsets.UTF_8)));
     }
 
+    /** The matching topics, and the logs of their subscriptions and of coordinators. */
+    public CompletableFuture<List<FoundLog>> inUse(LogFilter filter) {
+        return new LogDirectory(store, stored, filter)
+                .find(EnumSet.allOf(LogKind.class))
+                .thenApply(found -> found.stream().filter(FoundLog::isUsed).toList());
+    }
+
     /** All topics, and the pending-ack logs of all durable subscriptions. */
     public CompletableFuture<List<FoundLog>> participants() {
         return new LogDirectory(store, stored, LogFilter.ALL)

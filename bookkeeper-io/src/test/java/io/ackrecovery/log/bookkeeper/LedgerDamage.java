@@ -1,8 +1,10 @@
 package io.ackrecovery.log.bookkeeper;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.bookkeeper.client.LedgerMetadataBuilder;
 import org.apache.bookkeeper.client.api.DigestType;
@@ -64,6 +66,28 @@ public final class LedgerDamage {
     /** Makes every entry of this ledger fail its digest check. The ledger must be written with CRC32C. */
     public static void breakDigests(BookKeeper client, long ledger) {
         change(client, ledger, metadata -> LedgerMetadataBuilder.from(metadata).withDigestType(DigestType.CRC32));
+    }
+
+    /** Gives a closed ledger the metadata that a crash of its writer leaves. */
+    public static void reopen(BookKeeper client, long ledger) {
+        change(client, ledger, closed -> {
+            LedgerMetadataBuilder open = LedgerMetadataBuilder.create()
+                    .withId(ledger)
+                    .withEnsembleSize(closed.getEnsembleSize())
+                    .withWriteQuorumSize(closed.getWriteQuorumSize())
+                    .withAckQuorumSize(closed.getAckQuorumSize())
+                    .withDigestType(closed.getDigestType())
+                    .withPassword(closed.getPassword());
+            closed.getAllEnsembles().forEach(open::newEnsembleEntry);
+            return open;
+        });
+    }
+
+    /** The ids of the bookies to which the entry was written. */
+    public static Stream<String> copiesOf(LedgerMetadata ledger, long entry) {
+        List<BookieId> ensemble = new ArrayList<>(ledger.getEnsembleAt(entry));
+        Collections.rotate(ensemble, (int) -entry);
+        return ensemble.stream().limit(ledger.getWriteQuorumSize()).map(BookieId::getId);
     }
 
     private interface Change {

@@ -201,7 +201,8 @@ final class BufferLoadRequest implements LoadRequest {
                     open, transactions.inDoubt().stream().map(TxnIds::toPulsar).collect(Collectors.toSet()));
         }
         buffer.replayed(transactions.advances());
-        if (snapshot().isPresent()) {
+        // A broker still remembers the snapshots that a repair has deleted.
+        if (snapshot().isPresent() && !recovery.losses().isSnapshotDiscarded()) {
             recovery.complete();
         } else if (transactions.foundAny() || recovery.hadTransactions()) {
             recovery.completeWithNewSnapshot();

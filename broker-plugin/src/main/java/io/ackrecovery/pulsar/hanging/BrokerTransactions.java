@@ -277,6 +277,11 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
         return command(() -> load(id, forCommit));
     }
 
+    /** Loads a coordinator on its owner, unless it is loaded. */
+    public CompletionStage<Void> requireLoaded(long coordinator) {
+        return command(() -> coordinators.requireLoaded(coordinator, () -> CompletableFuture.completedFuture(null)));
+    }
+
     private CompletableFuture<Void> load(TxnID id, boolean forCommit) {
         return coordinators.requireLoaded(
                 id.getMostSigBits(),

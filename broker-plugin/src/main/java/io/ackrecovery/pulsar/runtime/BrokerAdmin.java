@@ -17,6 +17,7 @@ import io.ackrecovery.pulsar.logs.LogUsers;
 import io.ackrecovery.pulsar.logs.ReloadingRecoveries;
 import io.ackrecovery.pulsar.logs.TopicLog;
 import io.ackrecovery.pulsar.logs.TransactionDoubts;
+import io.ackrecovery.pulsar.repair.BrokerRepairs;
 import io.ackrecovery.store.preview.GapPreviews;
 import io.ackrecovery.store.preview.LossBook;
 import io.ackrecovery.supervisor.Recoveries;
@@ -109,12 +110,16 @@ record BrokerAdmin(RecoveryFeed feed, RecoveryHistory history, LossBook losses, 
                 clock,
                 meters);
         system.getWhenTerminated().thenRun(diagnoses::close);
+        BrokerRepairs repairs =
+                new BrokerRepairs(broker, operations.recoveries(), unfinished, hanging::requireLoaded, clock);
+        system.getWhenTerminated().thenRun(repairs::close);
         return new AdminServlet(
                 settings.admin(),
                 operations,
                 Optional.of(hanging),
                 Optional.of(link),
                 Optional.of(diagnoses),
+                Optional.of(repairs),
                 API_BASE,
                 request -> BrokerCaller.of(broker, settings.access(), request));
     }

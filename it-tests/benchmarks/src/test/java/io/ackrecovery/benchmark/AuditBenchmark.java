@@ -102,6 +102,15 @@ final class AuditBenchmark {
         findings.write();
     }
 
+    /** Writes this many logs to the namespace t/n, and returns the seconds of their audit. */
+    static double writeAndAudit(EmbeddedBookKeeper bookKeeper, String metadata, int logs) throws Exception {
+        AuditBenchmark benchmark = new AuditBenchmark(bookKeeper);
+        benchmark.growTo(logs / LOGS_PER_TOPIC);
+        Map<String, Double> figures = new LinkedHashMap<>();
+        benchmark.measure(metadata, "time", figures);
+        return figures.get("s");
+    }
+
     private void growTo(int count) throws Exception {
         ExecutorService writers = Executors.newFixedThreadPool(WRITERS);
         try {

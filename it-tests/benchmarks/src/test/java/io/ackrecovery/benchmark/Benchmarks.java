@@ -35,6 +35,7 @@ public final class Benchmarks {
             case "idle" -> IdleBenchmark.run(options);
             case "page" -> PageBenchmark.run(options);
             case "audit" -> AuditBenchmark.run(options);
+            case "repair" -> RepairBenchmark.run(options);
             case "audit-child" -> AuditBenchmark.child(options);
             case "sick" -> SickBenchmark.run(options);
             case "governor" -> GovernorBenchmark.run(options);

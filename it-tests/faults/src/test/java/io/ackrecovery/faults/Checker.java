@@ -33,6 +33,8 @@ final class Checker {
         RESULT_OF_ABORTED,
         /** Only a part of a transaction has taken effect. */
         HALF_COMMITTED,
+        /** A coordinator has given two transactions the same id. */
+        ID_ASSIGNED_TWICE,
         /** A transaction does not end. */
         ENDLESS_TRANSACTION,
         /** A consumer is not accepted although all servers run. */

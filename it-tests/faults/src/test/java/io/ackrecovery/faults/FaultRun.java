@@ -92,12 +92,14 @@ public final class FaultRun {
         PulsarCluster cluster = new PulsarCluster(folder, reason -> say("%s, and is started again", reason));
         int status = 1;
         try {
-            List<String> settings = options.brokerSettings();
+            List<String> settings = options.drill() > 0 ? options.settings() : options.brokerSettings();
             say("Broker settings: %s", settings.isEmpty() ? "the defaults of this line" : String.join(",", settings));
             PluginFiles plugin = options.release().isPresent()
                     ? PluginFiles.released(options.release().get())
                     : PluginFiles.current();
-            if (options.applications().isEmpty()) {
+            if (options.drill() > 0) {
+                status = new Drill(cluster, options).run(plugin) ? 0 : 1;
+            } else if (options.applications().isEmpty()) {
                 cluster.startAll(
                         options.provider(),
                         plugin,
@@ -328,7 +330,7 @@ public final class FaultRun {
     }
 
     /** Receives until nothing is missing, or nothing has arrived for a long time, and then what is too much. */
-    private static Map<MessageKey, String> delivered(Consumer<String> consumer, Set<MessageKey> missing)
+    static Map<MessageKey, String> delivered(Consumer<String> consumer, Set<MessageKey> missing)
             throws PulsarClientException {
         Map<MessageKey, String> delivered = new TreeMap<>();
         while (true) {

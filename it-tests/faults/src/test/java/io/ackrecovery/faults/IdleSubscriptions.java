@@ -22,7 +22,7 @@ import org.apache.pulsar.client.api.transaction.Transaction;
 /** Subscriptions with a short log and no work. Whether they accept a consumer shows how much of the cluster can be used. */
 final class IdleSubscriptions {
 
-    private static final List<String> TOPICS = Application.topics("idle-", 10);
+    static final List<String> TOPICS = Application.topics("idle-", 10);
     private static final int CONCURRENT = 32;
 
     private final PulsarClient client;
@@ -38,7 +38,7 @@ final class IdleSubscriptions {
         for (String topic : TOPICS) {
             try (Producer<String> producer =
                     client.newProducer(Schema.STRING).topic(topic).create()) {
-                producer.send("idle");
+                history.addMessage(What.SENT, topic, MessageKey.of(producer.send("idle")), "idle");
             }
         }
         Semaphore slots = new Semaphore(CONCURRENT);

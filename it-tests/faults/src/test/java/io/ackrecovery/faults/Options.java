@@ -20,6 +20,7 @@ import java.util.stream.Stream;
  * @param settings further lines of {@code broker.conf}
  * @param applications run instead of the test's own application and faults
  * @param release the folder of an earlier plug-in; an upgrade from it replaces the faults
+ * @param drill the number of coordinators in a {@link Drill}, which replaces the faults; 0 for none
  * @param folder for the logs and histories of this run
  */
 record Options(
@@ -34,6 +35,7 @@ record Options(
         Optional<Path> json,
         List<RealApplication> applications,
         Optional<Path> release,
+        int drill,
         Path folder) {
 
     /**
@@ -52,7 +54,7 @@ record Options(
                 "--settings", "",
                 "--json", "",
                 "--out", "target/fault-test"));
-        values.putAll(Map.of("--applications", "", "--upgrade-from", ""));
+        values.putAll(Map.of("--applications", "", "--upgrade-from", "", "--drill", ""));
         for (int i = 0; i < arguments.length; i += 2) {
             require(
                     values.containsKey(arguments[i]) && i + 1 < arguments.length,
@@ -79,6 +81,7 @@ record Options(
                 path(values, "--json"),
                 applications(values),
                 path(values, "--upgrade-from"),
+                values.get("--drill").isEmpty() ? 0 : positive(values, "--drill"),
                 Path.of(values.get("--out"), provider + "-" + seed).toAbsolutePath());
     }
 

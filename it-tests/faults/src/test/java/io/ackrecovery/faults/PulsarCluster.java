@@ -1,5 +1,6 @@
 package io.ackrecovery.faults;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
 import io.ackrecovery.it.support.BrokerCluster;
@@ -22,7 +23,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,6 +55,10 @@ final class PulsarCluster implements AutoCloseable {
 
     static final String ZOOKEEPER = "zookeeper";
     static final List<String> BOOKIES = List.of("bookie-1", "bookie-2", "bookie-3");
+
+    /** A fourth bookie, which only {@link #start} starts. */
+    static final String SPARE = "bookie-4";
+
     static final List<String> BROKERS = List.of("broker-1", "broker-2");
     static final String APPLICATION = "application";
     static final List<String> HOSTS = Stream.of(List.of(ZOOKEEPER), BOOKIES, BROKERS, List.of(APPLICATION))
@@ -76,6 +80,10 @@ final class PulsarCluster implements AutoCloseable {
     /** Time for a process to start on a busy machine. */
     static final Duration START = Duration.ofMinutes(4);
 
+    private static final String BOOKIE_DRIVER =
+            "-Dbookkeeper.metadata.bookie.drivers=org.apache.pulsar.metadata.bookkeeper.PulsarMetadataBookieDriver";
+    private static final String CLIENT_DRIVER =
+            "-Dbookkeeper.metadata.client.drivers=org.apache.pulsar.metadata.bookkeeper.PulsarMetadataClientDriver";
     private static final String PLUGIN = "/admin/v3/ack-recovery";
 
     private static final HttpClient HTTP =
@@ -85,7 +93,7 @@ final class PulsarCluster implements AutoCloseable {
     private final Hosts hosts;
     private final Map<String, JavaProcess> processes = new ConcurrentHashMap<>();
     private final Map<JavaProcess, ServerDefects> defects = new WeakHashMap<>();
-    private final Set<String> stopped = new HashSet<>();
+    private final Set<String> stopped = ConcurrentHashMap.newKeySet();
     private final Map<String, String> providers = new ConcurrentHashMap<>();
     private final Map<String, Integer> generations = new ConcurrentHashMap<>();
     private final Consumer<String> restarted;
@@ -100,8 +108,9 @@ final class PulsarCluster implements AutoCloseable {
     PulsarCluster(Path folder, Consumer<String> restarted) throws Exception {
         this.folder = folder;
         this.restarted = restarted;
-        hosts = new Hosts(HOSTS);
-        for (String name : HOSTS) {
+        List<String> names = Stream.concat(HOSTS.stream(), Stream.of(SPARE)).toList();
+        hosts = new Hosts(names);
+        for (String name : names) {
             Files.createDirectories(folder.resolve(name));
         }
     }
@@ -113,6 +122,12 @@ final class PulsarCluster implements AutoCloseable {
      * @param settings lines of {@code broker.conf} that override the test's own
      */
     void startAll(String provider, PluginFiles plugin, List<String> settings) throws Exception {
+        startWith(BOOKIES, 2, provider, plugin, settings);
+    }
+
+    /** Like {@link #startAll}, with only these bookies. */
+    void startWith(List<String> bookies, int coordinators, String provider, PluginFiles plugin, List<String> settings)
+            throws Exception {
         Files.writeString(
                 folder.resolve(ZOOKEEPER).resolve("zoo.cfg"), """
                 dataDir=data
@@ -131,9 +146,9 @@ final class PulsarCluster implements AutoCloseable {
             "--configuration-metadata-store", metadataUrl(),
             "--web-service-url", webUrl(BROKERS.get(0)),
             "--broker-service-url", serviceUrl(),
-            "--initial-num-transaction-coordinators", "2"
+            "--initial-num-transaction-coordinators", String.valueOf(coordinators)
         });
-        for (String bookie : BOOKIES) {
+        for (String bookie : Stream.concat(BOOKIES.stream(), Stream.of(SPARE)).toList()) {
             if (Hosts.ISOLATED) {
                 Files.createDirectories(data(bookie));
                 Hosts.run(
@@ -145,9 +160,11 @@ final class PulsarCluster implements AutoCloseable {
                         "tmpfs",
                         data(bookie).toString());
             }
-            launch(bookie);
+            if (bookies.contains(bookie)) {
+                launch(bookie);
+            }
         }
-        BOOKIES.forEach(this::awaitPort);
+        bookies.forEach(this::awaitPort);
         for (String broker : BROKERS) {
             installBroker(broker, settings);
             install(broker, plugin);
@@ -191,8 +208,15 @@ final class PulsarCluster implements AutoCloseable {
      * last messages do not exist.
      */
     private int port(String host) {
-        return hosts.port(
-                host, host.equals(ZOOKEEPER) ? 2181 : BOOKIES.contains(host) ? 3180 + generation(host) : 6650);
+        return hosts.port(host, host.equals(ZOOKEEPER) ? 2181 : isBookie(host) ? 3180 + generation(host) : 6650);
+    }
+
+    private static boolean isBookie(String host) {
+        return BOOKIES.contains(host) || host.equals(SPARE);
+    }
+
+    String bookieId(String bookie) {
+        return bookie + "-" + generation(bookie);
     }
 
     private int generation(String bookie) {
@@ -265,7 +289,7 @@ final class PulsarCluster implements AutoCloseable {
     /** Starts the application, and again when it ends. */
     void runApplication(String... main) throws IOException {
         application = main;
-        launch(APPLICATION);
+        start(APPLICATION);
     }
 
     /** Lets the application end its work. */
@@ -281,13 +305,13 @@ final class PulsarCluster implements AutoCloseable {
         JavaProcess process;
         if (name.equals(ZOOKEEPER)) {
             process = JavaProcess.server(home, prefix, "org.apache.zookeeper.server.ZooKeeperServerMain", "zoo.cfg");
-        } else if (BOOKIES.contains(name)) {
+        } else if (isBookie(name)) {
             writeBookieConf(name);
             process = JavaProcess.server(
                     home,
                     prefix,
-                    "-Dbookkeeper.metadata.bookie.drivers=org.apache.pulsar.metadata.bookkeeper.PulsarMetadataBookieDriver",
-                    "-Dbookkeeper.metadata.client.drivers=org.apache.pulsar.metadata.bookkeeper.PulsarMetadataClientDriver",
+                    BOOKIE_DRIVER,
+                    CLIENT_DRIVER,
                     "org.apache.bookkeeper.server.Main",
                     "--conf",
                     "bookkeeper.conf");
@@ -357,6 +381,29 @@ final class PulsarCluster implements AutoCloseable {
         Hosts.run("sh", "-c", "rm -rf " + data(bookie) + "/*");
     }
 
+    /** Gives a stopped bookie empty disks, as an operator does. It keeps its id. */
+    void format(String bookie) throws IOException, InterruptedException {
+        bookKeeperShell(bookie, "bookieformat", "-nonInteractive", "-force", "-deleteCookie");
+    }
+
+    /** Runs {@code bookkeeper shell} on the host of a bookie. It must succeed. */
+    void bookKeeperShell(String bookie, String... arguments) throws IOException, InterruptedException {
+        String[] main = Stream.concat(
+                        Stream.of(
+                                BOOKIE_DRIVER,
+                                CLIENT_DRIVER,
+                                "org.apache.bookkeeper.bookie.BookieShell",
+                                "-conf",
+                                "bookkeeper.conf"),
+                        Stream.of(arguments))
+                .toArray(String[]::new);
+        try (JavaProcess shell = JavaProcess.server(folder.resolve(bookie), hosts.prefix(bookie), main)) {
+            assertThat(shell.awaitExit())
+                    .as("%s, see %s", List.of(arguments), log(bookie))
+                    .isZero();
+        }
+    }
+
     /** Stops the process without notice. It stays down until {@link #start}. */
     void kill(String name) throws IOException, InterruptedException {
         end(name, "KILL");
@@ -412,10 +459,10 @@ final class PulsarCluster implements AutoCloseable {
 
     /** A bookie that cannot start, for example because its disk is full, closes, but its process stays. */
     private boolean isClosed(String name) {
-        return BOOKIES.contains(name) && readiness(name) == 503;
+        return isBookie(name) && readiness(name) == 503;
     }
 
-    /** Waits until all servers answer. */
+    /** Waits until all servers answer that were not stopped. */
     void awaitReady() {
         Awaitility.await()
                 .atMost(START)
@@ -426,7 +473,8 @@ final class PulsarCluster implements AutoCloseable {
 
     private Optional<String> firstNotReady() {
         return listens(ZOOKEEPER)
-                ? Stream.concat(BOOKIES.stream(), BROKERS.stream())
+                ? processes.keySet().stream()
+                        .filter(server -> (isBookie(server) || BROKERS.contains(server)) && !stopped.contains(server))
                         .filter(server -> readiness(server) != 200)
                         .findFirst()
                 : Optional.of(ZOOKEEPER);
@@ -461,7 +509,7 @@ final class PulsarCluster implements AutoCloseable {
 
     /** The status of the response to a health check, or 0 without one. */
     private int readiness(String server) {
-        String check = BOOKIES.contains(server) ? "/api/v1/bookie/is_ready" : "/admin/v2/brokers/ready";
+        String check = isBookie(server) ? "/api/v1/bookie/is_ready" : "/admin/v2/brokers/ready";
         return get(server, check)
                 .thenApply(HttpResponse::statusCode)
                 .exceptionally(notYet -> 0)
@@ -504,11 +552,16 @@ final class PulsarCluster implements AutoCloseable {
                 .build();
     }
 
-    void deleteLedger(long ledger) throws Exception {
+    /** A new client. */
+    BookKeeper bookKeeper() {
         MetadataDrivers.registerClientDriver("metadata-store", PulsarMetadataClientDriver.class);
         ClientConfiguration conf = new ClientConfiguration();
         conf.setMetadataServiceUri("metadata-store:" + metadataUrl());
-        BookKeeper bookKeeper = retry(() -> new BookKeeper(conf));
+        return retry(() -> new BookKeeper(conf));
+    }
+
+    void deleteLedger(long ledger) throws Exception {
+        BookKeeper bookKeeper = bookKeeper();
         try {
             bookKeeper.deleteLedger(ledger);
         } finally {

@@ -67,6 +67,9 @@ class BoundariesTest {
     /** Waits for a simulated actor system to start and to end. */
     private static final String EVENT_LOOP = "io.ackrecovery.simulation.time.EventLoop";
 
+    /** A repair has its own threads, which serve no actor or callback. */
+    private static final String REPAIR_THREADS = "io.ackrecovery.pulsar.repair.Work";
+
     @ArchTest
     static final ArchRule modulesDependOnlyOnAllowedModules = layeredArchitecture()
             .consideringOnlyDependenciesInLayers()
@@ -165,6 +168,8 @@ class BoundariesTest {
             .haveNameNotMatching(EMBEDDED)
             .and()
             .doNotHaveFullyQualifiedName(EVENT_LOOP)
+            .and()
+            .doNotHaveFullyQualifiedName(REPAIR_THREADS)
             .should()
             .accessTargetWhere(blocks());
 

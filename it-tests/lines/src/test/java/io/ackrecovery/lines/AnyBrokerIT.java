@@ -9,6 +9,7 @@ import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.HangingCases;
 import io.ackrecovery.it.support.HangingResource;
 import io.ackrecovery.it.support.LogLines;
+import io.ackrecovery.it.support.OperatorShell;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.Roles;
 import io.ackrecovery.it.support.RunningBroker;

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.Coordinators;
 import io.ackrecovery.it.support.HangingCases;
+import io.ackrecovery.it.support.OperatorShell;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RecoveryResource;
 import io.ackrecovery.it.support.RunningBroker;

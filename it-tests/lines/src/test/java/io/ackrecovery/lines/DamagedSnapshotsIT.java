@@ -6,6 +6,7 @@ import io.ackrecovery.it.support.AuditDocument;
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.JavaProcess;
 import io.ackrecovery.it.support.LogLines;
+import io.ackrecovery.it.support.OperatorShell;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.SnapshotReaders;

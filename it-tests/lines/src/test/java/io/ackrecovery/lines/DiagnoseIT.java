@@ -11,6 +11,7 @@ import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.Browser;
 import io.ackrecovery.it.support.Coordinators;
 import io.ackrecovery.it.support.HangingCases;
+import io.ackrecovery.it.support.OperatorShell;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.Roles;
 import io.ackrecovery.it.support.RunningBroker;

@@ -2,22 +2,19 @@ package io.ackrecovery.lines;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ackrecovery.it.support.BrokerCluster;
+import io.ackrecovery.it.support.OperatorShell;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.ProductionCluster;
 import io.ackrecovery.it.support.ProductionCluster.Fault;
 import io.ackrecovery.it.support.ProductionCluster.Quorums;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.TransactionClient;
+import io.ackrecovery.log.bookkeeper.LedgerDamage;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.apache.bookkeeper.client.LedgerMetadataBuilder;
-import org.apache.bookkeeper.client.api.LedgerMetadata;
-import org.apache.bookkeeper.meta.LedgerManager;
-import org.apache.bookkeeper.versioning.Versioned;
+import org.apache.bookkeeper.proto.BookieServer;
 import org.apache.pulsar.broker.transaction.buffer.TransactionBufferProvider;
 import org.apache.pulsar.broker.transaction.buffer.impl.TopicTransactionBufferProvider;
 import org.apache.pulsar.broker.transaction.buffer.metadata.TransactionBufferSnapshot;
@@ -33,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Follows {@code docs/snapshots.md} after the loss of the bookies with a snapshot topic's last ledger and schema. */
+/** Runs {@code repair} after the loss of the bookies with a snapshot topic's last ledger and schema. */
 @Tag("long")
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 class GoneSnapshotsIT {
@@ -43,7 +40,10 @@ class GoneSnapshotsIT {
     private static final String SNAPSHOTS = "persistent://public/gone/" + SystemTopicNames.TRANSACTION_BUFFER_SNAPSHOT;
 
     @AutoClose
-    private final ProductionCluster cluster = new ProductionCluster(BrokerCluster.OURS, SnapshotNamespace::configure);
+    private final ProductionCluster cluster = new ProductionCluster(BrokerCluster.OURS, conf -> {
+        SnapshotNamespace.configure(conf);
+        BrokerCluster.serveApi(conf);
+    });
 
     private final RunningBroker broker = cluster.brokers().get(0);
 
@@ -61,7 +61,7 @@ class GoneSnapshotsIT {
         broker.setBundleActive(SNAPSHOTS, false);
         broker.loaded(SNAPSHOTS).close(true).get();
         if (crashed) {
-            reopen(ledgers.get(0));
+            LedgerDamage.reopen(broker.broker().getBookKeeperClient(), ledgers.get(0));
         }
         cluster.inject(Fault.STOP, GONE);
         broker.setBundleActive(SNAPSHOTS, true);
@@ -71,17 +71,10 @@ class GoneSnapshotsIT {
         Pause.until(() ->
                 broker.broker().getBrokerService().getTopicReference(TOPIC).isEmpty());
 
-        OperatorShell shell = new OperatorShell(folder, cluster.webUrl());
-        shell.paste("pulsar-admin topics update-properties --property ackRecoveryTransactions=true " + TOPIC);
-        assertThat(shell.paste("pulsar-admin topics get-properties " + TOPIC)).contains("ackRecoveryTransactions");
-        long last = lastLedger(shell.paste("pulsar-admin topics info-internal " + SNAPSHOTS));
-        assertThat(last == ledgers.get(0))
-                .as("the snapshot topic cannot start a ledger")
-                .isEqualTo(crashed);
-        broker.broker().getBookKeeperClient().deleteLedger(last);
-        shell.paste("pulsar-admin schemas delete --force " + SNAPSHOTS);
-        shell.paste("pulsar-admin topics delete --force " + SNAPSHOTS);
-        shell.paste("pulsar-admin topics unload " + TOPIC);
+        List<BookieServer> bookies = cluster.storage().bookies();
+        new OperatorShell(folder, cluster.webUrl())
+                .paste("pulsar-admin ack-recovery repair --namespace public/gone --yes --bookies "
+                        + bookies.get(0).getBookieId() + "," + bookies.get(1).getBookieId());
 
         try (Consumer<Integer> consumer = broker.client().subscribe(TOPIC)) {
             abortOneAndCommit(1);
@@ -114,28 +107,6 @@ class GoneSnapshotsIT {
         abortOneAndCommit(0);
         SnapshotNamespace.takeSnapshot(broker, TOPIC);
         broker.broker().setTransactionBufferProvider(ours);
-    }
-
-    /** Gives a ledger the metadata that a crash of its writer leaves. */
-    private void reopen(long ledger) throws Exception {
-        LedgerManager ledgers = broker.broker().getBookKeeperClient().getLedgerManager();
-        Versioned<LedgerMetadata> closed = ledgers.readLedgerMetadata(ledger).get();
-        LedgerMetadata open = LedgerMetadataBuilder.create()
-                .withId(ledger)
-                .withEnsembleSize(GONE.size())
-                .withWriteQuorumSize(GONE.size())
-                .withAckQuorumSize(GONE.size())
-                .withDigestType(closed.getValue().getDigestType())
-                .withPassword(closed.getValue().getPassword())
-                .newEnsembleEntry(0, closed.getValue().getEnsembleAt(0))
-                .build();
-        ledgers.writeLedgerMetadata(ledger, open, closed.getVersion()).get();
-    }
-
-    private static long lastLedger(String info) throws Exception {
-        JsonNode ledgers =
-                new ObjectMapper().readTree(info.substring(info.indexOf('{'))).get("ledgers");
-        return ledgers.get(ledgers.size() - 1).get("ledgerId").asLong();
     }
 
     private void abortOneAndCommit(int value) throws Exception {

@@ -10,6 +10,7 @@ import io.ackrecovery.it.support.Coordinators;
 import io.ackrecovery.it.support.HangingCases;
 import io.ackrecovery.it.support.HangingResource;
 import io.ackrecovery.it.support.Metrics;
+import io.ackrecovery.it.support.OperatorShell;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RecoveryResource;
 import io.ackrecovery.it.support.RunningBroker;

@@ -8,6 +8,7 @@ import io.ackrecovery.it.support.Coordinators;
 import io.ackrecovery.it.support.HangingCases;
 import io.ackrecovery.it.support.HangingResource;
 import io.ackrecovery.it.support.LogLines;
+import io.ackrecovery.it.support.OperatorShell;
 import io.ackrecovery.it.support.Roles;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.TransactionClient;

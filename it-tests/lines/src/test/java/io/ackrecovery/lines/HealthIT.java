@@ -14,6 +14,7 @@ import io.ackrecovery.it.support.FreePort;
 import io.ackrecovery.it.support.HangingCases;
 import io.ackrecovery.it.support.HangingResource;
 import io.ackrecovery.it.support.JavaProcess;
+import io.ackrecovery.it.support.OperatorShell;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.Roles;
 import io.ackrecovery.it.support.RunningBroker;

@@ -9,6 +9,7 @@ import io.ackrecovery.it.support.AuditDocument;
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.Browser;
 import io.ackrecovery.it.support.JavaProcess;
+import io.ackrecovery.it.support.OperatorShell;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.SharedCluster;

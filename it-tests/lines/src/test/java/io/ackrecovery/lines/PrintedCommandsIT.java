@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ackrecovery.it.support.HangingCases;
 import io.ackrecovery.it.support.HangingResource;
+import io.ackrecovery.it.support.OperatorShell;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.TransactionClient;
 import java.nio.file.Path;

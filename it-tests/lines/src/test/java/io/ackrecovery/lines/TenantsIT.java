@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ackrecovery.it.support.Coordinators;
 import io.ackrecovery.it.support.HangingCases;
+import io.ackrecovery.it.support.OperatorShell;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.Roles;
 import io.ackrecovery.it.support.RunningBroker;
@@ -79,6 +80,8 @@ class TenantsIT {
             Map.entry("diagnosis/broker", Rule.MONITORING),
             Map.entry("diagnosis/topic", Rule.MONITORING),
             Map.entry("diagnosis/coordinators", Rule.MONITORING),
+            Map.entry("repairs/{id}", Rule.MONITORING),
+            Map.entry("repair/facts", Rule.MONITORING),
             Map.entry("history", Rule.MONITORING),
             Map.entry("events", Rule.MONITORING),
             Map.entry("cluster", Rule.MONITORING),
@@ -188,7 +191,7 @@ class TenantsIT {
 
     /** Asks the owner itself, and through the other broker. */
     private static void assertRead(String role, boolean isProxied, String route, boolean isAllowed) throws Exception {
-        String path = route.replace("recoveries/{id}", recovery(ORDERS))
+        String path = route.replace("recoveries/{id}", recovery(ORDERS)).replace("{id}", "0")
                 + (List.of("recoveries", "diagnosis", "diagnosis/topic").contains(route) ? "?topic=" + ORDERS : "");
         boolean isForwarded =
                 !List.of("events", "diagnosis", "diagnosis/cluster").contains(route);
@@ -203,7 +206,7 @@ class TenantsIT {
                         (isForwarded ? "brokers/" + second.getBrokerId() + "/" : "") + path))) {
             assertThat(answer.statusCode())
                     .as("%s: %s: %s", role, answer.uri(), answer.body())
-                    .isEqualTo(isAllowed ? 200 : 403);
+                    .isEqualTo(!isAllowed ? 403 : route.equals("repairs/{id}") ? 404 : 200);
             if (!isAllowed && method.equals("GET")) {
                 assertThat(answer.body()).contains("ackRecoveryAccessMonitoringRoles");
             } else if (READS.get(route) == Rule.TOPIC && !role.equals(Roles.ADMIN) && !role.equals(MONITOR)) {

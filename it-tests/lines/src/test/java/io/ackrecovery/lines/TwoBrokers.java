@@ -5,6 +5,7 @@ import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.Coordinators;
 import io.ackrecovery.it.support.HangingCases;
 import io.ackrecovery.it.support.HangingResource;
+import io.ackrecovery.it.support.OperatorShell;
 import io.ackrecovery.it.support.RecoveryResource;
 import io.ackrecovery.it.support.RunningBroker;
 import java.nio.file.Path;

@@ -124,11 +124,27 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
                                 flag("Skip the lost data permanently", YES),
                                 flag("Skip only unavailable snapshots: read their whole topics instead", SNAPSHOT),
                                 flag(
-                                        "Skip a ledger that stays unavailable, because its bookies are gone for good",
+                                        "Skip entries that stay unavailable. After lost disks, use repair instead",
                                         UNAVAILABLE),
                                 option("Only this kind: " + String.join(", ", KINDS), KIND)),
                         out,
                         AckRecoveryCommands::skip),
+                new Command(
+                        "repair",
+                        "Shows what was lost with the disks of bookies and, with --yes, lets everything load without it",
+                        List.of(
+                                option(
+                                        "The ids of the bookies whose data is gone, separated by commas",
+                                        Repair.BOOKIES),
+                                option(
+                                        "Only this namespace, TENANT/NAMESPACE. The coordinators are in pulsar/system",
+                                        NAMESPACE,
+                                        "-n"),
+                                flag("Give up the lost data permanently", YES),
+                                flag("Print JSON", JSON)),
+                        out,
+                        (options, recoveries, output) ->
+                                new Repair(recoveries.api(), output).run(options, isSet(options, YES))),
                 new Command(
                         "find-hanging",
                         "Lists the transactions that do not end, on all brokers",

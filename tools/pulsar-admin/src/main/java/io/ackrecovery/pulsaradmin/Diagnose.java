@@ -13,8 +13,6 @@ record Diagnose(BrokerApi api, Output out) {
 
     static final String FAIL_ON_FINDINGS = "--fail-on-findings";
 
-    private static final int WIDTH = 110;
-
     private static final String TOPIC = "TOPIC";
 
     static ParameterDescriptor topic() {
@@ -45,7 +43,7 @@ record Diagnose(BrokerApi api, Output out) {
         if (findings.isEmpty()) {
             out.note("");
             out.note(topic == null ? "Found nothing wrong." : "Found nothing that holds back its consumers.");
-            diagnosis.path("checked").forEach(line -> wrap("  ", line.asText()));
+            diagnosis.path("checked").forEach(line -> out.wrap("  ", line.asText()));
         }
         boolean needsHeading = topic != null;
         for (JsonNode finding : findings) {
@@ -69,24 +67,7 @@ record Diagnose(BrokerApi api, Output out) {
     private void print(JsonNode finding) {
         out.note("");
         out.note(finding.path("summary").asText());
-        finding.path("details").forEach(line -> wrap("  ", line.asText()));
-        for (JsonNode step : finding.path("steps")) {
-            wrap("  - ", step.path("text").asText());
-            if (step.hasNonNull("command")) {
-                out.note("      " + step.path("command").asText());
-            }
-        }
-    }
-
-    private void wrap(String lead, String text) {
-        StringBuilder line = new StringBuilder(lead);
-        for (String word : text.split(" ", -1)) {
-            if (line.length() > lead.length() && line.length() + word.length() > WIDTH) {
-                out.note(line.toString().stripTrailing());
-                line = new StringBuilder("    ");
-            }
-            line.append(word).append(' ');
-        }
-        out.note(line.toString().stripTrailing());
+        finding.path("details").forEach(line -> out.wrap("  ", line.asText()));
+        finding.path("steps").forEach(out::step);
     }
 }

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 /** Prints results as text, or as one JSON document with objects of the admin API. */
 record Output(PrintStream out, boolean json) {
 
+    private static final int WIDTH = 110;
     private static final List<String> COLUMNS =
             List.of("TOPIC", "SUBSCRIPTION", "PHASE", "ATTEMPTS", "ENTRIES", "LAST CAUSE");
 
@@ -132,6 +133,26 @@ record Output(PrintStream out, boolean json) {
                         println("  " + transaction.path("transaction").asText() + " "
                                 + transaction.path("effect").asText().replace('_', ' ')));
         preview.path("notes").forEach(note -> println(note.asText()));
+    }
+
+    /** A step of advice, with its command if it has one. */
+    void step(JsonNode step) {
+        wrap("  - ", step.path("text").asText());
+        if (step.hasNonNull("command")) {
+            note("      " + step.path("command").asText());
+        }
+    }
+
+    void wrap(String lead, String text) {
+        StringBuilder line = new StringBuilder(lead);
+        for (String word : text.split(" ", -1)) {
+            if (line.length() > lead.length() && line.length() + word.length() > WIDTH) {
+                note(line.toString().stripTrailing());
+                line = new StringBuilder("    ");
+            }
+            line.append(word).append(' ');
+        }
+        note(line.toString().stripTrailing());
     }
 
     /** Is only printed as JSON. */

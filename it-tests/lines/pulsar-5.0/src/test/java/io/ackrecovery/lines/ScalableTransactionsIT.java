@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.HangingResource;
+import io.ackrecovery.it.support.OperatorShell;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.Roles;
 import io.ackrecovery.it.support.TransactionClient;

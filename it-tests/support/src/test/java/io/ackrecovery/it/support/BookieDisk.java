@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import org.apache.bookkeeper.bookie.Bookie;
 import org.apache.bookkeeper.common.util.OrderedExecutor;
 import org.apache.bookkeeper.proto.BookieRequestProcessor;
 import org.apache.bookkeeper.proto.BookieServer;
@@ -19,6 +20,7 @@ public final class BookieDisk implements AutoCloseable {
     private final OrderedExecutor readThreads;
     private final Set<Entry> corrupt = ConcurrentHashMap.newKeySet();
     private final Set<Entry> unreadable = ConcurrentHashMap.newKeySet();
+    private final Set<Long> forgotten = ConcurrentHashMap.newKeySet();
     private final CompletableFuture<Void> healed = new CompletableFuture<>();
 
     public BookieDisk(BookieServer bookie) throws ReflectiveOperationException {
@@ -37,6 +39,11 @@ public final class BookieDisk implements AutoCloseable {
         unreadable.add(new Entry(ledger, entry));
     }
 
+    /** The bookie answers that it does not have this ledger. */
+    public void forget(long ledger) {
+        forgotten.add(ledger);
+    }
+
     public Executor readThreadOf(long ledger) {
         return readThreads.chooseThread(ledger);
     }
@@ -51,6 +58,9 @@ public final class BookieDisk implements AutoCloseable {
             return Interception.proceed(real, method, arguments);
         }
         Entry entry = new Entry((Long) arguments[0], (Long) arguments[1]);
+        if (forgotten.contains(entry.ledger())) {
+            throw new Bookie.NoLedgerException(entry.ledger());
+        }
         if (unreadable.contains(entry)) {
             throw new IOException("bad sector at " + entry);
         }

@@ -6,6 +6,7 @@ import io.ackrecovery.admin.brokers.BrokerLink;
 import io.ackrecovery.admin.brokers.Brokers;
 import io.ackrecovery.admin.diagnose.Diagnoses;
 import io.ackrecovery.admin.hanging.HangingTransactions;
+import io.ackrecovery.admin.internal.Repairs;
 import io.ackrecovery.admin.recoveries.Caller;
 import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.admin.recoveries.Request;
@@ -84,6 +85,19 @@ public final class AdminServlet extends GenericServlet {
             Optional<Diagnoses> diagnoses,
             String base,
             Function<HttpServletRequest, Caller> callers) {
+        this(settings, operations, hanging, link, diagnoses, Optional.empty(), base, callers);
+    }
+
+    /** For the plug-in only, because {@link Repairs} is no API. */
+    public AdminServlet(
+            AdminSettings settings,
+            AdminContext operations,
+            Optional<HangingTransactions> hanging,
+            Optional<BrokerLink> link,
+            Optional<Diagnoses> diagnoses,
+            Optional<Repairs> repairs,
+            String base,
+            Function<HttpServletRequest, Caller> callers) {
         this.settings = settings;
         this.base = base;
         this.callers = callers;
@@ -102,6 +116,7 @@ public final class AdminServlet extends GenericServlet {
                 operations,
                 hanging,
                 diagnoses,
+                repairs,
                 local -> link.map(others -> new Brokers(others, timer, local)),
                 new EventHub(settings, operations, timer));
     }

@@ -8,6 +8,7 @@ import io.ackrecovery.admin.brokers.Forwarding;
 import io.ackrecovery.admin.diagnose.Diagnoses;
 import io.ackrecovery.admin.hanging.HangingTransactions;
 import io.ackrecovery.admin.internal.OnBehalfOf;
+import io.ackrecovery.admin.internal.Repairs;
 import io.ackrecovery.admin.recoveries.Answer;
 import io.ackrecovery.admin.recoveries.Caller.Need;
 import io.ackrecovery.admin.recoveries.CommandAudit;
@@ -40,7 +41,14 @@ final class Api {
     }
 
     Api(AdminSettings settings, AdminContext operations, EventHub events) {
-        this(settings, operations, Optional.empty(), Optional.empty(), local -> Optional.empty(), events);
+        this(
+                settings,
+                operations,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                local -> Optional.empty(),
+                events);
     }
 
     /** Also begins to answer the requests of other nodes. */
@@ -49,13 +57,14 @@ final class Api {
             AdminContext operations,
             Optional<HangingTransactions> hanging,
             Optional<Diagnoses> diagnoses,
+            Optional<Repairs> repairs,
             Connector connector,
             EventHub events) {
         brokers = connector.connect(this::route);
         AdminContext node = brokers.map(others -> AuthorizedPeers.addTo(operations, others.link()))
                 .orElse(operations);
         node.peers().ifPresent(others -> others.answer(new LocalRecoveries(node)::answerNode));
-        routes = Routes.of(settings, node, new HangingRequests(hanging), diagnoses, brokers, events);
+        routes = Routes.of(settings, node, new HangingRequests(hanging), diagnoses, repairs, brokers, events);
         answerTimeout = settings.answerTimeout();
         transactionTimeout = hanging.map(HangingTransactions::timeout).orElse(answerTimeout);
     }

@@ -9,6 +9,7 @@ import io.ackrecovery.admin.brokers.Brokers;
 import io.ackrecovery.admin.diagnose.Diagnoses;
 import io.ackrecovery.admin.diagnose.DiagnosisRequests;
 import io.ackrecovery.admin.http.Route.Endpoint;
+import io.ackrecovery.admin.internal.Repairs;
 import io.ackrecovery.admin.recoveries.Answer;
 import io.ackrecovery.admin.recoveries.Caller.Need;
 import io.ackrecovery.admin.recoveries.ClusterRequests;
@@ -27,11 +28,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** All routes of the server; openapi.json describes them. */
 final class Routes {
     private static final String TRANSACTIONS = "api/v1/transactions/";
     private static final String LOOK = "api/v1/hanging/now";
+    private static final String UNLOAD = "api/v1/repair/unload";
     private static final String DIAGNOSIS = "api/v1/diagnosis";
     private static final String CLUSTER_DIAGNOSIS = DIAGNOSIS + "/cluster";
 
@@ -66,6 +69,7 @@ final class Routes {
             AdminContext operations,
             HangingRequests hanging,
             Optional<Diagnoses> diagnoses,
+            Optional<Repairs> repairs,
             Optional<Brokers> brokers,
             EventHub events) {
         RecoveryRequests recoveries = new RecoveryRequests(operations, settings);
@@ -120,7 +124,29 @@ final class Routes {
         routes.add(read(DIAGNOSIS + "/broker", (request, none) -> diagnosis.brokerFacts(request)));
         routes.add(read(DIAGNOSIS + "/topic", (request, none) -> diagnosis.topicFacts(request)));
         routes.add(read(DIAGNOSIS + "/coordinators", (request, none) -> diagnosis.coordinatorFacts(request)));
+        routes.addAll(
+                repairs(() -> repairs.orElseThrow(() -> new Refusal(404, "only a broker serves this path")), brokers));
         return List.copyOf(routes);
+    }
+
+    private static List<Route> repairs(Supplier<Repairs> here, Optional<Brokers> brokers) {
+        return List.of(
+                command(
+                        "api/v1/repairs",
+                        (request, none) ->
+                                here.get().start(request, brokers.orElseThrow()).thenApply(Answer::ok)),
+                read(
+                        "api/v1/repairs/{id}",
+                        (request, id) -> here.get().progress(request, id).thenApply(Answer::ok)),
+                read(
+                        "api/v1/repair/facts",
+                        (request, none) -> here.get().facts(request).thenApply(Answer::ok)),
+                command(
+                        UNLOAD,
+                        (request, none) -> here.get().unload(request).thenApply(done -> Answer.state("unloaded"))),
+                command(
+                        "api/v1/repair/resume",
+                        (request, none) -> here.get().resume(request).thenApply(done -> Answer.state("resumed"))));
     }
 
     /** Whether the answer waits for other brokers. */
@@ -132,6 +158,7 @@ final class Routes {
     static boolean examinesTransactions(String path) {
         return path.startsWith(TRANSACTIONS)
                 || path.equals(LOOK)
+                || path.equals(UNLOAD)
                 || path.equals(DIAGNOSIS)
                 || path.equals(CLUSTER_DIAGNOSIS)
                 || path.endsWith("/commit")

@@ -86,6 +86,7 @@ class BrokersApiTest {
                             cluster.map(peers -> peers.at(id))),
                     Optional.empty(),
                     Optional.empty(),
+                    Optional.empty(),
                     local -> Optional.of(new Brokers(this, timer, local)),
                     null);
             brokers.put(id, this);

@@ -37,6 +37,7 @@ class RoutesTest {
             new HangingRequests(Optional.empty()),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             null);
 
     @Test

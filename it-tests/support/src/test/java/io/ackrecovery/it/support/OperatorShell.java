@@ -1,4 +1,4 @@
-package io.ackrecovery.lines;
+package io.ackrecovery.it.support;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** A shell in an ASCII locale, in which {@code pulsar-admin} has our commands and addresses one broker. Blocking. */
-final class OperatorShell {
+public final class OperatorShell {
 
     private static final Path BUILT =
             Path.of("../../../tools/pulsar-admin/target").toAbsolutePath();
@@ -21,12 +21,12 @@ final class OperatorShell {
 
     private final Path folder;
 
-    OperatorShell(Path folder, String webServiceUrl) throws IOException {
+    public OperatorShell(Path folder, String webServiceUrl) throws IOException {
         this(folder, List.of("webServiceUrl=" + webServiceUrl));
     }
 
     /** With these lines in client.conf. */
-    OperatorShell(Path folder, List<String> clientConf) throws IOException {
+    public OperatorShell(Path folder, List<String> clientConf) throws IOException {
         this.folder = folder;
         Files.copy(
                 EXTENSION,
@@ -44,12 +44,12 @@ final class OperatorShell {
     }
 
     /** Runs a command that must succeed, and returns its output. */
-    String paste(String command) throws IOException, InterruptedException {
+    public String paste(String command) throws IOException, InterruptedException {
         return expect(command, true);
     }
 
     /** Runs a command that must fail, and returns its output. */
-    String pasteRefused(String command) throws IOException, InterruptedException {
+    public String pasteRefused(String command) throws IOException, InterruptedException {
         return expect(command, false);
     }
 
@@ -59,9 +59,9 @@ final class OperatorShell {
         return result.output();
     }
 
-    record Result(boolean succeeded, String output) {}
+    public record Result(boolean succeeded, String output) {}
 
-    Result run(String command) throws IOException, InterruptedException {
+    public Result run(String command) throws IOException, InterruptedException {
         Path out = folder.resolve("pasted");
         ProcessBuilder shell = new ProcessBuilder("sh", "-c", command)
                 .directory(folder.toFile())

@@ -1,0 +1,195 @@
+package io.ackrecovery.pulsar.repair;
+
+import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.internal.loss.LedgerCopies;
+import io.ackrecovery.log.internal.loss.LedgerCopies.Copy;
+import io.ackrecovery.log.internal.loss.Losses;
+import io.ackrecovery.pulsar.repair.LedgerLoss.End;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.apache.bookkeeper.client.api.LedgerMetadata;
+import org.apache.bookkeeper.net.BookieId;
+import org.apache.bookkeeper.proto.BookieProtocol;
+
+/**
+ * Finds out which entries of one ledger have no copy left. An entry is gone only if each of its bookies was asked, or is
+ * named and down. Changes nothing. Used once, on a thread of {@link Work}.
+ */
+final class LedgerSurvey {
+
+    /** All threads together then load a bookie like one replay of a stock broker. */
+    private static final int ENTRIES_AT_ONCE = 8;
+
+    private final LedgerCopies copies;
+    private final LedgerMetadata ledger;
+    private final NamedBookies named;
+    private final Losses recorded;
+    private final Work work;
+    private final Map<BookieId, Copy> lastEntries = new HashMap<>();
+    private final BitSet gone = new BitSet();
+    private long lastEntry;
+
+    /** The entries up to this one were written to an ack quorum. */
+    private long confirmed;
+
+    LedgerSurvey(LedgerCopies copies, NamedBookies named, Losses recorded, Work work) {
+        this.copies = copies;
+        this.ledger = copies.ledger();
+        this.named = named;
+        this.recorded = recorded;
+        this.work = work;
+    }
+
+    /** @param counted the entries that a managed ledger lists for it; 0 if that is unknown */
+    LedgerLoss run(long counted) {
+        findLastEntry(counted);
+        ledger.getAllEnsembles().keySet().forEach(this::examineFragment);
+        gone.clear(Math.toIntExact(lastEntry + 1), Integer.MAX_VALUE);
+        return new LedgerLoss(
+                ledger.getLedgerId(), gone, lastEntry, ledger.isClosed() ? End.SAFE : endOfOpenLedger(counted));
+    }
+
+    private long lastFragment() {
+        return ledger.getAllEnsembles().lastKey();
+    }
+
+    private void findLastEntry(long counted) {
+        lastEntry = ledger.isClosed() ? ledger.getLastEntryId() : Math.max(counted, lastFragment()) - 1;
+        confirmed = lastEntry;
+        if (!ledger.isClosed()) {
+            for (BookieId bookie : ledger.getEnsembleAt(lastFragment())) {
+                lastEntry = Math.max(lastEntry, lastOn(bookie).entry());
+                confirmed = Math.max(confirmed, lastOn(bookie).confirmed());
+            }
+        }
+    }
+
+    private Copy lastOn(BookieId bookie) {
+        return lastEntries.computeIfAbsent(
+                bookie,
+                unasked ->
+                        ask(bookie, List.of(BookieProtocol.LAST_ADD_CONFIRMED)).get(0));
+    }
+
+    private List<Copy> ask(BookieId bookie, List<Long> entries) {
+        return named.ask(bookie, ledger.getLedgerId(), entries, entry -> copies.of(bookie, entry));
+    }
+
+    /** The entries whose ids differ by a multiple of this have the same bookies. */
+    private int stripes() {
+        return ledger.getEnsembleSize() == ledger.getWriteQuorumSize() ? 1 : ledger.getEnsembleSize();
+    }
+
+    private void examineFragment(long start) {
+        Long next = ledger.getAllEnsembles().higherKey(start);
+        long end = next == null ? lastEntry : Math.min(lastEntry, next - 1);
+        for (long first = start; first < start + stripes() && first <= end; first++) {
+            examineStripe(first, end - (end - first) % stripes());
+        }
+    }
+
+    private void examineStripe(long first, long last) {
+        List<BookieId> bookies = LedgerCopies.bookiesOf(ledger, first);
+        if (bookies.stream().noneMatch(named::contains)) {
+            return;
+        }
+        List<Long> needed = LongStream.iterate(first, entry -> entry <= last, entry -> entry + stripes())
+                .filter(entry -> !recorded.isGone(new LogPosition(ledger.getLedgerId(), entry)))
+                .boxed()
+                .toList();
+        if (needed.size() <= (last - first) / stripes()) {
+            bookies.forEach(named::onLacking);
+        }
+        if (needed.isEmpty()
+                || bookies.stream()
+                                .filter(bookie -> hasBothEnds(bookie, needed))
+                                .count()
+                        >= copies.witnesses()) {
+            return;
+        }
+        List<BookieId> candidates = bookies.stream()
+                .filter(bookie -> lastOn(bookie).isAnswer() && !lastOn(bookie).endsBefore(first))
+                .toList();
+        for (int from = 0; from < needed.size(); from += ENTRIES_AT_ONCE) {
+            work.proceed();
+            withoutCopy(candidates, needed.subList(from, Math.min(needed.size(), from + ENTRIES_AT_ONCE)))
+                    .forEach(entry -> onNoCopy(entry, bookies));
+        }
+    }
+
+    /** A lost disk takes the oldest entries of a bookie, and a lost journal the newest. */
+    private boolean hasBothEnds(BookieId bookie, List<Long> entries) {
+        List<Copy> ends = ask(bookie, List.of(entries.get(0), entries.get(entries.size() - 1)));
+        // With fewer acknowledgements than copies, a healthy bookie can lack single entries.
+        boolean isEmpty = ends.stream().noneMatch(Copy::exists);
+        if (!ends.get(0).exists() && entries.get(0) <= confirmed && (isEmpty || copies.witnesses() == 1)) {
+            named.onLacking(bookie);
+        }
+        return ends.stream().allMatch(Copy::exists);
+    }
+
+    private List<Long> withoutCopy(List<BookieId> bookies, List<Long> entries) {
+        List<Long> missing = entries;
+        for (BookieId bookie : bookies) {
+            List<Copy> answers = ask(bookie, missing);
+            missing = IntStream.range(0, missing.size())
+                    .filter(index -> !answers.get(index).exists())
+                    .mapToObj(missing::get)
+                    .toList();
+        }
+        return missing;
+    }
+
+    private void onNoCopy(long entry, List<BookieId> bookies) {
+        List<BookieId> others =
+                bookies.stream().filter(bookie -> !named.contains(bookie)).toList();
+        if (others.size() < copies.witnesses()) {
+            gone.set(Math.toIntExact(entry));
+            bookies.forEach(named::onLacking);
+        } else if (entry > confirmed) {
+            // It was never confirmed, and so were none after it.
+            lastEntry = Math.min(lastEntry, entry - 1);
+        } else {
+            throw new RepairStopped("Entry " + ledger.getLedgerId() + ":" + entry + " is also missing on " + others
+                    + ". Restore that data, or name the bookie that has lost it too.");
+        }
+    }
+
+    /** BookKeeper closes a ledger when {@link LedgerCopies#witnesses} bookies of each stripe answer, and believes them. */
+    private End endOfOpenLedger(long counted) {
+        List<BookieId> ensemble = ledger.getEnsembleAt(lastFragment());
+        List<BookieId> mute = ensemble.stream()
+                .filter(bookie -> !lastOn(bookie).exists() && !lastOn(bookie).isMissing())
+                .toList();
+        List<BookieId> emptied = ensemble.stream().filter(this::isEmptied).toList();
+        emptied.forEach(named::onLacking);
+        mute.forEach(named::onLacking);
+        long next = lastEntry + 1;
+        if (counted == 0 && copiesOn(mute, next) + copiesOn(emptied, next) >= ledger.getAckQuorumSize()) {
+            return End.LOST;
+        }
+        boolean hasEntries = lastEntry >= lastFragment();
+        return LongStream.range(next, next + stripes())
+                        .anyMatch(entry -> copiesOn(mute, entry) >= ledger.getAckQuorumSize()
+                                || (hasEntries && copiesOn(emptied, entry) >= copies.witnesses()))
+                ? End.UNRECOVERABLE
+                : End.SAFE;
+    }
+
+    private long copiesOn(List<BookieId> bookies, long entry) {
+        return LedgerCopies.bookiesOf(ledger, entry).stream()
+                .filter(bookies::contains)
+                .count();
+    }
+
+    /** A bookie without an entry of the last fragment may also never have received one. */
+    private boolean isEmptied(BookieId bookie) {
+        return named.contains(bookie)
+                && lastOn(bookie).endsBefore(lastFragment())
+                && (confirmed >= lastFragment() + stripes() - 1 || Work.await(copies.isYounger(bookie)));
+    }
+}

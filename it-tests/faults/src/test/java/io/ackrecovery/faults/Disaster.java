@@ -1,0 +1,36 @@
+package io.ackrecovery.faults;
+
+import java.util.List;
+
+/**
+ * How two bookies lose their disks in a {@link Drill}. Any six seeds in a row have each fate with and without a crash.
+ *
+ * @param brokerCrashes whether a broker dies with them, and so leaves its ledgers open
+ * @param hasSegments whether snapshots have segments
+ * @param repairIsKilled whether the broker that runs the repair dies after the first change
+ */
+record Disaster(Fate fate, boolean brokerCrashes, boolean hasSegments, boolean repairIsKilled) {
+
+    enum Fate {
+        GONE,
+        /** Under their old ids, before the repair. */
+        BACK_EMPTY,
+        /** After the repair. */
+        BACK_WITH_DATA
+    }
+
+    static Disaster of(long seed) {
+        int turn = (int) ((seed - 1) % 6);
+        return new Disaster(Fate.values()[turn % 3], turn % 2 == 0, turn == 2 || turn == 3, turn == 5);
+    }
+
+    /** Lines of {@code broker.conf}. Topics retain all messages, so that they can be read again. */
+    List<String> settings() {
+        return List.of(
+                "defaultRetentionTimeInMinutes=60",
+                "defaultRetentionSizeInMB=100",
+                "transactionBufferSegmentedSnapshotEnabled=" + hasSegments,
+                // Two aborts fill a segment.
+                "transactionBufferSnapshotSegmentSize=" + (8 + Application.RESULTS.length() + 2 * 3));
+    }
+}

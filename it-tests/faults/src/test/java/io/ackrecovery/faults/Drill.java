@@ -1,0 +1,229 @@
+package io.ackrecovery.faults;
+
+import static io.ackrecovery.faults.FaultRun.say;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ackrecovery.faults.Disaster.Fate;
+import io.ackrecovery.faults.Event.History;
+import io.ackrecovery.faults.Event.What;
+import io.ackrecovery.it.support.PluginFiles;
+import io.ackrecovery.log.bookkeeper.LedgerDamage;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.bookkeeper.client.BookKeeper;
+import org.apache.pulsar.client.admin.PulsarAdmin;
+import org.apache.pulsar.client.api.MessageId;
+import org.apache.pulsar.client.api.Producer;
+import org.apache.pulsar.client.api.PulsarClient;
+import org.apache.pulsar.client.api.Schema;
+
+/**
+ * Two bookies lose their disks under traffic. An operator follows what the tools print, the application goes on, all
+ * brokers restart, and every topic is read again from its start.
+ */
+final class Drill {
+
+    private static final List<String> DOOMED = PulsarCluster.BOOKIES.subList(0, 2);
+    private static final String SURVIVOR = PulsarCluster.BOOKIES.get(2);
+    private static final int COMMITS_PER_PHASE = 20;
+
+    private final PulsarCluster cluster;
+    private final Options options;
+    private final Disaster disaster;
+    private final Path before;
+    private final Path after;
+    private final Path own;
+
+    Drill(PulsarCluster cluster, Options options) {
+        this.cluster = cluster;
+        this.options = options;
+        disaster = Disaster.of(options.seed());
+        before = options.folder().resolve("application.json");
+        after = options.folder().resolve("application-after.json");
+        own = options.folder().resolve("test.json");
+    }
+
+    /** Returns whether all rules hold. */
+    boolean run(PluginFiles plugin) throws Exception {
+        say("%s", disaster);
+        cluster.startWith(
+                DOOMED,
+                options.drill(),
+                options.provider(),
+                plugin,
+                Stream.concat(disaster.settings().stream(), options.settings().stream())
+                        .toList());
+        try (History history = new History(own)) {
+            IdleSubscriptions idle = populate(history);
+            loseDisks();
+            Set<MessageKey> gone = withoutCopy();
+            say("%d messages have no copy left.", gone.size());
+            assertThat(gone).isNotEmpty();
+
+            DrillOperator operator = new DrillOperator(cluster, options.folder(), History.read(before));
+            repair(operator);
+            goOn(history);
+            restartBrokers();
+            assertThat(idle.notAccepting(PulsarCluster.RECOVERY))
+                    .as("subscriptions that accept no consumer")
+                    .isEmpty();
+            List<Checker.Violation> violations = new DrillCheck(earlier(), History.read(after), gone).run(cluster);
+            violations.stream().limit(20).forEach(violation -> say("%s", violation));
+            operator.audit();
+            say(violations.isEmpty() ? "No rule was broken." : "Rules were broken. Repeat with the same options.");
+            return violations.isEmpty();
+        }
+    }
+
+    private List<Event> earlier() throws IOException {
+        return Stream.concat(History.read(own).stream(), History.read(before).stream())
+                .toList();
+    }
+
+    /** The application's first ledgers are all on the doomed bookies, and those of the idle topics on any two of three. */
+    private IdleSubscriptions populate(History history) throws Exception {
+        PulsarClient client = Application.client(cluster.serviceUrl());
+        Application.subscribe(client, Application.RESULTS, DrillCheck.WAITING).close();
+        startApplication(before);
+        awaitCommits(before, 1);
+        start(List.of(SURVIVOR));
+        IdleSubscriptions idle = new IdleSubscriptions(client, history, options.seed(), options.subscriptions());
+        start(List.of(PulsarCluster.SPARE));
+        awaitCommits(before, COMMITS_PER_PHASE);
+        return idle;
+    }
+
+    private void loseDisks() throws Exception {
+        say("%s lose their disks.", DOOMED);
+        String crashed = PulsarCluster.BROKERS.get(new SplittableRandom(options.seed()).nextInt(2));
+        if (disaster.brokerCrashes()) {
+            cluster.kill(crashed);
+        }
+        for (String bookie : DOOMED) {
+            cluster.kill(bookie);
+        }
+        if (disaster.brokerCrashes()) {
+            start(List.of(crashed));
+        } else {
+            // The open ledgers continue on the other bookies.
+            awaitCommits(before, commits(before) + 1);
+        }
+        BookKeeper bookKeeper = cluster.bookKeeper();
+        PulsarCluster.awaitRecovery()
+                .until(() -> bookKeeper
+                                .getMetadataClientDriver()
+                                .getRegistrationClient()
+                                .getWritableBookies()
+                                .get()
+                                .getValue()
+                                .size()
+                        == 2);
+        bookKeeper.close();
+        cluster.kill(PulsarCluster.APPLICATION);
+    }
+
+    /** From the metadata alone, and so independent of the repair. */
+    private Set<MessageKey> withoutCopy() throws Exception {
+        Set<String> doomed = DOOMED.stream().map(cluster::bookieId).collect(Collectors.toSet());
+        Set<MessageKey> gone = new HashSet<>();
+        BookKeeper bookKeeper = cluster.bookKeeper();
+        for (Event event : earlier()) {
+            MessageKey sent = event.message();
+            if (event.what() == What.SENT
+                    && sent.ledger() >= 0
+                    && LedgerDamage.copiesOf(
+                                    bookKeeper.getLedgerMetadata(sent.ledger()).get(), sent.entry())
+                            .allMatch(doomed::contains)) {
+                gone.add(sent);
+            }
+        }
+        bookKeeper.close();
+        return gone;
+    }
+
+    private void repair(DrillOperator operator) throws Exception {
+        String printed = operator.diagnose();
+        if (disaster.fate() == Fate.BACK_EMPTY) {
+            for (String bookie : DOOMED) {
+                cluster.format(bookie);
+            }
+            start(DOOMED);
+        }
+        operator.preview(printed);
+        if (disaster.repairIsKilled()) {
+            operator.repairUntilKilled(printed);
+        }
+        operator.repair(printed, SURVIVOR);
+        if (disaster.fate() == Fate.BACK_WITH_DATA) {
+            start(DOOMED);
+        }
+    }
+
+    private void goOn(History history) throws Exception {
+        say("The application goes on.");
+        try (PulsarClient client = Application.client(cluster.serviceUrl())) {
+            // As the repair says, producers come first, because they define the lost schemas.
+            for (String topic : DrillCheck.TOPICS) {
+                try (Producer<String> producer =
+                        client.newProducer(Schema.STRING).topic(topic).create()) {
+                    if (!topic.equals(Application.RESULTS)) {
+                        history.addMessage(What.SENT, topic, MessageKey.of(producer.send("after")), "after");
+                    }
+                }
+            }
+        }
+        startApplication(after);
+        awaitCommits(after, COMMITS_PER_PHASE);
+        cluster.endApplication();
+        try (PulsarAdmin admin = cluster.admin()) {
+            for (String topic : DrillCheck.TOPICS) {
+                admin.topics().createSubscription(topic, DrillCheck.AGAIN, MessageId.earliest);
+            }
+            PulsarCluster.awaitRecovery()
+                    .until(() -> admin.transactions()
+                            .getSlowTransactions(0, TimeUnit.SECONDS)
+                            .isEmpty());
+        }
+    }
+
+    private void restartBrokers() throws Exception {
+        say("All brokers restart.");
+        for (String broker : PulsarCluster.BROKERS) {
+            cluster.kill(broker);
+        }
+        start(PulsarCluster.BROKERS);
+    }
+
+    private void start(List<String> servers) throws IOException {
+        for (String server : servers) {
+            cluster.start(server);
+        }
+        cluster.awaitReady();
+    }
+
+    private void startApplication(Path history) throws IOException {
+        cluster.runApplication(
+                Application.class.getName(),
+                cluster.serviceUrl(),
+                history.toString(),
+                Long.toString(options.seed()),
+                "false");
+    }
+
+    private static void awaitCommits(Path history, long count) {
+        PulsarCluster.awaitRecovery().until(() -> commits(history) >= count);
+    }
+
+    private static long commits(Path history) throws IOException {
+        return History.read(history).stream()
+                .filter(event -> event.what() == What.COMMITTED)
+                .count();
+    }
+}

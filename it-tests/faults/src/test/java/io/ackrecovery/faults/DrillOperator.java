@@ -1,0 +1,139 @@
+package io.ackrecovery.faults;
+
+import static io.ackrecovery.faults.FaultRun.say;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ackrecovery.faults.Event.What;
+import io.ackrecovery.it.support.AuditDocument;
+import io.ackrecovery.it.support.JavaProcess;
+import io.ackrecovery.it.support.OperatorShell;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.FutureTask;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The operator of a {@link Drill}, who pastes what the tools print, and knows only the application's own record. */
+final class DrillOperator {
+
+    private static final String TOOL = "pulsar-admin ack-recovery ";
+    private static final Pattern TRANSACTION = Pattern.compile("\\(\\d+,\\d+\\)");
+
+    /** The end of one transaction can show another. */
+    private static final int MAX_ROUNDS = 3;
+
+    private final PulsarCluster cluster;
+    private final Path folder;
+    private final OperatorShell shell;
+    private final List<Event> application;
+
+    DrillOperator(PulsarCluster cluster, Path folder, List<Event> application) throws IOException {
+        this.cluster = cluster;
+        this.folder = folder;
+        this.application = application;
+        shell = new OperatorShell(
+                Files.createDirectory(folder.resolve("operator")), cluster.webUrl(PulsarCluster.BROKERS.get(1)));
+    }
+
+    private static List<String> commands(String output, String start) {
+        return output.lines()
+                .map(String::strip)
+                .filter(line -> line.startsWith(start))
+                .distinct()
+                .toList();
+    }
+
+    /** Returns the printed repair. */
+    String diagnose() throws Exception {
+        List<String> repairs = commands(shell.run(TOOL + "diagnose").output(), TOOL + "repair ");
+        assertThat(repairs).as("printed repairs").isNotEmpty();
+        return repairs.get(0);
+    }
+
+    void preview(String repair) {
+        // It asks to wait until the transactions of the stopped application have timed out.
+        PulsarCluster.awaitRecovery().until(() -> !shell.paste(repair).contains("Before the repair:"));
+    }
+
+    void repairUntilKilled(String repair) throws Exception {
+        String broker = Collections.min(PulsarCluster.BROKERS, Comparator.comparing(cluster::brokerId));
+        FutureTask<String> interrupted = new FutureTask<>(() -> shell.pasteRefused(repair + " --yes"));
+        new Thread(interrupted).start();
+        PulsarCluster.awaitRecovery().pollInterval(Duration.ofMillis(20)).until(() -> {
+            try (Stream<String> lines = cluster.logLines(broker)) {
+                return lines.anyMatch(line -> line.contains(", gave up "));
+            }
+        });
+        cluster.kill(broker);
+        interrupted.get();
+        cluster.start(broker);
+        cluster.awaitReady();
+    }
+
+    /** @param bookie where BookKeeper's command runs */
+    void repair(String repair, String bookie) throws Exception {
+        String output = shell.paste(repair + " --yes");
+        int decisions = 0;
+        List<String> ends = commands(output, TOOL + "end-transaction ");
+        for (int round = 0; !ends.isEmpty(); round++) {
+            assertThat(round).as("rounds of decisions").isLessThan(MAX_ROUNDS);
+            decisions += decide(ends);
+            ends = commands(shell.run(TOOL + "find-hanging").output(), TOOL + "end-transaction ");
+        }
+        String shellCommand = "bookkeeper shell ";
+        cluster.bookKeeperShell(
+                bookie,
+                commands(output, shellCommand)
+                        .get(0)
+                        .substring(shellCommand.length())
+                        .split(" "));
+        say("Repaired, with %d decisions about transactions.", decisions);
+    }
+
+    private int decide(List<String> ends) throws Exception {
+        Map<String, List<String>> offers = ends.stream()
+                .collect(Collectors.groupingBy(end -> TRANSACTION
+                        .matcher(end)
+                        .results()
+                        .findFirst()
+                        .orElseThrow()
+                        .group()));
+        for (Map.Entry<String, List<String>> offer : offers.entrySet()) {
+            // If its commit got no answer, the application accepts either end.
+            Optional<String> right = offer.getValue().stream()
+                    .filter(end -> end.contains(" --commit ")
+                            ? has(What.COMMITTING, offer.getKey())
+                            : !has(What.COMMITTED, offer.getKey()))
+                    .findFirst();
+            assertThat(right).as("the right end among %s", offer.getValue()).isPresent();
+            // Pulsar may have ended it meanwhile. The next round shows what remains.
+            shell.run(right.orElseThrow());
+        }
+        return offers.size();
+    }
+
+    private boolean has(What what, String transaction) {
+        return application.stream().anyMatch(event -> event.what() == what && transaction.equals(event.transaction()));
+    }
+
+    /** The other tool must agree that everything loads. */
+    void audit() throws Exception {
+        try (JavaProcess audit = JavaProcess.audit(folder.resolve("audit"), "--metadata-url", cluster.metadataUrl())) {
+            audit.awaitExit();
+            JsonNode report = AuditDocument.of(audit.out()).root();
+            assertThat(report.get("logs"))
+                    .isNotEmpty()
+                    .allSatisfy(log -> assertThat(log.get("verdict").asText()).isIn("loads", "partial"));
+            assertThat(report.get("damagedSnapshots")).isEmpty();
+        }
+    }
+}
