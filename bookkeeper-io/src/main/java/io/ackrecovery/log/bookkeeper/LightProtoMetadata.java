@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntToLongFunction;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.bookkeeper.mledger.ManagedLedger;
@@ -61,20 +62,30 @@ final class LightProtoMetadata implements ManagedLedgerMetadata {
 
     @Override
     public CompletableFuture<Void> move(MetaStore store, String log, String cursor, Position markDelete) {
+        return update(store, log, cursor, info -> {
+            cursor(info).checkMove(log, markDelete);
+            return new ManagedCursorInfo()
+                    .copyFrom(info)
+                    .setMarkDeleteLedgerId(markDelete.getLedgerId())
+                    .setMarkDeleteEntryId(markDelete.getEntryId());
+        });
+    }
+
+    @Override
+    public CompletableFuture<Void> forgetLedger(MetaStore store, String log, String cursor, long ledger) {
+        return update(store, log, cursor, info -> {
+            cursor(info).checkLedger(log, ledger);
+            return new ManagedCursorInfo().copyFrom(info).setCursorsLedgerId(-1);
+        });
+    }
+
+    private static CompletableFuture<Void> update(
+            MetaStore store, String log, String cursor, UnaryOperator<ManagedCursorInfo> change) {
         MetaStoreAnswer<ManagedCursorInfo> found = new MetaStoreAnswer<>();
         store.asyncGetCursorInfo(log, cursor, found);
         return found.thenCompose(info -> {
-            cursor(info).checkMove(log, markDelete);
             MetaStoreAnswer<Void> written = new MetaStoreAnswer<>();
-            store.asyncUpdateCursorInfo(
-                    log,
-                    cursor,
-                    new ManagedCursorInfo()
-                            .copyFrom(info)
-                            .setMarkDeleteLedgerId(markDelete.getLedgerId())
-                            .setMarkDeleteEntryId(markDelete.getEntryId()),
-                    found.stat(),
-                    written);
+            store.asyncUpdateCursorInfo(log, cursor, change.apply(info), found.stat(), written);
             return written;
         });
     }

@@ -123,6 +123,11 @@ public record StoredMetadata(MetaStore metaStore, BookKeeper client, ManagedLedg
                 LogPosition.EARLIEST);
     }
 
+    /** The format of this version of Pulsar, for a caller that must write. */
+    public ManagedLedgerMetadata format() {
+        return FORMAT;
+    }
+
     /** The ledger with the latest states of a cursor; empty if the metadata store has the latest. */
     public CompletableFuture<Optional<Long>> cursorLedger(String log, String cursor) {
         return orIfAbsent(

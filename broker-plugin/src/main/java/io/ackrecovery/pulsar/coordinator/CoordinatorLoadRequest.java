@@ -70,6 +70,7 @@ final class CoordinatorLoadRequest implements LoadRequest {
     private final AtomicReference<Object> opening = new AtomicReference<>();
 
     private volatile Exception notOwned;
+    private volatile boolean wasLeftOpen;
 
     /** The ledgers that count as lost if they are missing: those that were skipped, or that an attempt has seen. */
     private final Set<Long> used = ConcurrentHashMap.newKeySet();
@@ -170,7 +171,21 @@ final class CoordinatorLoadRequest implements LoadRequest {
             used.add(last.getLedgerId());
         }
         store.numbers().expect(last.getLedgerId());
-        return new LedgerCopies(client, broker.getLocalMetadataStore(), last).requireRecoverable(log);
+        // BookKeeper's autorecovery can close the ledger between two attempts.
+        if (!last.isClosed()) {
+            wasLeftOpen = true;
+        }
+        if (!wasLeftOpen) {
+            return CompletableFuture.completedFuture(null);
+        }
+        LedgerCopies copies = new LedgerCopies(client, broker.getLocalMetadataStore(), last);
+        return copies.emptied().thenCompose(emptied -> {
+            if (emptied.isEmpty()) {
+                return CompletableFuture.completedFuture(null);
+            }
+            store.numbers().distrustEnd();
+            return copies.requireRecoverable(log);
+        });
     }
 
     @Override

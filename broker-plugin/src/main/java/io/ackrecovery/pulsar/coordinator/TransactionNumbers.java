@@ -25,6 +25,7 @@ final class TransactionNumbers extends MLTransactionSequenceIdGenerator {
     private volatile long lastLedger = -1;
     private volatile long stored = -1;
     private volatile boolean isOpening;
+    private volatile boolean isDistrusted;
     private volatile boolean isEndUnknown;
 
     TransactionNumbers(String log, StoredLosses losses) {
@@ -35,6 +36,11 @@ final class TransactionNumbers extends MLTransactionSequenceIdGenerator {
     /** The log is about to be opened with this last ledger, whose id the managed ledger does not pass on. */
     void expect(long ledger) {
         lastLedger = ledger;
+    }
+
+    /** Bookies of the last ledger have come back empty, so BookKeeper may close it too early. */
+    void distrustEnd() {
+        isDistrusted = true;
     }
 
     void beforeOpen() {
@@ -56,7 +62,7 @@ final class TransactionNumbers extends MLTransactionSequenceIdGenerator {
     public CompletableFuture<Void> onManagedLedgerLastLedgerInitialize(String name, LastEntryHandle last) {
         CompletableFuture<Void> read = super.onManagedLedgerLastLedgerInitialize(name, last);
         return losses.latest(log).thenCompose(givenUp -> {
-            isEndUnknown = givenUp.concerns(lastLedger);
+            isEndUnknown = isDistrusted || givenUp.concerns(lastLedger);
             return isEndUnknown ? read.exceptionally(gone -> null) : read;
         });
     }
@@ -66,7 +72,7 @@ final class TransactionNumbers extends MLTransactionSequenceIdGenerator {
         if (isEndUnknown) {
             isEndUnknown = false;
             moveTo(Math.max(stored, last()) + OF_A_GAP);
-            LOG.info(
+            LOG.warn(
                     "Moving the transaction counter, because the end of the log may be lost: log={} counter={}",
                     log,
                     last());

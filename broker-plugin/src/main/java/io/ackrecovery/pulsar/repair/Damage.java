@@ -75,7 +75,10 @@ record Damage(
     }
 
     boolean breaksSnapshots() {
-        return kind() == Kind.SNAPSHOTS && (hasDamagedLedgers() || compacted.isPresent());
+        return kind() == Kind.SNAPSHOTS
+                && (hasGoneEntries()
+                        || compacted.isPresent()
+                        || entries.stream().anyMatch(ledger -> ledger.end() == LedgerLoss.End.LOST));
     }
 
     /** Pulsar's reader of the policies then waits for ever, and no topic of the namespace loads. */

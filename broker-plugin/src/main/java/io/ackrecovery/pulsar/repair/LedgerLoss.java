@@ -31,4 +31,8 @@ record LedgerLoss(long ledger, BitSet gone, long lastEntry, End end) {
     boolean breaksCursor() {
         return end != End.SAFE || lastReadable() < lastEntry;
     }
+
+    LedgerLoss withLostEnd() {
+        return new LedgerLoss(ledger, gone, lastEntry, End.LOST);
+    }
 }

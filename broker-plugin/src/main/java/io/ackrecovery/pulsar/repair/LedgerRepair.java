@@ -1,5 +1,6 @@
 package io.ackrecovery.pulsar.repair;
 
+import io.ackrecovery.log.bookkeeper.StoredMetadata;
 import io.ackrecovery.log.internal.loss.LedgerCopies;
 import io.ackrecovery.log.internal.loss.LedgerCopies.Copy;
 import io.ackrecovery.log.internal.loss.Losses;
@@ -32,7 +33,11 @@ record LedgerRepair(Survey survey, Operator operator) {
         Damage damage = survey.of(log);
         survey.named().requireNoneReturned();
         // The cursors come first, because a broker can open the log as soon as its last ledger is closed.
-        damage.cursors().values().forEach(loss -> rewindCursor(damage, loss.ledger()));
+        damage.cursors().forEach((cursor, loss) -> rewindCursor(damage, cursor, loss.ledger()));
+        if (damage.breaksSnapshots()) {
+            // The damage must stay visible until the snapshot topic is replaced.
+            return;
+        }
         List<Ledger> listed = survey.ledgers(damage.managedLedger());
         for (LedgerLoss loss : damage.entries()) {
             listed.stream()
@@ -50,17 +55,25 @@ record LedgerRepair(Survey survey, Operator operator) {
         Versioned<LedgerMetadata> fenced = fence(seen.ledger());
         LedgerLoss loss =
                 survey.ofLedger(fenced.getValue(), counted, Work.await(losses().latest(damage.managedLedger())));
-        record(damage, loss, firstLedger);
+        // BookKeeper may have closed it, on the word of an empty bookie.
+        record(
+                damage,
+                seen.end() == End.LOST && loss.lastEntry() <= seen.lastEntry() ? loss.withLostEnd() : loss,
+                firstLedger);
         if (loss.end() != End.SAFE) {
             close(damage, fenced, loss.lastEntry());
         }
     }
 
-    /** Without any entry, Pulsar takes the cursor's position from the metadata store. */
-    private void rewindCursor(Damage damage, long ledger) {
+    /** To its last state that has a copy, in its ledger or else in the metadata store. */
+    private void rewindCursor(Damage damage, String cursor, long ledger) {
         Versioned<LedgerMetadata> fenced = fence(ledger);
         LedgerLoss loss = survey.ofLedger(fenced.getValue(), 0, Losses.NONE);
-        if (loss.breaksCursor()) {
+        if (loss.lastReadable() < 0) {
+            StoredMetadata stored = survey.stored();
+            Work.await(stored.format().forgetLedger(stored.metaStore(), damage.managedLedger(), cursor, ledger));
+            operator.did(damage, "returned cursor " + cursor + " to its state before ledger " + ledger);
+        } else if (loss.breaksCursor()) {
             close(damage, fenced, loss.lastReadable());
         }
     }
@@ -70,8 +83,11 @@ record LedgerRepair(Survey survey, Operator operator) {
     }
 
     private void record(Damage damage, LedgerLoss loss, long firstLedger) {
-        // Pulsar reads the policies itself, so their entries stay missing, and the next repair must find that again.
-        if (damage.kind() == Damage.Kind.TOPIC_POLICIES || (loss.gone().isEmpty() && loss.end() != End.LOST)) {
+        // Pulsar reads its system topics itself, so their entries stay missing, and the next repair must find that
+        // again.
+        if (damage.kind() == Damage.Kind.TOPIC_POLICIES
+                || damage.kind() == Damage.Kind.SNAPSHOTS
+                || (loss.gone().isEmpty() && loss.end() != End.LOST)) {
             return;
         }
         Work.await(losses().update(damage.managedLedger(), before -> {

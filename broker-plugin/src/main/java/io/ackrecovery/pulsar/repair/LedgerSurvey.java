@@ -62,6 +62,11 @@ final class LedgerSurvey {
         confirmed = lastEntry;
         if (!ledger.isClosed()) {
             for (BookieId bookie : ledger.getEnsembleAt(lastFragment())) {
+                if (lastOn(bookie).isReadError()) {
+                    throw new RepairStopped("Bookie " + bookie + " cannot read its last entry of the open ledger "
+                            + ledger.getLedgerId()
+                            + ", but may have the others. Repair its disk, or stop it to give up all its data.");
+                }
                 lastEntry = Math.max(lastEntry, lastOn(bookie).entry());
                 confirmed = Math.max(confirmed, lastOn(bookie).confirmed());
             }
@@ -162,9 +167,8 @@ final class LedgerSurvey {
     /** BookKeeper closes a ledger when {@link LedgerCopies#witnesses} bookies of each stripe answer, and believes them. */
     private End endOfOpenLedger(long counted) {
         List<BookieId> ensemble = ledger.getEnsembleAt(lastFragment());
-        List<BookieId> mute = ensemble.stream()
-                .filter(bookie -> !lastOn(bookie).exists() && !lastOn(bookie).isMissing())
-                .toList();
+        List<BookieId> mute =
+                ensemble.stream().filter(bookie -> !lastOn(bookie).isAnswer()).toList();
         List<BookieId> emptied = ensemble.stream().filter(this::isEmptied).toList();
         emptied.forEach(named::onLacking);
         mute.forEach(named::onLacking);

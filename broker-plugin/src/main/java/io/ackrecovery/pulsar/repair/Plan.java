@@ -136,7 +136,12 @@ record Plan(List<Damage> damaged) {
     /** The clients that must be stopped first, as sentences. */
     List<String> obstacles(Collection<RepairFacts> brokers) {
         Set<String> found = new TreeSet<>();
-        for (String namespace : snapshots()) {
+        // A running transaction would commit without its lost acknowledgements, and any producer would define a schema.
+        Predicate<Damage> needsQuiet = each -> each.breaksSnapshots()
+                || (each.kind() == Kind.SUBSCRIPTION && each.isAny())
+                || (each.kind() == Kind.TOPIC && each.hasLostWholeSchema());
+        for (String namespace :
+                where(needsQuiet).map(Damage::namespace).distinct().toList()) {
             brokers.stream()
                     .flatMap(broker -> Stream.ofNullable(broker.inUse().get(namespace)))
                     .findFirst()

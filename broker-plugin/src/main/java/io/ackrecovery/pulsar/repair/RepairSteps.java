@@ -54,8 +54,6 @@ record RepairSteps(
     /** How many pauses a wait may last while nothing changes. */
     private static final int PATIENCE = 60;
 
-    private static final int PAUSES_BETWEEN_RETRIES = 3;
-
     /** Returns what has not loaded, as sentences. */
     List<String> run(Plan plan, List<FoundLog> scope) {
         Map<String, List<Damage>> topics = plan.topics();
@@ -65,6 +63,7 @@ record RepairSteps(
                 topic -> giveUp(topic, topics.getOrDefault(topic, List.of())));
         // An unload may have closed an idle ledger, and a cursor that opens again shows its compacted ledger.
         Plan rest = new Plan(survey.of(plan.damaged().stream().map(Damage::log).toList()));
+        requireClientsStopped(rest);
         work.forEach(
                 "Deleting lost schemas", rest.schemas(), each -> work.withRetries(() -> deleteLostSchema(each.log())));
 
@@ -79,10 +78,18 @@ record RepairSteps(
         reloads.removeIf(topic -> blocked.contains(TopicName.get(topic).getNamespace())
                 || NamespaceService.isHeartbeatNamespace(TopicName.get(topic)));
         List<String> problems = new ArrayList<>(load("Loading topics", reloads, this::reload));
+        Set<String> waiting = unfinished(scope.stream().map(FoundLog::name).collect(Collectors.toSet()))
+                .keySet();
+        // An earlier repair may have been interrupted after it had replaced the snapshots.
         problems.addAll(awaitRecoveries(scope.stream()
-                .filter(log -> log.topic().filter(reloads::contains).isPresent())
+                .filter(log -> log.topic().filter(reloads::contains).isPresent()
+                        || (waiting.contains(log.name()) && isSnapshotDiscarded(log.name())))
                 .toList()));
-        problems.addAll(repairCoordinators(new Plan(rest.coordinators())));
+        try {
+            problems.addAll(repairCoordinators(new Plan(rest.coordinators())));
+        } catch (RepairStopped stopped) {
+            problems.add(stopped.getMessage());
+        }
         return problems;
     }
 
@@ -102,7 +109,7 @@ record RepairSteps(
         survey.named().requireNoneReturned();
         work.withRetries(() -> brokers.unload(topic));
         logs.stream()
-                .filter(each -> each.kind() != Kind.SNAPSHOTS)
+
                 // A topic that opens again opens the logs of its subscriptions.
                 .sorted(Comparator.comparing(each -> each.kind() == Kind.TOPIC))
                 .forEach(each -> work.withRetries(() -> ledgers().giveUp(each.log())));
@@ -198,7 +205,12 @@ record RepairSteps(
     private List<String> repairCoordinators(Plan plan) {
         Set<Long> damaged = plan.damagedCoordinators();
         work.report("Waiting for transactions that are ending");
-        for (int pauses = 0; pauses < PATIENCE && isAnyEnding(damaged); pauses++) {
+        for (int pauses = 0; isAnyEnding(damaged); pauses++) {
+            if (pauses == PATIENCE) {
+                throw new RepairStopped(
+                        "A damaged coordinator is still ending a transaction, and an unload could lose that decision."
+                                + " Let its topics load, or end it as find-hanging prints.");
+            }
             work.pause();
         }
         requireClientsStopped(plan);
@@ -228,7 +240,8 @@ record RepairSteps(
         int fewest = owners.size();
         for (int pauses = 0; pauses < PATIENCE && !owners.isEmpty(); pauses++) {
             work.report("Waiting for recoveries: " + owners.size() + " left");
-            if (pauses % PAUSES_BETWEEN_RETRIES == 1) {
+            // At growing intervals, because a retry reloads the topic of a recovery that stops again.
+            if (Integer.bitCount(pauses) == 1) {
                 owners.forEach((log, broker) -> brokers.resume(broker, log, isSnapshotDiscarded(log)));
             }
             work.pause();

@@ -15,6 +15,7 @@ import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Ledger;
 import io.ackrecovery.log.survey.FoundLog;
 import io.ackrecovery.log.survey.StoredLogs;
 import io.ackrecovery.supervisor.policy.Causes;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -65,7 +66,11 @@ record Survey(MetadataStore store, StoredMetadata stored, NamedBookies named, St
         Losses recorded = Work.await(new StoredLosses(store).of(name));
         List<LedgerLoss> entries = ledgers(name).stream()
                 .filter(ledger -> ledger.offloaded().isEmpty())
-                .flatMap(ledger -> ofLedger(ledger.id(), ledger.entries(), recorded).stream())
+                .flatMap(ledger -> ofLedger(ledger.id(), ledger.entries(), recorded)
+                        .map(loss -> log.kind() == LogKind.COORDINATOR && mayBeCutShort(ledger, recorded)
+                                ? loss.withLostEnd()
+                                : loss)
+                        .stream())
                 .toList();
         if (compacted.isPresent() && Damage.Kind.of(log) != Damage.Kind.TOPIC) {
             forgetCompacted(name, entries);
@@ -79,11 +84,33 @@ record Survey(MetadataStore store, StoredMetadata stored, NamedBookies named, St
                 log,
                 entries.stream().filter(LedgerLoss::isAny).toList(),
                 cursors,
-                compacted.flatMap(this::ofLedger).filter(LedgerLoss::isAny),
+                compacted.flatMap(ledger -> ofCompacted(name, ledger)).filter(LedgerLoss::isAny),
                 schemas,
                 schemas.size() < versions.size(),
                 cursorNames.stream().anyMatch(cursor -> cursor.startsWith(replicatorPrefix)),
                 entries.stream().anyMatch(loss -> recorded.concerns(loss.ledger())));
+    }
+
+    /** Whether BookKeeper's autorecovery can have closed this last ledger on the word of an empty bookie. */
+    private boolean mayBeCutShort(Ledger listed, Losses recorded) {
+        return listed.entries() == 0
+                && !recorded.concerns(listed.id())
+                && Work.await(stored.ledgerMetadata(listed.id()))
+                        .filter(ledger -> ledger.isClosed()
+                                && ledger.getLastEntryId()
+                                        < ledger.getAllEnsembles().lastKey())
+                        .filter(ledger ->
+                                Work.await(copies(ledger).emptied()).stream().anyMatch(named::contains))
+                        .isPresent();
+    }
+
+    /** A cursor that has returned to an earlier state can name a ledger that a later compaction has deleted. */
+    private Optional<LedgerLoss> ofCompacted(String topic, long ledger) {
+        boolean isDeleted = Work.await(stored.ledgerMetadata(ledger)).isEmpty()
+                && Work.await(stored.compactedLedger(topic)).equals(Optional.of(ledger));
+        return isDeleted
+                ? Optional.of(new LedgerLoss(ledger, new BitSet(), -1, LedgerLoss.End.LOST))
+                : ofLedger(ledger);
     }
 
     /** Brokers read system topics through their compacted ledger, so they miss no entry that it replaces. */

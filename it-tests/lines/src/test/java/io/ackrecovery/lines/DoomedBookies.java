@@ -172,9 +172,13 @@ final class DoomedBookies implements AutoCloseable {
     /** As if these bookies had come back empty under their ids, as far as this ledger is concerned. */
     void empty(List<Integer> bookies, long ledger) throws Exception {
         for (int bookie : bookies) {
-            new BookieDisk(cluster.bookies().get(bookie)).forget(ledger);
+            diskOf(bookie).forget(ledger);
         }
         withoutCookies(bookies, () -> null);
+    }
+
+    BookieDisk diskOf(int bookie) throws ReflectiveOperationException {
+        return new BookieDisk(cluster.bookies().get(bookie));
     }
 
     /** The cookies are created again afterwards. */

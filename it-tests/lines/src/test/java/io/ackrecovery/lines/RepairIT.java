@@ -5,6 +5,7 @@ import static io.ackrecovery.lines.DoomedBookies.DOOMED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ackrecovery.it.support.BookieDisk;
 import io.ackrecovery.it.support.Coordinators;
 import io.ackrecovery.it.support.OperatorShell;
 import io.ackrecovery.it.support.Pause;
@@ -16,9 +17,13 @@ import io.ackrecovery.log.bookkeeper.LedgerDamage;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
+import org.apache.bookkeeper.mledger.ManagedCursor;
+import org.apache.bookkeeper.mledger.impl.ManagedCursorImpl;
+import org.apache.bookkeeper.proto.BookieProtocol;
 import org.apache.pulsar.broker.ServiceConfiguration;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
 import org.apache.pulsar.broker.transaction.buffer.impl.TopicTransactionBufferProvider;
@@ -27,6 +32,7 @@ import org.apache.pulsar.client.api.Producer;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.common.naming.SystemTopicNames;
 import org.apache.pulsar.common.policies.data.PersistencePolicies;
+import org.apache.pulsar.metadata.api.MetadataStore;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -169,13 +175,17 @@ class RepairIT {
         LedgerDamage.reopen(bookies.bookKeeper(), ledger);
         bookies.empty(DOOMED.subList(0, empty), ledger);
         CompletableFuture<Void> loaded = coordinators.connect(id);
-        RecoveryResource recovery = new RecoveryResource(broker, Coordinators.log(id));
-        Awaitility.await()
-                .atMost(Pause.TIMEOUT)
-                .untilAsserted(() ->
-                        assertThat(recovery.get().path("lastCause").asText()).contains("have come back empty"));
+        if (empty == 1) {
+            // It waits, because the other bookie has the records.
+            RecoveryResource recovery = new RecoveryResource(broker, Coordinators.log(id));
+            Awaitility.await()
+                    .atMost(Pause.TIMEOUT)
+                    .untilAsserted(
+                            () -> assertThat(recovery.get().path("lastCause").asText())
+                                    .contains("have come back empty"));
 
-        new RepairResource(broker, bookies.ids(DOOMED.subList(0, empty)), "pulsar/system").repair();
+            new RepairResource(broker, bookies.ids(DOOMED.subList(0, empty)), "pulsar/system").repair();
+        }
 
         assertThat(loaded).succeedsWithin(Pause.TIMEOUT);
         assertThat(coordinators.unfinished(id)).hasSize(empty == 1 ? 3 : 0);
@@ -231,6 +241,57 @@ class RepairIT {
 
         bookies.commit(topic, 1);
         assertThat(bookies.delivered(topic, SUBSCRIPTION)).containsExactly(0, 1);
+    }
+
+    @Test
+    void keepsACompactedLedgerWhoseCursorHasLostItsLedger() throws Exception {
+        String namespace = "public/cursor";
+        String topic = bookies.newTopic(namespace);
+        bookies.commit(topic, 0);
+        long compacted = new SnapshotNamespace(broker, namespace).compact(topic);
+        ManagedCursor cursor =
+                bookies.reload(topic).getSubscription("__compaction").getCursor();
+        MetadataStore store = broker.broker().getLocalMetadataStore();
+        String path = "/managed-ledgers/" + namespace + "/persistent/orders/__compaction";
+        byte[] whileOpen = bookies.placeOn(DOOMED, () -> {
+            cursor.markDelete(cursor.getMarkDeletedPosition(), cursor.getProperties());
+            return store.get(path).get().orElseThrow().getValue();
+        });
+        long ledger = ((ManagedCursorImpl) cursor).getCursorLedger();
+        LedgerMetadata open = bookies.bookKeeper().getLedgerMetadata(ledger).get();
+        // A crash would not have closed the cursor and deleted its ledger.
+        broker.unload(topic);
+        Pause.until(() -> bookies.bookKeeper()
+                .getLedgerManager()
+                .createLedgerMetadata(ledger, open)
+                .handle((created, exists) -> exists == null)
+                .get());
+        store.put(path, whileOpen, Optional.empty()).get();
+        bookies.stop(DOOMED);
+
+        assertThat(bookies.repairOf(namespace).repair().at("/totals/0/cursors").asInt())
+                .isOne();
+
+        assertThat(broker.loaded(topic)
+                        .getSubscription("__compaction")
+                        .getCursor()
+                        .getProperties())
+                .containsEntry("CompactedTopicLedger", compacted);
+    }
+
+    @Test
+    void refusesToCloseALedgerWhoseLastCopyCannotBeRead() throws Exception {
+        String topic = bookies.newTopic("public/sector");
+        long ledger = bookies.newLedgerOn(DOOMED, topic);
+        bookies.commit(topic, 0);
+        bookies.crash(topic, ledger);
+        bookies.stop(List.of(0));
+        try (BookieDisk disk = bookies.diskOf(1)) {
+            disk.makeUnreadable(ledger, BookieProtocol.LAST_ADD_CONFIRMED);
+
+            assertThat(bookies.repairOf("public/sector").refusal()).contains("may have the others");
+        }
+        assertThat(bookies.delivered(topic, SUBSCRIPTION)).containsExactly(0);
     }
 
     @Test

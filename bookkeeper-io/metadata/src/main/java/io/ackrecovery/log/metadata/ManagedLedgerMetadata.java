@@ -49,6 +49,13 @@ public interface ManagedLedgerMetadata {
      */
     record Cursor(long ledgerId, CursorState state) {
 
+        /** @throws IllegalStateException if the cursor has another ledger */
+        public void checkLedger(String log, long ledger) {
+            if (ledgerId != ledger) {
+                throw new IllegalStateException("a cursor of " + log + " no longer uses ledger " + ledger);
+            }
+        }
+
         /** @throws IllegalStateException unless the cursor is closed and before {@code markDelete} */
         public void checkMove(String log, Position markDelete) {
             if (ledgerId != -1) {
@@ -93,6 +100,14 @@ public interface ManagedLedgerMetadata {
 
     /** Moves a closed cursor forward, as its owner would. Fails if an owner has opened it, has moved it that far, or changes it meanwhile. */
     CompletableFuture<Void> move(MetaStore store, String log, String cursor, Position markDelete);
+
+    /**
+     * Closes a cursor with the state in the metadata store, and forgets its ledger. An owner that cannot
+     * read the ledger returns to the same position, but drops the properties. Fails if the cursor has another ledger.
+     */
+    default CompletableFuture<Void> forgetLedger(MetaStore store, String log, String cursor, long ledger) {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException());
+    }
 
     /** The ledgers of an open managed ledger. Makes no remote call. */
     List<Ledger> ledgers(ManagedLedger open);

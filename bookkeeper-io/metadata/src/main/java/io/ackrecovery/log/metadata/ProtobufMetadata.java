@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.bookkeeper.mledger.ManagedLedger;
 import org.apache.bookkeeper.mledger.Position;
@@ -56,20 +57,30 @@ public final class ProtobufMetadata implements ManagedLedgerMetadata {
 
     @Override
     public CompletableFuture<Void> move(MetaStore store, String log, String cursor, Position markDelete) {
+        return update(store, log, cursor, info -> {
+            cursor(info).checkMove(log, markDelete);
+            return info.toBuilder()
+                    .setMarkDeleteLedgerId(markDelete.getLedgerId())
+                    .setMarkDeleteEntryId(markDelete.getEntryId())
+                    .build();
+        });
+    }
+
+    @Override
+    public CompletableFuture<Void> forgetLedger(MetaStore store, String log, String cursor, long ledger) {
+        return update(store, log, cursor, info -> {
+            cursor(info).checkLedger(log, ledger);
+            return info.toBuilder().setCursorsLedgerId(-1).build();
+        });
+    }
+
+    private static CompletableFuture<Void> update(
+            MetaStore store, String log, String cursor, UnaryOperator<ManagedCursorInfo> change) {
         MetaStoreAnswer<ManagedCursorInfo> found = new MetaStoreAnswer<>();
         store.asyncGetCursorInfo(log, cursor, found);
         return found.thenCompose(info -> {
-            cursor(info).checkMove(log, markDelete);
             MetaStoreAnswer<Void> written = new MetaStoreAnswer<>();
-            store.asyncUpdateCursorInfo(
-                    log,
-                    cursor,
-                    info.toBuilder()
-                            .setMarkDeleteLedgerId(markDelete.getLedgerId())
-                            .setMarkDeleteEntryId(markDelete.getEntryId())
-                            .build(),
-                    found.stat(),
-                    written);
+            store.asyncUpdateCursorInfo(log, cursor, change.apply(info), found.stat(), written);
             return written;
         });
     }

@@ -134,7 +134,7 @@ public record LedgerCopies(BookKeeper client, MetadataStore store, LedgerMetadat
 
     /**
      * Fails with {@link LogUnavailable} if bookies have come back empty, and BookKeeper would believe them that this open
-     * ledger has no more entries. Asks no bookie unless the cookies give a reason.
+     * ledger has no more entries, although another bookie may have some. Asks no bookie unless the cookies give a reason.
      */
     public CompletableFuture<Void> requireRecoverable(String log) {
         return misleading()
@@ -152,26 +152,34 @@ public record LedgerCopies(BookKeeper client, MetadataStore store, LedgerMetadat
         if (ledger.isClosed()) {
             return completedFuture(List.of());
         }
-        long first = ledger.getAllEnsembles().lastKey();
-        // A bookie that has joined the ledger later may simply be new.
-        List<BookieId> original = ledger.getEnsembleAt(first).stream()
-                .filter(ledger.getEnsembleAt(0)::contains)
-                .toList();
-        return select(original, this::isYounger)
-                .thenCompose(replaced -> replaced.size() < witnesses()
-                        ? completedFuture(List.of())
-                        : select(
-                                        ledger.getEnsembleAt(first),
-                                        bookie -> last(bookie).thenApply(copy -> copy.endsBefore(first)))
-                                .thenApply(empty -> misleading(first, replaced, empty)));
+        return emptied().thenCompose(emptied -> {
+            // A bookie that has joined the ledger later may simply be new.
+            List<BookieId> original =
+                    emptied.stream().filter(ledger.getEnsembleAt(0)::contains).toList();
+            return original.size() < witnesses()
+                    ? completedFuture(List.of())
+                    : emptyAmong(lastEnsemble())
+                            .thenApply(empty -> empty.equals(lastEnsemble()) ? List.of() : original);
+        });
     }
 
-    private List<BookieId> misleading(long first, List<BookieId> replaced, List<BookieId> empty) {
-        List<BookieId> emptied = replaced.stream().filter(empty::contains).toList();
-        long trusted = bookiesOf(ledger, first).stream()
-                .filter(bookie -> empty.contains(bookie) && !replaced.contains(bookie))
-                .count();
-        return emptied.size() >= witnesses() && trusted < witnesses() ? emptied : List.of();
+    /**
+     * The bookies of the last fragment that are younger than the ledger and have nothing of that fragment, if they are
+     * enough to make BookKeeper close the ledger before it. Otherwise none.
+     */
+    public CompletableFuture<List<BookieId>> emptied() {
+        return select(lastEnsemble(), this::isYounger)
+                .thenCompose(younger -> younger.size() < witnesses() ? completedFuture(List.of()) : emptyAmong(younger))
+                .thenApply(emptied -> emptied.size() < witnesses() ? List.of() : emptied);
+    }
+
+    private List<BookieId> lastEnsemble() {
+        return ledger.getAllEnsembles().lastEntry().getValue();
+    }
+
+    private CompletableFuture<List<BookieId>> emptyAmong(List<BookieId> bookies) {
+        long first = ledger.getAllEnsembles().lastKey();
+        return select(bookies, bookie -> last(bookie).thenApply(copy -> copy.endsBefore(first)));
     }
 
     private static CompletableFuture<List<BookieId>> select(

@@ -147,14 +147,17 @@ public record Losses(
         return new Losses(gone, ends, unread, true);
     }
 
-    /** After a replay that has read all entries after {@code start}, except those of these gaps and those that are gone. */
+    /**
+     * After a replay that has read all entries after {@code start}, except those of these gaps and those that are gone.
+     * A replay without a snapshot clears nothing, because the next load may still find one that has passed a gap.
+     */
     public Losses afterReplay(LogPosition start, List<LogGap> skipped) {
         Map<Long, BitSet> still = new HashMap<>();
         unread.forEach((ledger, entries) -> {
-            if (ledger <= start.ledgerId()) {
-                still.put(
-                        ledger,
-                        entries.get(0, ledger < start.ledgerId() ? entries.length() : index(start.entryId() + 1)));
+            if (ledger < start.ledgerId() || start.equals(LogPosition.EARLIEST)) {
+                still.put(ledger, (BitSet) entries.clone());
+            } else if (ledger == start.ledgerId()) {
+                still.put(ledger, entries.get(0, index(start.entryId() + 1)));
             }
         });
         for (LogGap gap : skipped) {

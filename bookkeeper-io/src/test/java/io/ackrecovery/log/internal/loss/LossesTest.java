@@ -74,6 +74,7 @@ class LossesTest {
 
         assertThat(skipped.afterReplay(new LogPosition(7, 3), List.of()).unread())
                 .isEqualTo(Map.of(5L, entries(0), 7L, entries(2, 3)));
-        assertThat(skipped.afterReplay(LogPosition.EARLIEST, List.of())).isEqualTo(Losses.NONE);
+        assertThat(skipped.afterReplay(new LogPosition(5, -1), List.of())).isEqualTo(Losses.NONE);
+        assertThat(skipped.afterReplay(LogPosition.EARLIEST, List.of())).isEqualTo(skipped);
     }
 }
