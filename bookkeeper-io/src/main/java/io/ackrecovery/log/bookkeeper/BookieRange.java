@@ -2,11 +2,13 @@ package io.ackrecovery.log.bookkeeper;
 
 import static io.ackrecovery.log.bookkeeper.EntrySource.MAX_SINGLE_READS;
 
+import com.google.common.collect.Lists;
 import io.ackrecovery.log.LogEntry;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.internal.Read;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -71,7 +73,7 @@ final class BookieRange implements EntrySource.Range {
     }
 
     static List<String> names(List<BookieId> bookies) {
-        return bookies.stream().map(BookieId::toString).toList();
+        return Lists.transform(bookies, BookieId::toString);
     }
 
     /**
@@ -203,9 +205,14 @@ final class BookieRange implements EntrySource.Range {
         /** The offsets that have not arrived, among the first {@link EntrySource#MAX_SINGLE_READS} of the range. */
         int[] missing() {
             synchronized (BookieRange.this) {
-                return IntStream.iterate(start, offset -> offset < codes.length, offset -> offset + step)
-                        .filter(offset -> received[offset] == null)
-                        .toArray();
+                int[] offsets = new int[codes.length];
+                int count = 0;
+                for (int offset = start; offset < codes.length; offset += step) {
+                    if (received[offset] == null) {
+                        offsets[count++] = offset;
+                    }
+                }
+                return Arrays.copyOf(offsets, count);
             }
         }
 
@@ -276,8 +283,9 @@ final class BookieRange implements EntrySource.Range {
         }
 
         private CompletionStage<Result> singles(BookieId bookie, Runnable onResponse) {
-            long[] entryIds =
-                    IntStream.of(missing()).mapToLong(offset -> first + offset).toArray();
+            int[] offsets = missing();
+            long[] entryIds = new long[offsets.length];
+            Arrays.setAll(entryIds, i -> first + offsets[i]);
             if (entryIds.length == 0) {
                 return CompletableFuture.completedFuture(Result.COMPLETE);
             }

@@ -139,6 +139,9 @@ final class BookieSource implements EntrySource {
     private void onServed(BookieRange range, Stripe stripe, BookieId bookie) {
         hasHoles = range.hasMetHole() || (hasHoles && !range.hasLastEntry());
         copies.computeIfPresent(stripe, (same, before) -> {
+            if (before.get(0).equals(bookie)) {
+                return before;
+            }
             List<BookieId> after = new ArrayList<>(before);
             after.remove(bookie);
             after.add(0, bookie);

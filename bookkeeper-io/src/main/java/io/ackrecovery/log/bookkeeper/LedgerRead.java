@@ -26,7 +26,12 @@ record LedgerRead(long first, int count, CompletableFuture<List<LogEntry>> entri
     }
 
     boolean isUnsent() {
-        return tickets.stream().anyMatch(Ticket::isUnsent);
+        for (Ticket ticket : tickets) {
+            if (ticket.isUnsent()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     boolean isHeldBack() {

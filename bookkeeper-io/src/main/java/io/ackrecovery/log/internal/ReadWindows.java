@@ -87,7 +87,7 @@ public final class ReadWindows {
     public synchronized int entriesPerRead(List<String> copies) {
         long now = timing.nanos();
         Window window = choose(copies, now);
-        return window.entriesPerRead(share(busy.size() + (busy.contains(window) ? 0 : 1)));
+        return window.entriesPerRead(share(busy.size() + (busy.contains(window) ? 0 : 1)), stockLogs());
     }
 
     /**
@@ -181,7 +181,7 @@ public final class ReadWindows {
         Window best = preferred;
         for (String copy : copies) {
             Window other = window(copy, now);
-            if (2 * other.cost(share(), now) + WORTH_MOVING < best.cost(share(), now)) {
+            if (other != best && 2 * other.cost(share(), now) + WORTH_MOVING < best.cost(share(), now)) {
                 best = other;
             }
         }

@@ -274,8 +274,9 @@ final class Window {
         return latency(now) * (1 + waitingWeight / limit.get(share));
     }
 
-    int entriesPerRead(int share) {
-        return (int) Math.max(Limit.MIN, limit.get(share) / READS);
+    /** The reads of a single log wait for one thread of the bookie, so two delay other readers no more than four. */
+    int entriesPerRead(int share, int logs) {
+        return (int) Math.max(Limit.MIN, Math.min(Limit.MAX / READS, limit.get(share) / (logs == 1 ? 2 : READS)));
     }
 
     List<Turn> waiting() {

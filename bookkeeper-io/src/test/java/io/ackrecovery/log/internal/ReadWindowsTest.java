@@ -138,6 +138,14 @@ class ReadWindowsTest {
     }
 
     @Test
+    void aSingleLogFillsItsWindowWithTwoReads() {
+        assertThat(windows.entriesPerRead(List.of("a"))).isEqualTo(ReadWindows.STOCK_ENTRIES_PER_THREAD / 2);
+
+        submit(8, "a");
+        assertThat(windows.entriesPerRead(List.of("a"))).isEqualTo(STOCK_LOAD / 4);
+    }
+
+    @Test
     void eachBookieOfAStripedLedgerGetsTwoReads() {
         Priority log = windows.priority(false, 10_000);
         for (int i = 0; i < 30; i++) {
