@@ -2,6 +2,7 @@ package io.ackrecovery.pulsar.pendingack;
 
 import com.google.common.collect.Lists;
 import io.ackrecovery.pulsar.logs.Cursors;
+import io.ackrecovery.pulsar.logs.TxnIds;
 import io.ackrecovery.store.record.TxnId;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -31,6 +32,9 @@ final class DeferredAcks {
     /** Bounds the memory and the duration of {@link #flush}. */
     private static final int MAX_ENTRIES = 2_000;
 
+    /** After this many acknowledgements in a row that the cursor lacks, only one in this many is looked up. */
+    private static final int SAMPLE = 64;
+
     private record Ack(Position entry, int batchSize) {}
 
     private final ReplayedHandle handle;
@@ -47,6 +51,7 @@ final class DeferredAcks {
 
     private boolean isDeferring = true;
     private boolean hasAccepted;
+    private long acksSinceCovered;
 
     DeferredAcks(ReplayedHandle handle, PersistentSubscription subscription) {
         this.handle = handle;
@@ -59,7 +64,7 @@ final class DeferredAcks {
         boolean isIndividual = record.getAckType() == AckType.Individual;
         boolean isAck = record.getPendingAckOp() == PendingAckOp.ACK;
         boolean isWellFormed = !isAck || isWellFormed(record);
-        if (isIndividual && isAck && isWellFormed && isCovered(record)) {
+        if (isIndividual && isAck && isWellFormed && canDrop(record)) {
             return;
         }
 
@@ -109,6 +114,14 @@ final class DeferredAcks {
         return false;
     }
 
+    /** The handle repeats the lookup. So once it gets all records, a lookup here pays only where it often succeeds. */
+    private boolean canDrop(PendingAckMetadataEntry record) {
+        boolean looksUp = isDeferring || acksSinceCovered < SAMPLE || acksSinceCovered % SAMPLE == 0;
+        boolean isCovered = looksUp && isCovered(record);
+        acksSinceCovered = isCovered ? 0 : acksSinceCovered + 1;
+        return isCovered;
+    }
+
     private boolean isCovered(PendingAckMetadataEntry record) {
         for (int i = 0; i < record.getPendingAckMetadatasCount(); i++) {
             if (cursor.isMessageDeleted(entry(record, i))) {
@@ -126,7 +139,7 @@ final class DeferredAcks {
             }
         }
 
-        TxnId transaction = transaction(record);
+        TxnId transaction = TxnIds.of(record);
         // A handle that has never accepted an acknowledgement answers aborts without writing them.
         if (!hasAccepted || waitingEntries.size() + record.getPendingAckMetadatasCount() > MAX_ENTRIES) {
             hasAccepted = true;
@@ -148,7 +161,7 @@ final class DeferredAcks {
     }
 
     private void end(PendingAckMetadataEntry record) {
-        TxnId transaction = transaction(record);
+        TxnId transaction = TxnIds.of(record);
         List<Ack> acks = waiting.getOrDefault(transaction, List.of());
         boolean isCommit = record.getPendingAckOp() == PendingAckOp.COMMIT;
         if (isCommit && !canCommit(acks)) {
@@ -213,10 +226,6 @@ final class DeferredAcks {
                     .setBatchSize(ack.batchSize());
             handle.apply(record);
         }
-    }
-
-    private static TxnId transaction(PendingAckMetadataEntry record) {
-        return new TxnId(record.getTxnidMostBits(), record.getTxnidLeastBits());
     }
 
     private static Position entry(PendingAckMetadataEntry record, int index) {

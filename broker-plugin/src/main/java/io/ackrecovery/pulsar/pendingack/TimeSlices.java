@@ -1,6 +1,7 @@
 package io.ackrecovery.pulsar.pendingack;
 
 import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.pulsar.logs.TxnIds;
 import io.ackrecovery.store.PendingAckEntry;
 import io.ackrecovery.store.record.MalformedRecord;
 import io.ackrecovery.store.record.TxnId;
@@ -135,7 +136,7 @@ final class TimeSlices {
      * @param committed the transactions that this slice has committed; a commit is added
      */
     private static boolean followsItsCommit(PendingAckMetadataEntry record, Set<TxnId> committed) {
-        TxnId transaction = new TxnId(record.getTxnidMostBits(), record.getTxnidLeastBits());
+        TxnId transaction = TxnIds.of(record);
         if (record.getPendingAckOp() == PendingAckOp.COMMIT) {
             committed.add(transaction);
         }
