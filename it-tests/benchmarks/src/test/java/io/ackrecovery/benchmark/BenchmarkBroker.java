@@ -9,7 +9,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.apache.bookkeeper.client.BookKeeper;
-import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.pulsar.broker.PulsarServerException;
 import org.apache.pulsar.broker.PulsarService;
@@ -19,7 +18,6 @@ import org.apache.pulsar.broker.service.persistent.PersistentTopic;
 import org.apache.pulsar.broker.transaction.pendingack.TransactionPendingAckStoreProvider;
 import org.apache.pulsar.broker.transaction.pendingack.impl.MLPendingAckStoreProvider;
 import org.apache.pulsar.common.api.proto.CommandSubscribe.InitialPosition;
-import org.apache.pulsar.common.naming.TopicName;
 
 /** A broker with one replay thread that can load subscriptions with either provider. Blocking. */
 final class BenchmarkBroker implements AutoCloseable {
@@ -88,12 +86,6 @@ final class BenchmarkBroker implements AutoCloseable {
 
     BookKeeper client() {
         return broker.getBookKeeperClient();
-    }
-
-    ManagedLedgerConfig config() throws Exception {
-        return broker.getBrokerService()
-                .getManagedLedgerConfig(TopicName.get(topic.getName()))
-                .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
     /** A subscription without a log. */

@@ -1,6 +1,5 @@
 package io.ackrecovery.benchmark;
 
-import java.nio.file.Path;
 import java.util.Arrays;
 
 /** Runs a benchmark program by name. Benchmarks are started by hand and only print results. */
@@ -26,34 +25,24 @@ public final class Benchmarks {
             case "steady" -> SteadyBenchmark.compare(options);
             case "broker" -> BrokerBenchmark.run(options);
             case "profile" -> Profile.print(options);
-            case "replay" -> ReplayBenchmark.run(options);
             case "heap" -> HeapBenchmark.run(options);
             case "heap-child" -> HeapBenchmark.child(options);
-            case "overhead" -> OverheadBenchmark.run(options);
             case "hanging" -> HangingBenchmark.run(options);
             case "gather" -> GatherBenchmark.run(options);
             case "idle" -> IdleBenchmark.run(options);
-            case "page" -> PageBenchmark.run(options);
             case "audit" -> AuditBenchmark.run(options);
             case "audit-child" -> AuditBenchmark.child(options);
-            case "sick" -> SickBenchmark.run(options);
             case "governor" -> GovernorBenchmark.run(options);
-            case "outage" -> OutageBenchmark.run(options);
             case "return" -> ServiceBenchmark.compareReturns(options);
-            case "slow-copy" -> ServiceBenchmark.compareSlowCopies(options);
             case "long-replay" -> LongReplayBenchmark.compare(options);
             case "takeover" -> TakeoverBenchmark.compare(options);
             case "side" -> Sides.serve(options);
-            case "transactions" -> TransactionBenchmark.run(options);
             case "checkpoint" -> CheckpointBenchmark.run(options);
             case "cold" -> ColdStartBenchmark.run(options);
             case "cold-child" -> ColdStartBenchmark.child(options);
-            case "charts" -> Charts.draw(Path.of("docs/images"));
             default -> {
-                System.err.println(
-                        "usage: bin/benchmark steady|broker|replay|heap|idle|overhead|page|sick|governor|outage|return|slow-copy|long-replay|takeover|transactions|checkpoint|cold|hanging|gather|audit|charts [--entries N] [--rounds N]"
-                                + " [--stores N] [--brokers N] [--minutes N] [--attempts N] [--starts N] [--bookies N,N] [--case all|long,real,short,sick,growth,threads] [--json FILE] [--jfr DIR]"
-                                + " [--pulsar 4.0,4.2,5.0] [--no-build]");
+                System.err.println("usage: bin/benchmark NAME [--pulsar 4.0,4.2,5.0] [--no-build] [options]\n"
+                        + "docs/performance.md lists the names and their options");
                 System.exit(1);
             }
         }

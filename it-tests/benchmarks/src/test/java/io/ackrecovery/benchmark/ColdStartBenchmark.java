@@ -245,7 +245,7 @@ final class ColdStartBenchmark {
         } else {
             try (Recording recording = new Recording()) {
                 boolean isOurs = options.text("--provider", "").equals(BrokerCluster.OURS);
-                Threads.start(recording, Path.of(directory, isOurs ? "ours.jfr" : "stock.jfr"));
+                Profile.start(recording, Path.of(directory, isOurs ? "ours.jfr" : "stock.jfr"));
                 loadAll(broker, options);
                 recording.stop();
             }

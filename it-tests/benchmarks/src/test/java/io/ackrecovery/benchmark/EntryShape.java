@@ -26,11 +26,6 @@ record EntryShape(boolean batched, int bytes) {
     private static final int ENTRIES_PER_LEDGER = 50_000;
     private static final int RECORDS_PER_TRANSACTION = 100;
 
-    static EntryShape of(String name) {
-        String[] parts = name.split("-");
-        return new EntryShape(parts[0].equals("batched"), Integer.parseInt(parts[1]));
-    }
-
     Stream<byte[]> entries(int count) {
         int fill = fill();
         return IntStream.range(0, count).mapToObj(i -> entry(i, fill));
@@ -70,10 +65,5 @@ record EntryShape(boolean batched, int bytes) {
         AckedPosition acked =
                 new AckedPosition(ledger, index % ENTRIES_PER_LEDGER, Math.max(1, words * Long.SIZE), ackSet);
         return new PendingAckRecord.IndividualAck(txn, List.of(acked));
-    }
-
-    @Override
-    public String toString() {
-        return (batched ? "batched-" : "plain-") + bytes;
     }
 }

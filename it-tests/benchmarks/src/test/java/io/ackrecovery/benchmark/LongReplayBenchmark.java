@@ -8,7 +8,6 @@ import io.ackrecovery.it.support.ProductionCluster.Quorums;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.SubscriptionLogs;
 import io.ackrecovery.it.support.TopicWriter;
-import io.ackrecovery.pulsar.ActorPendingAckStoreProvider;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.util.List;
@@ -56,18 +55,11 @@ final class LongReplayBenchmark implements Sides.Workload {
             for (String name : cases) {
                 sides.prepare("write " + name);
                 Samples samples = sides.measure("replay", rounds).withRatio("ours/stock speed", "stock s", "ours s");
-                if (name.startsWith("small") && withBareReads(options)) {
-                    samples.withRatio("ours/bare speed", "ours bare s", "ours s");
-                }
+
                 findings.add(name, samples.medians());
             }
         }
         findings.write();
-    }
-
-    /** Bare reads also warm up the JVM of the plug-in's side. */
-    private static boolean withBareReads(Options options) {
-        return Boolean.parseBoolean(options.text("--bare", "false"));
     }
 
     @Override
@@ -130,10 +122,7 @@ final class LongReplayBenchmark implements Sides.Workload {
     private Callable<Map<String, Double>> pendingAcks(PersistentTopic topic, boolean hasParts) throws Exception {
         RealLog log = RealLog.write(new BenchmarkBroker(topic), options.number("--records", 100_000), hasParts);
         TransactionPendingAckStoreProvider provider = broker.broker().getTransactionPendingAckStoreProvider();
-        boolean withBareReads = withBareReads(options) && !hasParts && provider instanceof ActorPendingAckStoreProvider;
-        return () -> withBareReads
-                ? Map.of("s", log.seconds(provider, false), "bare s", log.bareSeconds())
-                : Map.of("s", log.seconds(provider, hasParts));
+        return () -> Map.of("s", log.seconds(provider, hasParts));
     }
 
     /** The messages follow a transaction that stays open, so the snapshot does not advance. */

@@ -1,12 +1,15 @@
 package io.ackrecovery.benchmark;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordedFrame;
 import jdk.jfr.consumer.RecordedStackTrace;
@@ -20,6 +23,14 @@ final class Profile {
     private static final double MIN_SHARE = 0.02;
 
     private Profile() {}
+
+    static void start(Recording recording, Path file) throws IOException {
+        Files.createDirectories(file.getParent());
+        recording.setDestination(file);
+        recording.enable("jdk.ExecutionSample").withPeriod(Duration.ofMillis(10));
+        recording.enable("jdk.ObjectAllocationSample").with("throttle", "1000/s");
+        recording.start();
+    }
 
     static void print(Options options) throws IOException {
         Path recording = Path.of(options.text("--recording", "ours.jfr"));

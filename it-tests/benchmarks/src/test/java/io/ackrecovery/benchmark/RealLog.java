@@ -1,7 +1,6 @@
 package io.ackrecovery.benchmark;
 
 import com.google.common.collect.Lists;
-import io.ackrecovery.benchmark.Rounds.Side;
 import io.ackrecovery.it.support.Interception;
 import io.ackrecovery.pulsar.ActorPendingAckStoreProvider;
 import io.ackrecovery.store.record.AckType;
@@ -10,10 +9,7 @@ import io.ackrecovery.store.record.PendingAckRecord;
 import io.ackrecovery.store.record.PendingAckRecordFormat;
 import io.ackrecovery.store.record.TxnId;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.pulsar.broker.ServiceConfiguration;
@@ -27,9 +23,6 @@ import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl
  * at once. Every tenth aborts, and a later one takes its messages. The last ones stay open.
  */
 final class RealLog {
-
-    /** "batched" refers to the writes of the log. With "parts", the producer has batched its messages. */
-    private static final List<String> KINDS = List.of("plain", "plain-parts", "batched", "batched-parts");
 
     private static final int ACKS = 10;
     private static final int AT_ONCE = 32;
@@ -57,25 +50,6 @@ final class RealLog {
                 ? Lists.transform(Lists.partition(all, recordsPerEntry(all)), PendingAckRecordFormat::encodeBatch)
                 : Lists.transform(all, PendingAckRecordFormat::encode);
         log = broker.write(encoded.stream(), new ServiceConfiguration().getManagedLedgerMaxEntriesPerLedger());
-    }
-
-    static void run(
-            BenchmarkBroker broker, Rounds rounds, Options options, BiConsumer<String, Map<String, Double>> findings)
-            throws Exception {
-        int records = options.number("--records", 300_000);
-        List<String> kinds = options.list("--kinds", "plain,batched,batched-parts");
-        if (!KINDS.containsAll(kinds)) {
-            throw new IllegalArgumentException("--kinds must be some of " + KINDS + ", not " + kinds);
-        }
-
-        List<Position> entries = Messages.publish(broker.topic(), records + AT_ONCE * ACKS + 1);
-        for (String kind : kinds) {
-            RealLog real = new RealLog(
-                    broker, entries, kind.endsWith("parts") ? ACKS : 1, records, kind.startsWith("batched"));
-            String name = "real %s, %,d entries".formatted(kind, real.log.entries());
-            findings.accept(name + ", cursor lost", real.compare(rounds, true));
-            findings.accept(name + ", cursor stored", real.compare(rounds, false));
-        }
     }
 
     /** @param isBatched whether both the messages and the writes of the log are */
@@ -123,21 +97,6 @@ final class RealLog {
     }
 
     /** @param isCursorLost whether the replay has to acknowledge all committed messages again */
-    private Map<String, Double> compare(Rounds rounds, boolean isCursorLost) throws Exception {
-        Map<String, Side> sides = new LinkedHashMap<>();
-        sides.put("ours", () -> log.entries() / seconds(broker.ours(), isCursorLost));
-        sides.put("stock", () -> log.entries() / seconds(broker.stock(), isCursorLost));
-        sides.put("bare", () -> log.entries() / bareSeconds());
-        return rounds.samples(sides)
-                .withRatio("ours/stock", "ours", "stock")
-                .withRatio("ours/bare", "ours", "bare")
-                .medians();
-    }
-
-    double bareSeconds() throws Exception {
-        return BareReads.run(broker.client(), broker.config(), log.ledgers(), log.entries());
-    }
-
     double seconds(TransactionPendingAckStoreProvider provider, boolean isCursorLost) throws Exception {
         if (isCursorLost) {
             log.subscription().getCursor().resetCursor(entries.get(0));

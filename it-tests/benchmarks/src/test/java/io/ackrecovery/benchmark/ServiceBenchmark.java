@@ -92,36 +92,14 @@ final class ServiceBenchmark implements Sides.Workload {
         findings.write();
     }
 
-    /** From the load of the topic, while one copy hangs. */
-    static void compareSlowCopies(Options options) throws Exception {
-        Findings findings = new Findings(options);
-        try (Sides sides = new Sides(options)) {
-            Samples samples = new Samples();
-            for (int round = 0; round < options.number("--rounds", 3); round++) {
-                sides.prepare("write-striped");
-                sides.measure("hang", round, samples);
-            }
-            findings.add(
-                    "one hanging bookie",
-                    samples.withRatio("ours/stock speed", "stock s", "ours s").medians());
-        }
-        findings.write();
-    }
-
     @Override
     public Map<String, Double> run(List<String> command) throws Exception {
         switch (command.get(0)) {
             case "write" -> topics.addAll(cluster.writeOn(COPIES, this::writeMirrored));
-            // A reader of a mirrored ledger meets the hanging bookie only by chance, and an old broker remembers it.
-            case "write-striped" ->
-                topics.add(write(cluster.addBroker(), Quorums.STRIPED, 1, options.number("--entries", 1_000)));
             case "unload" -> unload();
             case "fail" -> beginOutage(Fault.valueOf(command.get(1).toUpperCase(Locale.ROOT)));
             case "return" -> {
                 return endOutage();
-            }
-            case "hang" -> {
-                return loadWithSlowCopy(topics.remove(0));
             }
             default -> throw new IllegalArgumentException("unknown command " + command);
         }
@@ -195,18 +173,6 @@ final class ServiceBenchmark implements Sides.Workload {
                 consumers.topic().logs().unload();
             }
         }
-    }
-
-    private Map<String, Double> loadWithSlowCopy(Topic topic) throws Exception {
-        cluster.inject(
-                Fault.HANG,
-                cluster.bookiesOf(topic.logs().ledgersOfLogs().get(0)).subList(0, 1));
-        long began = System.nanoTime();
-        Waiting consumer = subscribe(topic);
-        double seconds = consumer.secondsSince(began);
-        cluster.heal();
-        consumer.close();
-        return Map.of("s", seconds);
     }
 
     /** Also loads the logs once, to warm up. */

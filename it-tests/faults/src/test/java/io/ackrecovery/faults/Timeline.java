@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.function.DoubleUnaryOperator;
 
 /**
- * What an operator would have seen during a run, for the chart in the documentation. Each list has one value per {@link #STEP} seconds.
+ * What an operator would have seen during a run. Each list has one value per {@link #STEP} seconds.
  *
  * @param accepted percentage of consumers that were accepted within {@link #PROMPT}
  * @param received messages per second that the application got

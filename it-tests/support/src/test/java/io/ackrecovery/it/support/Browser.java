@@ -45,17 +45,6 @@ public final class Browser implements AutoCloseable {
     }
 
     public static Browser start() throws IOException, InterruptedException {
-        return start(Map.of("args", ARGUMENTS), Map.of("browser", "ALL"));
-    }
-
-    /** Starts a browser that records a performance trace, which {@link #trace} returns. */
-    public static Browser startTraced(String categories) throws IOException, InterruptedException {
-        Map<String, Object> traced = Map.of("enableNetwork", false, "enablePage", false, "traceCategories", categories);
-        return start(Map.of("args", ARGUMENTS, "perfLoggingPrefs", traced), Map.of("performance", "ALL"));
-    }
-
-    private static Browser start(Map<String, ?> options, Map<String, ?> logging)
-            throws IOException, InterruptedException {
         int port = freePort();
         Process driver = new ProcessBuilder("chromedriver", "--port=" + port)
                 .redirectErrorStream(true)
@@ -64,7 +53,8 @@ public final class Browser implements AutoCloseable {
         Browser browser = new Browser(driver, port);
         try {
             Pause.until(browser::isReady);
-            Map<String, Object> wanted = Map.of("goog:chromeOptions", options, "goog:loggingPrefs", logging);
+            Map<String, Object> wanted = Map.of(
+                    "goog:chromeOptions", Map.of("args", ARGUMENTS), "goog:loggingPrefs", Map.of("browser", "ALL"));
             JsonNode created = browser.send("POST", "/session", Map.of("capabilities", Map.of("alwaysMatch", wanted)));
             browser.session = "/session/" + created.get("sessionId").asText();
             return browser;
@@ -159,20 +149,6 @@ public final class Browser implements AutoCloseable {
         List<String> consoleMessages = new ArrayList<>();
         command("POST", "/se/log", Map.of("type", "browser")).forEach(line -> consoleMessages.add(line.toString()));
         return consoleMessages;
-    }
-
-    /** The trace events since the last call, in Chromium's format. Times are in microseconds. */
-    public List<JsonNode> trace() {
-        List<JsonNode> events = new ArrayList<>();
-        Map<String, String> performance = Map.of("type", "performance");
-        command("POST", "/se/log", performance).forEach(line -> {
-            JsonNode message = parsed(line.get("message").asText()).get("message");
-            if (message.get("method").asText().equals("Tracing.dataCollected")) {
-                events.add(message.get("params"));
-            }
-        });
-        command("POST", "/se/log", performance); // Starts the next trace.
-        return events;
     }
 
     private JsonNode parsed(String text) {
