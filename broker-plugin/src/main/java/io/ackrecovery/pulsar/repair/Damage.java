@@ -81,6 +81,11 @@ record Damage(
                         || entries.stream().anyMatch(ledger -> ledger.end() == LedgerLoss.End.LOST));
     }
 
+    /** Only the cursor of the compaction knows whether the compacted ledger is lost too. */
+    boolean mayBreakSnapshots() {
+        return breaksSnapshots() || (kind() == Kind.SNAPSHOTS && !cursors.isEmpty());
+    }
+
     /** Pulsar's reader of the policies then waits for ever, and no topic of the namespace loads. */
     boolean breaksPolicies() {
         return kind() == Kind.TOPIC_POLICIES && (hasGoneEntries() || compacted.isPresent());

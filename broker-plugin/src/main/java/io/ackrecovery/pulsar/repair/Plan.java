@@ -43,7 +43,7 @@ record Plan(List<Damage> damaged) {
 
     /** The namespaces whose snapshot topics must be replaced. */
     Set<String> snapshots() {
-        return where(Damage::breaksSnapshots).map(Damage::namespace).collect(Collectors.toCollection(TreeSet::new));
+        return where(Damage::mayBreakSnapshots).map(Damage::namespace).collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** The namespaces in which no topic loads before a person has decided. */
@@ -81,7 +81,8 @@ record Plan(List<Damage> damaged) {
             steps.add("Delete " + count(schemas().size(), "schema") + " of which no version is left.");
         }
         if (!snapshots().isEmpty()) {
-            steps.add("Replace the snapshot topics of " + count(snapshots().size(), "namespace") + ".");
+            steps.add("Replace the snapshot topics of " + count(snapshots().size(), "namespace")
+                    + ", if they are still damaged.");
         }
         if (!reloads().isEmpty() || !snapshots().isEmpty()) {
             steps.add("Load the topics again, and move their cursors past the lost entries.");
@@ -108,7 +109,7 @@ record Plan(List<Damage> damaged) {
                 RepairAdvice.LOST_ACKNOWLEDGEMENTS);
         ifAny.accept(
                 each -> each.kind() == Kind.COORDINATOR && !each.entries().isEmpty(), RepairAdvice.LOST_TRANSACTIONS);
-        ifAny.accept(Damage::breaksSnapshots, RepairAdvice.LOST_SNAPSHOTS);
+        ifAny.accept(Damage::mayBreakSnapshots, RepairAdvice.LOST_SNAPSHOTS);
         ifAny.accept(each -> each.kind() == Kind.TOPIC && each.hasLostWholeSchema(), RepairAdvice.LOST_SCHEMAS);
         ifAny.accept(
                 each -> each.kind() == Kind.TOPIC_POLICIES && each.hasDamagedLedgers(), RepairAdvice.LOST_POLICIES);
@@ -137,7 +138,7 @@ record Plan(List<Damage> damaged) {
     List<String> obstacles(Collection<RepairFacts> brokers) {
         Set<String> found = new TreeSet<>();
         // A running transaction would commit without its lost acknowledgements, and any producer would define a schema.
-        Predicate<Damage> needsQuiet = each -> each.breaksSnapshots()
+        Predicate<Damage> needsQuiet = each -> each.mayBreakSnapshots()
                 || (each.kind() == Kind.SUBSCRIPTION && each.isAny())
                 || (each.kind() == Kind.TOPIC && each.hasLostWholeSchema());
         for (String namespace :

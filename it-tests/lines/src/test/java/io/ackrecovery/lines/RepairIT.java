@@ -312,7 +312,7 @@ class RepairIT {
                 .run(true, "incomplete")
                 .at("/next/0/command")
                 .asText();
-        assertThat(printed).contains("delete", SystemTopicNames.NAMESPACE_EVENTS_LOCAL_NAME);
+        assertThat(printed).contains("truncate", SystemTopicNames.NAMESPACE_EVENTS_LOCAL_NAME);
         broker.broker().getAdminClient().namespaces().unload(namespace);
         new OperatorShell(folder, broker.broker().getWebServiceAddress()).paste(printed);
 

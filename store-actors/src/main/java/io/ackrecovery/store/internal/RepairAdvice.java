@@ -35,11 +35,12 @@ public final class RepairAdvice {
     public static Step forPolicies(String systemTopic) {
         return new Step(
                 "No topic of the namespace loads while " + systemTopic
-                        + " lacks entries. If you can set its topic policies again, delete it.",
+                        + " lacks entries. If you can set its topic policies again, empty it.",
                 List.of(
                         "ALL of them are lost, so first give the namespace a retention and TTL that suit every topic.",
                         REPEAT),
-                AdminCommands.onTopic("topics delete --force", systemTopic));
+                // To delete the topic, Pulsar would need the policies.
+                AdminCommands.onTopic("topics truncate", systemTopic));
     }
 
     public static Step forCompaction(String topic) {
