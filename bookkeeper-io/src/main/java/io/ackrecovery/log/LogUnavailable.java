@@ -1,5 +1,6 @@
 package io.ackrecovery.log;
 
+import java.util.Optional;
 import java.util.Set;
 
 /** Bookies, the metadata store or the network are unavailable, or a response timed out. A later retry can succeed. */
@@ -7,6 +8,7 @@ public final class LogUnavailable extends LogException {
     private static final long serialVersionUID = 1L;
 
     private final String[] bookies;
+    private final transient LogPosition where;
 
     public LogUnavailable(String message, Throwable cause) {
         this(message, null, cause);
@@ -19,12 +21,27 @@ public final class LogUnavailable extends LogException {
 
     /** @param bookies see {@link #bookies()} */
     public LogUnavailable(String message, LogGap gap, Set<String> bookies, Throwable cause) {
+        this(message, gap, bookies, gap == null ? null : gap.first(), cause);
+    }
+
+    private LogUnavailable(String message, LogGap gap, Set<String> bookies, LogPosition where, Throwable cause) {
         super(message, gap, cause);
+        this.where = where;
         this.bookies = bookies.toArray(String[]::new);
     }
 
     /** The ids of the bookies that store the unavailable entries; empty if unknown, or if no read has failed. */
     public Set<String> bookies() {
         return Set.of(bookies);
+    }
+
+    /** The same failure with its {@link #where()}. */
+    public LogUnavailable at(LogPosition position) {
+        return new LogUnavailable(getMessage(), gap(), bookies(), position, getCause());
+    }
+
+    /** Where the failed read began, if known. The entry is -1 if the end of the ledger was needed. */
+    public Optional<LogPosition> where() {
+        return Optional.ofNullable(where);
     }
 }

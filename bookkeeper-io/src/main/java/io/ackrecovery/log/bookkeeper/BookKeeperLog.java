@@ -268,10 +268,11 @@ abstract class BookKeeperLog implements PendingAckLog, Losses.Reader {
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                         failure instanceof LogUnavailable unavailable && !offloaded
                                 ? new LogUnavailable(
-                                        unavailable.getMessage(),
-                                        unavailable.gap(),
-                                        reader.bookies(start.entryId(), last.entryId()),
-                                        unavailable.getCause())
+                                                unavailable.getMessage(),
+                                                unavailable.gap(),
+                                                reader.bookies(start.entryId(), last.entryId()),
+                                                unavailable.getCause())
+                                        .at(start)
                                 : failure))
                 .thenApply(entries -> {
                     LogPosition lastRead = entries.get(entries.size() - 1).position();

@@ -67,6 +67,9 @@ public final class FailureClassifier {
         if (cause instanceof LogException logException) {
             return logException;
         }
+        if (cause instanceof LedgerUnavailable named) {
+            return named.in(context);
+        }
         FailureKind kind = context.offloaded() ? kindOfOffloaded(cause) : kindOf(cause);
         if (kind == null) {
             return LogRefused.unexpected(context.what() + ": unexpected " + describe(cause), cause);
@@ -164,7 +167,7 @@ public final class FailureClassifier {
         return kind == FailureKind.LEDGER_LOST || kind == FailureKind.ENTRY_LOST;
     }
 
-    private static String describe(Throwable cause) {
+    static String describe(Throwable cause) {
         if (cause instanceof BKException bookKeeper) {
             return BKException.getMessage(bookKeeper.getCode()) + " (code " + bookKeeper.getCode() + ")";
         }

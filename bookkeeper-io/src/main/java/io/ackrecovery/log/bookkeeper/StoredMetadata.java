@@ -155,7 +155,7 @@ public record StoredMetadata(MetaStore metaStore, BookKeeper client, ManagedLedg
             return CompletableFuture.completedFuture(StoredCursor.of(cursor.state()));
         }
         return withHandle(
-                        cursor.ledgerId(),
+                        new LogPosition(cursor.ledgerId(), -1),
                         handle -> LastEntry.of(client, handle).thenCompose(entry -> stateAt(handle, entry)))
                 .thenApply(state -> StoredCursor.of(state.orElse(cursor.state())));
     }
@@ -169,7 +169,9 @@ public record StoredMetadata(MetaStore metaStore, BookKeeper client, ManagedLedg
     /** The current number of entries in a ledger, open or closed; empty if the ledger does not exist. */
     CompletableFuture<Optional<Long>> entries(long ledger) {
         return Stages.orElse(
-                withHandle(ledger, handle -> LastEntry.of(client, handle).thenApply(last -> Optional.of(last + 1))),
+                withHandle(
+                        new LogPosition(ledger, -1),
+                        handle -> LastEntry.of(client, handle).thenApply(last -> Optional.of(last + 1))),
                 StoredMetadata::isLedgerLost,
                 Optional.empty());
     }
@@ -181,7 +183,7 @@ public record StoredMetadata(MetaStore metaStore, BookKeeper client, ManagedLedg
     /** Reads one entry of any ledger. */
     public CompletableFuture<LogEntry> entry(LogPosition position) {
         return withHandle(
-                position.ledgerId(),
+                position,
                 handle -> payload(handle, position.entryId()).thenApply(payload -> new LogEntry(position, payload)));
     }
 
@@ -195,10 +197,11 @@ public record StoredMetadata(MetaStore metaStore, BookKeeper client, ManagedLedg
         }
     }
 
-    private <T> CompletableFuture<T> withHandle(long ledger, Function<ReadHandle, CompletableFuture<T>> use) {
-        return Stages.call(() -> LedgerOpener.handle(client, config, ledger))
+    private <T> CompletableFuture<T> withHandle(LogPosition needed, Function<ReadHandle, CompletableFuture<T>> use) {
+        return Stages.call(() -> LedgerOpener.handle(client, config, needed.ledgerId()))
                 .thenCompose(handle -> Stages.call(() -> use.apply(handle))
-                        .whenComplete((value, failure) -> Stages.call(handle::closeAsync)));
+                        .whenComplete((value, failure) -> Stages.call(handle::closeAsync)))
+                .exceptionallyCompose(failure -> LedgerUnavailable.named(failure, this, needed));
     }
 
     /** Omits the configuration, which contains the ledger password. */

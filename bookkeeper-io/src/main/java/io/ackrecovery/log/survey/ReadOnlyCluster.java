@@ -21,8 +21,11 @@ import io.ackrecovery.log.bookkeeper.StoredCursor;
 import io.ackrecovery.log.bookkeeper.StoredMetadata;
 import io.ackrecovery.log.bookkeeper.TopicApprovals;
 import io.ackrecovery.log.bookkeeper.TopicSnapshot;
+import io.ackrecovery.log.internal.loss.CopyChecks;
+import io.ackrecovery.log.internal.loss.LedgerCopies;
 import io.ackrecovery.log.internal.loss.StoredLosses;
 import io.ackrecovery.log.survey.FoundLog.Subscription;
+import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -55,6 +58,8 @@ public final class ReadOnlyCluster implements AutoCloseable {
     /** Parallel reads of the metadata of topics. */
     private static final int MAX_PARALLEL = 64;
 
+    private static final Duration BOOKIE_TIMEOUT = Duration.ofSeconds(10);
+
     private static final FailureContext LISTING = new FailureContext("cannot list the managed ledgers", null, null);
 
     private final MetadataStoreExtended store;
@@ -64,6 +69,7 @@ public final class ReadOnlyCluster implements AutoCloseable {
     private final OrderedExecutor executor;
     private final StoredMetadata stored;
     private final BufferSnapshots snapshots;
+    private final SnapshotFormat format;
     private final List<AutoCloseable> parts;
     private final Queue<BatchReads> allBatches = new ConcurrentLinkedQueue<>();
 
@@ -78,6 +84,7 @@ public final class ReadOnlyCluster implements AutoCloseable {
         this.store = store;
         this.client = client;
         this.canBatch = canBatch;
+        this.format = format;
         this.batchClient = batchClient;
         this.parts = List.copyOf(parts);
         executor = OrderedExecutor.newBuilder()
@@ -109,12 +116,29 @@ public final class ReadOnlyCluster implements AutoCloseable {
         PendingAckLogs logs = new ReadOnlyLogs(stored, batches, snapshots);
         TopicApprovals approvals = new TopicApprovals(store);
         return (name, abandoned) -> Stages.classified(
-                logs.open(name, abandoned)
+                requireRecoverable(name)
+                        .thenCompose(recoverable -> logs.open(name, abandoned))
                         .thenCompose(new StoredLosses(store)::applyTo)
                         .thenCompose(log -> LogKind.of(name) == LogKind.TRANSACTION_BUFFER
                                 ? approvals.confirmed(log, stored.metaStore())
                                 : CompletableFuture.completedFuture(log)),
                 FailureContext.of(name, "open"));
+    }
+
+    /** A broker makes the same check before it opens the log of a coordinator. */
+    private CompletableFuture<Void> requireRecoverable(String log) {
+        CompletableFuture<Void> passed = CompletableFuture.completedFuture(null);
+        return LogKind.of(log) != LogKind.COORDINATOR
+                ? passed
+                : Stages.call(() -> copyChecks().lastLedger(stored, log))
+                        .thenCompose(last -> last.map(
+                                        ledger -> new LedgerCopies(client, store, ledger).requireRecoverable(log))
+                                .orElse(passed));
+    }
+
+    /** For the tools of this project only: the result is of an internal type. */
+    public CopyChecks copyChecks() {
+        return new CopyChecks(client, store, BOOKIE_TIMEOUT);
     }
 
     /** All matching logs of these kinds, ordered by name. Omits topics that never had a transaction. */
@@ -126,6 +150,10 @@ public final class ReadOnlyCluster implements AutoCloseable {
     /** All matching logs. Unlike {@link #find(LogFilter, Set)}, includes topics whose snapshots are unavailable. */
     public CompletionStage<LogListing> list(LogFilter filter) {
         Map<String, LogException> undecided = new ConcurrentHashMap<>();
+        Map<String, CompletableFuture<Void>> schemas = new ConcurrentHashMap<>();
+        Function<String, CompletableFuture<Void>> requireSchemas = log -> schemas.computeIfAbsent(
+                log.substring(0, log.lastIndexOf('/')),
+                namespace -> copyChecks().requireSnapshotSchemas(log, format));
         LogDirectory directory = new LogDirectory(store, stored, filter);
         CompletionStage<List<FoundLog>> found = find(
                 directory,
@@ -133,6 +161,9 @@ public final class ReadOnlyCluster implements AutoCloseable {
                 log -> snapshots
                         .checkSegmentsTopic(LogKind.topicOf(log))
                         .thenCompose(usable -> snapshots.checkForTransactions(LogKind.topicOf(log)))
+                        .thenCompose(used -> used
+                                ? requireSchemas.apply(log).thenApply(readable -> true)
+                                : CompletableFuture.completedFuture(false))
                         .exceptionally(failure -> {
                             undecided.put(
                                     log,

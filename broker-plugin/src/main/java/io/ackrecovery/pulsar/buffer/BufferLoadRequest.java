@@ -101,6 +101,7 @@ final class BufferLoadRequest implements LoadRequest {
 
     private void startAt(BufferStart from) {
         if (start.complete(from) && from.source() != Source.SNAPSHOT && from.source() != Source.NO_TRANSACTIONS) {
+            recovery.snapshotSkipped.set(from.source() != Source.MISSING_SNAPSHOT);
             LOG.warn(
                     "The transaction buffer of topic {} has no readable snapshot: reading the whole topic instead",
                     topic.getName());

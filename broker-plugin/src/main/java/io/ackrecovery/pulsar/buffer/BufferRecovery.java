@@ -37,6 +37,9 @@ import org.slf4j.LoggerFactory;
 final class BufferRecovery implements AbortedTxnProcessor {
     private static final Logger LOG = LoggerFactory.getLogger(BufferRecovery.class);
 
+    /** See {@link SkippedSnapshots}. */
+    final AtomicBoolean snapshotSkipped = new AtomicBoolean();
+
     private final PersistentTopic topic;
     private final BufferSnapshot snapshot;
     private final TopicReloads reloads;

@@ -7,6 +7,7 @@ import io.netty.buffer.ByteBuf;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** A supervised transaction buffer with its active guards. */
 final class GuardedBuffer extends SupervisedTransactionBuffer {
 
+    final AtomicBoolean snapshotSkipped;
     private final Optional<IgnoredAbort> ignoredAbort;
     private final Optional<LateMessage> lateMessage;
     private final Leftovers leftovers;
@@ -27,6 +29,7 @@ final class GuardedBuffer extends SupervisedTransactionBuffer {
     GuardedBuffer(PersistentTopic topic, BufferRecovery recovery, SnapshotType type, Set<Guard> guards) {
         super(topic, recovery, type);
         losses = recovery.losses();
+        snapshotSkipped = recovery.snapshotSkipped;
         leftovers = new Leftovers(topic, this);
         ignoredAbort = guards.contains(Guard.IGNORED_ABORT)
                 ? Optional.of(new IgnoredAbort(this, topic.getName()))

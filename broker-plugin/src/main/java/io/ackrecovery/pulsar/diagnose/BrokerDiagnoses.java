@@ -21,6 +21,7 @@ import io.opentelemetry.api.metrics.ObservableDoubleGauge;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -45,6 +46,8 @@ public final class BrokerDiagnoses implements Diagnoses, AutoCloseable {
     private final LocalFacts local;
     private final LocalSummary summary;
     private final List<ObservableDoubleGauge> gauges;
+    private final FailedLoads loads;
+    private final LocalStorage storage;
     private final SnapshotScans scans = new SnapshotScans();
     private final Semaphore running = new Semaphore(MAX_RUNNING);
 
@@ -75,6 +78,9 @@ public final class BrokerDiagnoses implements Diagnoses, AutoCloseable {
                 broker, node, unfinished, new TransactionLookup(broker, settings, node.previews(), thread));
         summary = new LocalSummary(broker, node, unfinished, lastCheck, own, thread);
         HoldTimes times = new HoldTimes();
+        loads = new FailedLoads(clock);
+        storage = new LocalStorage(local.checks(), loads, thread);
+        Optional.ofNullable(broker.getBrokerService()).ifPresent(topics -> topics.addTopicEventListener(loads));
         gauges = meters.stream()
                 .map(meter ->
                         HeldBackMetric.register(meter, () -> times.longest(HoldTimes.sample(broker), clock.millis())))
@@ -108,7 +114,7 @@ public final class BrokerDiagnoses implements Diagnoses, AutoCloseable {
                 .whenComplete((diagnosis, failure) -> running.release());
     }
 
-    /** Reads no ledger, and takes no permit, so that open dashboards cannot block the diagnosis of a topic. */
+    /** Takes no permit, so that open dashboards cannot block the diagnosis of a topic. */
     @Override
     public CompletionStage<ClusterDiagnosis> diagnoseCluster(Brokers brokers, Caller caller) {
         return run(() -> sources(brokers, caller).cluster(false))
@@ -117,11 +123,13 @@ public final class BrokerDiagnoses implements Diagnoses, AutoCloseable {
 
     @Override
     public CompletionStage<?> brokerFacts(boolean onlyCoordinators) {
-        return run(() -> summary.collect(onlyCoordinators, clock.millis()));
+        CompletableFuture<BrokerFacts> facts =
+                run(() -> summary.collect(onlyCoordinators, clock.millis())).thenCompose(local.checks()::withCopies);
+        return onlyCoordinators ? facts : facts.thenCombine(run(storage::collect), BrokerFacts::with);
     }
 
     private BrokerSources sources(Brokers brokers, Caller caller) {
-        return new BrokerSources(broker, local.transactions(), scans, brokers, caller, thread, timeout);
+        return new BrokerSources(broker, local.checks(), scans, brokers, caller, thread, timeout);
     }
 
     @Override
@@ -169,6 +177,7 @@ public final class BrokerDiagnoses implements Diagnoses, AutoCloseable {
     @Override
     public void close() {
         thread.shutdownNow();
+        Optional.ofNullable(broker.getBrokerService()).ifPresent(topics -> topics.removeTopicEventListener(loads));
         gauges.forEach(ObservableDoubleGauge::close);
     }
 }

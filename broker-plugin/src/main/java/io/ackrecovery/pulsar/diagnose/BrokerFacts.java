@@ -11,13 +11,32 @@ import org.jspecify.annotations.Nullable;
  * @param groups the failed or slow recoveries of topics and subscriptions
  * @param recoveries the number of all recoveries, also of the finished ones
  * @param bypassedGuards null from a broker of release 1.1.0 or earlier
+ * @param storage null from such a broker too, and if only the coordinators were requested
  */
 record BrokerFacts(
         List<RecoveryFacts> coordinators,
         List<RecoveryGroup> groups,
         int recoveries,
         Transactions transactions,
-        @Nullable List<String> bypassedGuards) {
+        @Nullable List<String> bypassedGuards,
+        @Nullable StorageFacts storage) {
+
+    BrokerFacts(
+            List<RecoveryFacts> coordinators,
+            List<RecoveryGroup> groups,
+            int recoveries,
+            Transactions transactions,
+            @Nullable List<String> bypassedGuards) {
+        this(coordinators, groups, recoveries, transactions, bypassedGuards, null);
+    }
+
+    BrokerFacts with(StorageFacts found) {
+        return new BrokerFacts(coordinators, groups, recoveries, transactions, bypassedGuards, found);
+    }
+
+    BrokerFacts with(List<RecoveryFacts> ofCoordinators, List<RecoveryGroup> others) {
+        return new BrokerFacts(ofCoordinators, others, recoveries, transactions, bypassedGuards, storage);
+    }
 
     /**
      * The transactions that hold back topics.

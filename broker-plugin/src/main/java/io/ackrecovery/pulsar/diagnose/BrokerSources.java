@@ -9,12 +9,8 @@ import io.ackrecovery.admin.recoveries.Json;
 import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.admin.recoveries.Request;
 import io.ackrecovery.log.TopicNames;
-import io.ackrecovery.log.bookkeeper.SnapshotDamage;
-import io.ackrecovery.log.bookkeeper.SnapshotFormat;
-import io.ackrecovery.log.bookkeeper.SnapshotTopics;
 import io.ackrecovery.log.bookkeeper.Stages;
-import io.ackrecovery.pulsar.hanging.evidence.TransactionLookup;
-import io.ackrecovery.pulsar.logs.BrokerPartitioning;
+import io.ackrecovery.log.internal.loss.CopyFacts;
 import io.ackrecovery.pulsar.logs.SnapshotScans;
 import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.record.TxnId;
@@ -36,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /** The sources of one diagnosis in a broker. Its stages complete on the given thread, never on one of Pulsar. */
 record BrokerSources(
         PulsarService broker,
-        TransactionLookup transactions,
+        LedgerChecks checks,
         SnapshotScans scans,
         Brokers brokers,
         Caller caller,
@@ -125,7 +121,7 @@ record BrokerSources(
 
     @Override
     public CompletableFuture<Set<Fact>> recorded(TxnId transaction, List<Participant> logs) {
-        return transactions.recorded(transaction, logs);
+        return checks.transactions().recorded(transaction, logs);
     }
 
     @Override
@@ -148,22 +144,13 @@ record BrokerSources(
     }
 
     @Override
-    public CompletableFuture<Optional<SnapshotDamage>> snapshotDamage(String topic) {
-        return scans.findNow(TopicName.get(topic).getNamespace(), timeout.dividedBy(2), onEntry -> scan(topic, onEntry))
-                .whenCompleteAsync((damage, failure) -> {}, thread);
+    public CompletableFuture<Optional<LedgerChecks.Snapshots>> snapshotDamage(String topic) {
+        return checks.snapshots(topic, scans, timeout.dividedBy(2)).whenCompleteAsync((damage, failure) -> {}, thread);
     }
 
-    private CompletableFuture<Optional<SnapshotDamage>> scan(String topic, Runnable onEntry) {
-        SnapshotFormat format =
-                SnapshotFormat.of(broker.getConfiguration().isTransactionBufferSegmentedSnapshotEnabled());
-        return transactions
-                .storage()
-                .thenCompose(storage -> new SnapshotTopics(
-                                storage,
-                                broker.getBookKeeperClient(),
-                                format,
-                                new BrokerPartitioning(broker.getBrokerService()))
-                        .findDamage(TopicNames.managedLedgerOf(topic), onEntry));
+    @Override
+    public CompletableFuture<Optional<CopyFacts>> obstacleToLoad(String topic) {
+        return checks.obstacleToLoad(topic).whenCompleteAsync((obstacle, failure) -> {}, thread);
     }
 
     @Override

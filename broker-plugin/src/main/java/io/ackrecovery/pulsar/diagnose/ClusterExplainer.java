@@ -4,6 +4,8 @@ import static io.ackrecovery.pulsar.diagnose.Draft.count;
 
 import io.ackrecovery.admin.diagnose.Diagnosis;
 import io.ackrecovery.admin.internal.ClusterDiagnosis;
+import io.ackrecovery.store.internal.Advice;
+import io.ackrecovery.store.internal.BookieAdvice;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -20,7 +22,8 @@ record ClusterExplainer(ClusterFacts seen, long now) {
     ClusterDiagnosis explain() {
         Set<Diagnosis.Step> printed = new HashSet<>();
         List<Diagnosis.Finding> findings = new ArrayList<>();
-        new ClusterFindings(seen).all().forEach(draft -> findings.add(draft.finish("", now, printed)));
+        Advice.Step repair = BookieAdvice.toRepair(seen.suspects());
+        new ClusterFindings(seen).all().forEach(draft -> findings.add(draft.finish("", now, printed, repair)));
         List<String> omitted = new ArrayList<>(seen.omitted());
         if (!seen.missing().isEmpty()) {
             omitted.add("the recoveries and transactions of the brokers that are missing");
@@ -48,7 +51,7 @@ record ClusterExplainer(ClusterFacts seen, long now) {
             lines.add("Not checked: hanging transactions on " + count(unchecked, "broker", "brokers")
                     + " whose periodic check is off or has not run yet. Run find-hanging.");
         }
-        lines.add("Not checked: consumers, scalable topics, and topics that are not loaded.");
+        lines.add("Not checked: slow consumers, scalable topics, and most stored data, which audit reads.");
         return lines;
     }
 

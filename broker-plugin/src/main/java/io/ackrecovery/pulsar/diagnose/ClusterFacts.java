@@ -2,11 +2,15 @@ package io.ackrecovery.pulsar.diagnose;
 
 import io.ackrecovery.admin.brokers.Gathered;
 import io.ackrecovery.admin.recoveries.Json;
+import io.ackrecovery.log.internal.loss.CopyFacts;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * All that was collected about the Pulsar cluster.
@@ -40,7 +44,26 @@ record ClusterFacts(
         return bookies.map(BookieFacts::down).orElse(List.of());
     }
 
-    /** The facts that could not be read from the metadata store, as clauses. */
+    Stream<StorageFacts> storage() {
+        return brokers.stream().flatMap(broker -> Stream.ofNullable(broker.storage()));
+    }
+
+    /** The bookies to name to a repair. */
+    Set<String> suspects() {
+        Set<String> all = new HashSet<>(bookiesDown());
+        storage().forEach(each -> all.addAll(each.suspects()));
+        Stream<CopyFacts> ofRecoveries = brokers.stream()
+                .flatMap(broker -> Stream.concat(
+                        broker.coordinators().stream(),
+                        broker.groups().stream().flatMap(group -> group.examples().stream())))
+                .flatMap(each -> Stream.ofNullable(each.failure()))
+                .flatMap(each -> Stream.ofNullable(each.copies()));
+        Stream.concat(ofRecoveries, storage().flatMap(StorageFacts::copies))
+                .forEach(copies -> all.addAll(copies.suspects()));
+        return all;
+    }
+
+    /** The facts that could not be read, as clauses. */
     List<String> omitted() {
         List<String> omitted = new ArrayList<>();
         if (bookies.isEmpty()) {
@@ -49,6 +72,10 @@ record ClusterFacts(
         if (coordinators.isEmpty()) {
             omitted.add("the coordinators, which the metadata store does not list");
         }
+        storage()
+                .flatMap(each -> each.omitted().stream())
+                .limit(RecoveryGroup.MAX_EXAMPLES)
+                .forEach(omitted::add);
         return omitted;
     }
 }

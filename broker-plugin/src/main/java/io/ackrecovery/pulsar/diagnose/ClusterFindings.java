@@ -10,6 +10,7 @@ import io.ackrecovery.pulsar.diagnose.BrokerFacts.Held;
 import io.ackrecovery.pulsar.diagnose.BrokerFacts.Sample;
 import io.ackrecovery.pulsar.diagnose.BrokerFacts.Transactions;
 import io.ackrecovery.store.internal.Advice;
+import io.ackrecovery.store.internal.BookieAdvice;
 import io.ackrecovery.store.internal.Problem;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -55,6 +56,7 @@ record ClusterFindings(ClusterFacts seen) {
         List<Draft> found = shared(any -> true);
         RecoveryGroup.merge(seen.brokers().stream().flatMap(broker -> broker.groups().stream()))
                 .forEach(group -> found.add(recoveries(group)));
+        found.addAll(new StorageFindings(seen).all());
         held(Cause.TRANSACTION_HANGING, Transactions::hanging, "transaction hangs.", "transactions hang.")
                 .ifPresent(draft -> found.add(draft.step(Advice.toFindHanging())));
         notKnown().ifPresent(found::add);
@@ -113,7 +115,7 @@ record ClusterFindings(ClusterFacts seen) {
                             down + " of " + count(all, "bookie", "bookies") + (down == 1 ? " is down." : " are down."))
                     .inCluster(down)
                     .detail("Not registered: " + Draft.list(bookies.down()) + ".")
-                    .steps(Advice.forBookiesDown()));
+                    .steps(BookieAdvice.forBookiesDown()));
         }
         if (bookies.writable() < bookies.needed()) {
             Draft draft = new Draft(
@@ -125,7 +127,7 @@ record ClusterFindings(ClusterFacts seen) {
             if (!bookies.readOnly().isEmpty()) {
                 draft.detail("Read-only: " + Draft.list(bookies.readOnly()) + ".");
             }
-            found.add(draft.step(Advice.forTooFewBookies()));
+            found.add(draft.step(BookieAdvice.forTooFewBookies()));
         }
         return found;
     }
@@ -182,13 +184,15 @@ record ClusterFindings(ClusterFacts seen) {
             }
         }
         more(draft, group.count());
-        if (!group.bookies().isEmpty()) {
-            draft.detail(TopicFindings.storedOn(group.bookies(), seen.bookiesDown()));
-        }
         RecoveryFacts first = group.examples().get(0);
         RecoveryFacts.Failure failure = first.failure();
+        if (failure != null && failure.copies() != null) {
+            draft.copies(failure.copies());
+        } else if (!group.bookies().isEmpty()) {
+            draft.detail(TopicFindings.storedOn(group.bookies(), seen.bookiesDown()));
+        }
         if (failure == null) {
-            draft.step("Wait. An unload would start a replay over.");
+            draft.step(Advice.whileReplaying());
         } else {
             draft.steps(RecoveryFindings.advice(first, failure));
         }

@@ -2,7 +2,9 @@ package io.ackrecovery.pulsar.diagnose;
 
 import io.ackrecovery.admin.TermNames;
 import io.ackrecovery.admin.diagnose.Diagnosis;
+import io.ackrecovery.log.internal.loss.CopyFacts;
 import io.ackrecovery.store.internal.Advice;
+import io.ackrecovery.store.internal.BookieAdvice;
 import io.ackrecovery.store.record.TxnId;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,6 +24,7 @@ final class Draft {
     private static final int MAX_NAMED = 10;
 
     final Cause cause;
+    final Set<String> suspects = new HashSet<>();
     private final String summary;
     private final Set<String> topics = new LinkedHashSet<>();
     private final List<String> details = new ArrayList<>();
@@ -97,19 +100,22 @@ final class Draft {
         return this;
     }
 
-    Draft step(String text) {
-        steps.add(new Diagnosis.Step(text, null));
-        return this;
-    }
-
-    Draft step(String text, String command) {
-        steps.add(new Diagnosis.Step(text, command));
+    /** Names the bookies of a ledger, and notes those that a repair needs. */
+    Draft copies(@Nullable CopyFacts copies) {
+        if (copies != null && !copies.wasDeleted()) {
+            suspects.addAll(copies.suspects());
+            detail("Bookies of ledger " + copies.ledger() + ": " + list(copies.answers()) + ".");
+        }
         return this;
     }
 
     Draft step(Advice.Step step) {
-        steps.add(new Diagnosis.Step(step.text(), step.command()));
+        steps.add(shown(step));
         return this;
+    }
+
+    private static Diagnosis.Step shown(Advice.Step step) {
+        return new Diagnosis.Step(step.text(), step.command());
     }
 
     Draft steps(Advice advice) {
@@ -119,6 +125,7 @@ final class Draft {
 
     /** Continues the chain with a finding that must end first. */
     Draft because(Draft deeper) {
+        suspects.addAll(deeper.suspects);
         details.add(deeper.summary);
         details.addAll(deeper.details);
         steps.addAll(deeper.steps);
@@ -155,8 +162,13 @@ final class Draft {
         return in(topics.iterator().next(), same.entries);
     }
 
-    /** @param printed the steps of earlier findings; the steps of this finding are added */
-    Diagnosis.Finding finish(String asked, long now, Set<Diagnosis.Step> printed) {
+    /**
+     * Writes the finding.
+     *
+     * @param printed the steps of earlier findings; the steps of this finding are added
+     * @param repair replaces {@link BookieAdvice#REPAIR}. It is a preview, so each finding may repeat it
+     */
+    Diagnosis.Finding finish(String asked, long now, Set<Diagnosis.Step> printed, Advice.Step repair) {
         List<String> lines = new ArrayList<>();
         String prefix = asked + "-partition-";
         List<String> partitions = topics.stream()
@@ -191,7 +203,9 @@ final class Draft {
                 entries,
                 endsByItself,
                 endsAt == null ? null : time(endsAt),
-                newSteps(printed),
+                newSteps(printed).stream()
+                        .map(step -> step.equals(shown(BookieAdvice.REPAIR)) ? shown(repair) : step)
+                        .toList(),
                 inCluster == null ? "topic" : "cluster",
                 inCluster == null ? topics.size() : inCluster);
     }

@@ -1,23 +1,23 @@
 package io.ackrecovery.pulsar.diagnose;
 
+import io.ackrecovery.log.bookkeeper.Positions;
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.log.internal.loss.CopyFacts;
+import io.ackrecovery.log.internal.loss.Losses;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
-import org.apache.bookkeeper.client.api.BKException;
-import org.apache.bookkeeper.client.api.BookKeeper;
 import org.apache.bookkeeper.mledger.AsyncCallbacks.ReadEntryCallback;
 import org.apache.bookkeeper.mledger.Entry;
 import org.apache.bookkeeper.mledger.ManagedLedger;
 import org.apache.bookkeeper.mledger.ManagedLedgerException;
-import org.apache.bookkeeper.mledger.ManagedLedgerException.NonRecoverableLedgerException;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.pulsar.common.protocol.Commands;
+import org.jspecify.annotations.Nullable;
 
 /** Reads a few entries of loaded topics for one request, as a dispatcher would. Moves no cursor. Not thread-safe. */
 final class EntryReads {
@@ -27,11 +27,15 @@ final class EntryReads {
     /** The timeout of a read, well below the time for which another broker waits for the answer. */
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    private final BookKeeper bookKeeper;
+    /** A failed read, with what the bookies and the stored losses say about its entry. */
+    record Failure(Throwable cause, @Nullable CopyFacts copies, Losses losses) {}
+
+    private final LedgerChecks checks;
+    private final Map<Position, CompletableFuture<Optional<Failure>>> failures = new HashMap<>();
     private final Map<Position, CompletableFuture<Optional<Long>>> reads = new HashMap<>();
 
-    EntryReads(BookKeeper bookKeeper) {
-        this.bookKeeper = bookKeeper;
+    EntryReads(LedgerChecks checks) {
+        this.checks = checks;
     }
 
     /** Empty if the publish time is not known. */
@@ -40,41 +44,24 @@ final class EntryReads {
     }
 
     /** The failure of the read. Empty if the entry can be read, or the limit of reads is reached. */
-    CompletableFuture<Optional<TopicFacts.Unreadable>> failure(
-            ManagedLedger topic, Position position, long backlogBefore) {
-        return read(topic, position)
-                .thenApply(time -> Optional.<TopicFacts.Unreadable>empty())
-                .exceptionallyCompose(failure -> bookies(position).handle((bookies, unknown) -> {
-                    long ledger = position.getLedgerId();
-                    boolean lost = Causes.unwrap(failure) instanceof NonRecoverableLedgerException;
-                    boolean gone = lost && unknown != null && isDeleted(unknown);
-                    return Optional.of(new TopicFacts.Unreadable(
-                                    ledger,
-                                    position.getEntryId(),
-                                    lost,
-                                    Causes.text(failure),
-                                    unknown == null ? bookies : List.of(),
-                                    gone ? topic.getLedgersInfo().higherKey(ledger) : null,
-                                    backlogBefore))
-                            // Pulsar reports a ledger that was trimmed meanwhile as lost.
-                            .filter(found -> topic.getLedgersInfo().containsKey(ledger));
-                }));
+    CompletableFuture<Optional<Failure>> failure(ManagedLedger topic, Position position) {
+        return failures.computeIfAbsent(
+                position,
+                first -> read(topic, position)
+                        .thenApply(time -> Optional.<Failure>empty())
+                        .exceptionallyCompose(failure ->
+                                explain(topic, position, Causes.unwrap(failure)).thenApply(Optional::of)));
     }
 
-    private static boolean isDeleted(Throwable failure) {
-        return Causes.unwrap(failure) instanceof BKException refused
-                && refused.getCode() == BKException.Code.NoSuchLedgerExistsOnMetadataServerException;
-    }
-
-    private CompletableFuture<List<String>> bookies(Position position) {
-        return Stages.withTimeout(
-                        TIMEOUT.dividedBy(2),
-                        Stages.call(() -> bookKeeper.getLedgerMetadata(position.getLedgerId())),
-                        TimeoutException::new)
-                .thenApply(ledger -> ledger.getEnsembleAt(position.getEntryId()).stream()
-                        .map(Object::toString)
-                        .sorted()
-                        .toList());
+    private CompletableFuture<Failure> explain(ManagedLedger topic, Position position, Throwable cause) {
+        return LedgerChecks.within(
+                        LedgerChecks.TIMEOUT,
+                        () -> checks.copies()
+                                .entry(Positions.fromManagedLedger(position))
+                                .thenCombine(
+                                        checks.losses(topic.getName()),
+                                        (copies, losses) -> new Failure(cause, copies, losses)))
+                .exceptionally(unknown -> new Failure(cause, null, Losses.NONE));
     }
 
     boolean isBeyondLimit(Position position) {

@@ -3,7 +3,8 @@ package io.ackrecovery.pulsar.diagnose;
 import io.ackrecovery.admin.diagnose.Diagnosis;
 import io.ackrecovery.pulsar.diagnose.TopicFacts.State;
 import io.ackrecovery.pulsar.diagnose.TopicFacts.Subscription;
-import io.ackrecovery.store.hanging.AdminCommands;
+import io.ackrecovery.store.internal.Advice;
+import io.ackrecovery.store.internal.BookieAdvice;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,13 +49,14 @@ record Explainer(Observations seen, long now) {
             incomplete.add("Only " + MAX_LISTED + " of " + merged.size()
                     + " findings are shown; name a partition or a subscription.");
         }
+        Advice.Step repair = repair(drafts, cluster);
         Set<Diagnosis.Step> printed = new HashSet<>();
         List<Diagnosis.Finding> findings = new ArrayList<>();
         for (Draft draft : merged.values().stream()
                 .sorted(Comparator.comparing(each -> each.cause))
                 .limit(MAX_LISTED)
                 .toList()) {
-            findings.add(draft.finish(seen.topic(), now, printed));
+            findings.add(draft.finish(seen.topic(), now, printed, repair));
         }
         Set<String> explained = seen.coordinators().stream()
                 .filter(each -> lacksConsumers
@@ -63,9 +66,16 @@ record Explainer(Observations seen, long now) {
         new ClusterFindings(cluster)
                 .shared(coordinator -> !explained.contains(coordinator.log())).stream()
                         .map(draft -> seen.isForTenant() ? draft.forTenant() : draft)
-                        .forEach(draft -> findings.add(draft.finish(seen.topic(), now, printed)));
+                        .forEach(draft -> findings.add(draft.finish(seen.topic(), now, printed, repair)));
         return new Diagnosis(
                 seen.topic(), seen.subscription(), Draft.time(now), findings, new Coverage(seen).checked(), incomplete);
+    }
+
+    private Advice.Step repair(List<Draft> drafts, ClusterFacts cluster) {
+        Set<String> suspects = new HashSet<>(seen.bookiesDown());
+        suspects.addAll(cluster.suspects());
+        drafts.forEach(draft -> suspects.addAll(draft.suspects));
+        return seen.isForTenant() ? Advice.toAskAnOperator() : BookieAdvice.toRepair(suspects);
     }
 
     private List<Draft> inPartition(TopicFacts partition, List<String> omitted) {
@@ -77,6 +87,10 @@ record Explainer(Observations seen, long now) {
         if (isRecovering(partition, null)) {
             return found;
         }
+        Stream.ofNullable(partition.replicators())
+                .flatMap(List::stream)
+                .forEach(
+                        each -> found.add(new CursorFindings(each).inTopic(seen).in(partition.topic(), null)));
         if (partition.state() != State.LOADED) {
             found.add(new TopicFindings(seen).notServed(partition).in(partition.topic(), null));
         } else if (partition.subscriptions().isEmpty() && found.isEmpty()) {
@@ -87,9 +101,7 @@ record Explainer(Observations seen, long now) {
                     .in(partition.topic(), null)
                     .subscription(seen.subscription())
                     .lasts()
-                    .step(
-                            "Check the names that the consumers use.",
-                            AdminCommands.onTopic("topics subscriptions", seen.topic())));
+                    .step(new TopicFindings(seen).advice(partition).forNoSubscription()));
         } else {
             for (Subscription each : partition.subscriptions()) {
                 if (!isRecovering(partition, each.name())) {

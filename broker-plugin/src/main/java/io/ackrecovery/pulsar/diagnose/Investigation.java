@@ -3,8 +3,8 @@ package io.ackrecovery.pulsar.diagnose;
 import io.ackrecovery.admin.hanging.Participant;
 import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.log.TopicNames;
-import io.ackrecovery.log.bookkeeper.SnapshotDamage;
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.log.internal.loss.CopyFacts;
 import io.ackrecovery.pulsar.diagnose.Observations.Transaction;
 import io.ackrecovery.pulsar.diagnose.TopicFacts.Hold;
 import io.ackrecovery.pulsar.hanging.evidence.TransactionLookup.Known;
@@ -38,6 +38,7 @@ final class Investigation {
     static final String COORDINATORS = "persistent://pulsar/system/transaction_coordinator_assign";
 
     private static final int MAX_PARTICIPANTS = 16;
+    private static final int MAX_UNLOADED = 16;
     private static final int AT_ONCE = 32;
 
     private record Reply<T>(Owner owner, T facts) {}
@@ -117,7 +118,8 @@ final class Investigation {
                 .distinct()
                 .toList();
         CompletableFuture<List<String>> bookies = orOmitted(sources.bookiesDown(), List.of(), "the list of bookies");
-        CompletableFuture<Optional<SnapshotDamage>> snapshots = snapshotDamage(second);
+        CompletableFuture<Optional<LedgerChecks.Snapshots>> snapshots = snapshotDamage(second);
+        CompletableFuture<Map<String, CopyFacts>> obstacles = obstacles(second);
         return Stages.forEach(
                         open.stream()
                                 .limit(MAX_TRANSACTIONS)
@@ -125,7 +127,7 @@ final class Investigation {
                                 .toList(),
                         AT_ONCE,
                         id -> examine(id, coordinators.get(assignment(id)), held.getOrDefault(id, List.of())))
-                .thenCompose(transactions -> bookies.thenCombine(
+                .thenCompose(transactions -> obstacles.thenCompose(blocked -> bookies.thenCombine(
                         snapshots,
                         (down, damage) -> new Observations(
                                 topic,
@@ -136,12 +138,29 @@ final class Investigation {
                                 recoveries,
                                 down,
                                 damage,
+                                blocked,
                                 omitted.stream().sorted().toList(),
-                                false)));
+                                false))));
+    }
+
+    /** A partition that is not loaded is a finding anyway, so the diagnosis is complete without these. */
+    private CompletableFuture<Map<String, CopyFacts>> obstacles(List<TopicFacts> look) {
+        Map<String, CopyFacts> found = new ConcurrentHashMap<>();
+        List<String> unloaded = look.stream()
+                .filter(each -> each.state() == TopicFacts.State.NOT_LOADED || each.state() == TopicFacts.State.LOADING)
+                .map(TopicFacts::topic)
+                .limit(MAX_UNLOADED)
+                .toList();
+        return Stages.forEach(
+                        unloaded,
+                        AT_ONCE,
+                        name -> sources.obstacleToLoad(name)
+                                .thenAccept(obstacle -> obstacle.ifPresent(copies -> found.put(name, copies))))
+                .handle((all, failure) -> found);
     }
 
     /** A topic that is loaded no longer waits for its snapshot, so its diagnosis is complete without the scan. */
-    private CompletableFuture<Optional<SnapshotDamage>> snapshotDamage(List<TopicFacts> look) {
+    private CompletableFuture<Optional<LedgerChecks.Snapshots>> snapshotDamage(List<TopicFacts> look) {
         return look.stream()
                 .filter(partition -> partition.state() != TopicFacts.State.LOADED)
                 .findFirst()

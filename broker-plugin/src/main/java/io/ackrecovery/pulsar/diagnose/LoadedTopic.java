@@ -5,6 +5,7 @@ import io.ackrecovery.pulsar.compat.StockInternals;
 import io.ackrecovery.pulsar.diagnose.TopicFacts.Hold;
 import io.ackrecovery.pulsar.logs.OpenTransactions;
 import io.ackrecovery.pulsar.logs.TxnIds;
+import io.ackrecovery.store.internal.CursorAdvice.Role;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -12,7 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import org.apache.bookkeeper.mledger.ManagedLedger;
+import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.bookkeeper.mledger.PositionFactory;
 import org.apache.commons.lang3.tuple.Pair;
@@ -20,6 +21,7 @@ import org.apache.pulsar.broker.service.AbstractDispatcherSingleActiveConsumer;
 import org.apache.pulsar.broker.service.Consumer;
 import org.apache.pulsar.broker.service.Dispatcher;
 import org.apache.pulsar.broker.service.persistent.AbstractPersistentDispatcherMultipleConsumers;
+import org.apache.pulsar.broker.service.persistent.PersistentReplicator;
 import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
 import org.apache.pulsar.broker.transaction.buffer.impl.SupervisedTransactionBuffer;
@@ -55,13 +57,13 @@ record LoadedTopic(PersistentTopic topic) {
         return entries(subscription.getCursor().getMarkDeletedPosition(), topic.getLastPosition());
     }
 
-    private long entries(Position after, Position last) {
+    long entries(Position after, Position last) {
         return after.compareTo(last) >= 0
                 ? 0
                 : topic.getManagedLedger().getNumberOfEntries(Range.openClosed(after, last));
     }
 
-    private static Position before(Position position) {
+    static Position before(Position position) {
         return PositionFactory.create(position.getLedgerId(), position.getEntryId() - 1);
     }
 
@@ -122,7 +124,7 @@ record LoadedTopic(PersistentTopic topic) {
     }
 
     CompletableFuture<TopicFacts.Subscription> delivery(PersistentSubscription subscription, EntryReads reads) {
-        ManagedLedger log = topic.getManagedLedger();
+
         Position read = before(subscription.getCursor().getReadPosition());
         TopicFacts.Consumers consumers = consumers(subscription);
         long backlog = backlogOf(subscription);
@@ -131,16 +133,11 @@ record LoadedTopic(PersistentTopic topic) {
                 + subscription.getConsumers().stream()
                         .mapToLong(Consumer::getMsgOutCounter)
                         .sum();
-        Position awaited = unread > 0 && consumers.ready() > 0 ? log.getNextValidPosition(read) : null;
-        boolean untried = awaited != null && reads.isBeyondLimit(awaited);
-        CompletableFuture<Optional<TopicFacts.Unreadable>> next = awaited == null
-                ? CompletableFuture.completedFuture(Optional.empty())
-                : reads.failure(
-                        log,
-                        awaited,
-                        entries(
-                                subscription.getCursor().getMarkDeletedPosition(),
-                                PositionFactory.create(awaited.getLedgerId(), -1)));
+        Optional<WaitingCursor> waiting = waiting(subscription);
+        boolean untried =
+                waiting.isPresent() && reads.isBeyondLimit(waiting.get().awaited());
+        CompletableFuture<Optional<TopicFacts.Unreadable>> next = waiting.map(cursor -> cursor.unreadable(reads))
+                .orElse(CompletableFuture.completedFuture(Optional.empty()));
         return next.thenApply(failure -> new TopicFacts.Subscription(
                 subscription.getName(),
                 isRecovered(subscription),
@@ -150,6 +147,32 @@ record LoadedTopic(PersistentTopic topic) {
                 progress,
                 failure.orElse(null),
                 untried));
+    }
+
+    Stream<WaitingCursor> waitingCursors() {
+        return Stream.concat(
+                subscriptions(null).stream().flatMap(each -> waiting(each).stream()), waitingReplicators());
+    }
+
+    Stream<WaitingCursor> waitingReplicators() {
+        return topic.getReplicators().values().stream()
+                .filter(PersistentReplicator.class::isInstance)
+                .map(each -> ((PersistentReplicator) each).getCursor())
+                .flatMap(cursor -> waiting(cursor.getName(), Role.REPLICATOR, cursor).stream());
+    }
+
+    private Optional<WaitingCursor> waiting(PersistentSubscription subscription) {
+        ManagedCursor cursor = subscription.getCursor();
+        Role durable = subscription.isReplicated() ? Role.REPLICATED_SUBSCRIPTION : Role.SUBSCRIPTION;
+        return waiting(subscription.getName(), cursor.isDurable() ? durable : Role.READER, cursor)
+                .filter(any -> consumers(subscription).ready() > 0);
+    }
+
+    private Optional<WaitingCursor> waiting(String name, Role role, ManagedCursor cursor) {
+        Position next = cursor.getReadPosition();
+        return entries(before(next), topic.getMaxReadPosition()) > 0
+                ? Optional.of(new WaitingCursor(topic, name, role, cursor, next))
+                : Optional.empty();
     }
 
     @SuppressWarnings("deprecation") // The successor of getLastConsumedTimestamp returns formatted text.

@@ -34,6 +34,10 @@ record LocalFacts(
 
     private record Log(String id, Name name) {}
 
+    LedgerChecks checks() {
+        return new LedgerChecks(broker, transactions, unfinished);
+    }
+
     /** Omits the partitions that this broker neither has nor recovers. */
     CompletableFuture<List<TopicFacts>> topic(String topic, List<String> partitions, @Nullable String subscription) {
         String namespace = TopicName.get(topic).getNamespace() + "/";
@@ -47,7 +51,7 @@ record LocalFacts(
                 .filter(name -> recovering.containsKey(name)
                         || broker.getBrokerService().getTopics().containsKey(name))
                 .toList();
-        EntryReads reads = new EntryReads(broker.getBookKeeperClient());
+        EntryReads reads = new EntryReads(checks());
         return all(here.stream()
                 .map(name -> partition(
                         name,
@@ -61,11 +65,13 @@ record LocalFacts(
     private CompletableFuture<TopicFacts> partition(
             String name, @Nullable String only, List<Log> logs, int max, EntryReads reads) {
         Owner self = Owner.answering(broker.getBrokerId());
+        // The partitions share the checks of bookies as they share the subscriptions.
+        int maxChecks = Math.max(1, LedgerChecks.MAX_RECOVERIES * max / MAX_SUBSCRIPTIONS);
         List<Log> listed = logs.stream().limit(max + 1L).toList();
         CompletableFuture<?> load = broker.getBrokerService().getTopics().get(name);
         State unloaded = load == null || load.isDone() ? State.NOT_LOADED : State.LOADING;
         if (!(broker.getBrokerService().getTopicReference(name).orElse(null) instanceof PersistentTopic topic)) {
-            return recoveries(listed, log -> Optional.empty())
+            return recoveries(listed, maxChecks, log -> Optional.empty())
                     .thenApply(found -> new TopicFacts(name, self, unloaded, found, List.of(), List.of(), List.of()));
         }
         LoadedTopic loaded = new LoadedTopic(topic);
@@ -79,6 +85,11 @@ record LocalFacts(
         if (!StockInternals.showsOpenTransactions()) {
             omitted.add("open transactions, which this version of Pulsar does not show");
         }
+        CompletableFuture<List<StorageFacts.StuckCursor>> replicators = all(loaded.waitingReplicators()
+                        .filter(each -> only == null)
+                        .map(each -> each.stuck(reads))
+                        .toList())
+                .thenApply(found -> found.stream().flatMap(Optional::stream).toList());
         CompletableFuture<List<TopicFacts.Subscription>> delivery = all(
                 subscriptions.stream().map(each -> loaded.delivery(each, reads)).toList());
         List<Hold> acknowledged = subscriptions.stream()
@@ -89,14 +100,19 @@ record LocalFacts(
                         Stream.concat(sent.stream(), acknowledged.stream()).toList());
         return recoveries(
                         listed,
+                        maxChecks,
                         log -> Optional.of(loaded.backlog(log.subscription() == null ? only : log.subscription())))
-                .thenCompose(found -> holds.thenCombine(
+                .thenCompose(found -> replicators.thenCompose(stuck -> holds.thenCombine(
                         delivery,
-                        (held, delivered) -> new TopicFacts(name, self, state, found, held, delivered, omitted)));
+                        (held, delivered) ->
+                                new TopicFacts(name, self, state, found, held, delivered, omitted, stuck))));
     }
 
     CompletableFuture<CoordinatorFacts> coordinators(List<TxnId> asked, long now) {
-        return recoveries(logs(id -> LogKind.of(id) == LogKind.COORDINATOR).toList(), log -> Optional.empty())
+        return recoveries(
+                        logs(id -> LogKind.of(id) == LogKind.COORDINATOR).toList(),
+                        LedgerChecks.MAX_RECOVERIES,
+                        log -> Optional.empty())
                 .thenCombine(transactions.inCoordinators(asked, now), CoordinatorFacts::new);
     }
 
@@ -110,11 +126,13 @@ record LocalFacts(
                         .thenComparing(Log::id));
     }
 
-    private CompletableFuture<List<RecoveryFacts>> recoveries(List<Log> logs, Function<Name, Optional<Long>> backlog) {
+    private CompletableFuture<List<RecoveryFacts>> recoveries(
+            List<Log> logs, int maxChecks, Function<Name, Optional<Long>> backlog) {
         return all(logs.stream()
                         .map(log -> recovery(log, backlog.apply(log.name()).orElse(null)))
                         .toList())
-                .thenApply(found -> found.stream().flatMap(Optional::stream).toList());
+                .thenCompose(found -> checks().withCopies(
+                                found.stream().flatMap(Optional::stream).toList(), maxChecks));
     }
 
     private CompletableFuture<Optional<RecoveryFacts>> recovery(Log log, @Nullable Long backlog) {

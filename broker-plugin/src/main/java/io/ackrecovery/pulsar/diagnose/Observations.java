@@ -1,9 +1,10 @@
 package io.ackrecovery.pulsar.diagnose;
 
-import io.ackrecovery.log.bookkeeper.SnapshotDamage;
+import io.ackrecovery.log.internal.loss.CopyFacts;
 import io.ackrecovery.pulsar.hanging.evidence.TransactionLookup;
 import io.ackrecovery.store.hanging.Fact;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param transactions the transactions that were open at both looks
  * @param coordinators the unfinished recoveries of the coordinators that were asked
  * @param bookiesDown the bookies that have a cookie and are not registered
+ * @param obstacles by partition, the unreadable ledger that its load needs
  * @param omitted what a limit or a failure has left out, as clauses
  * @param isForTenant whether the caller may read only some topics, see {@link TenantView}
  */
@@ -27,7 +29,8 @@ record Observations(
         List<Transaction> transactions,
         List<RecoveryFacts> coordinators,
         List<String> bookiesDown,
-        Optional<SnapshotDamage> snapshots,
+        Optional<LedgerChecks.Snapshots> snapshots,
+        Map<String, CopyFacts> obstacles,
         List<String> omitted,
         boolean isForTenant) {
 

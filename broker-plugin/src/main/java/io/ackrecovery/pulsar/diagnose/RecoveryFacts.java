@@ -1,5 +1,7 @@
 package io.ackrecovery.pulsar.diagnose;
 
+import io.ackrecovery.log.internal.loss.CopyFacts;
+import io.ackrecovery.store.internal.BookieAdvice.Disks;
 import io.ackrecovery.store.internal.Problem;
 import io.ackrecovery.supervisor.status.RecoveryPhase;
 import java.util.List;
@@ -30,6 +32,44 @@ record RecoveryFacts(
      * The last failure.
      *
      * @param bookies the bookies that store the unavailable entries, if known
+     * @param copies null if the bookies were not asked
      */
-    record Failure(Problem problem, String text, @Nullable Long ledger, List<String> bookies, boolean skippable) {}
+    record Failure(
+            Problem problem,
+            String text,
+            @Nullable Long ledger,
+            List<String> bookies,
+            boolean skippable,
+            @Nullable CopyFacts copies) {
+        Failure(Problem problem, String text, @Nullable Long ledger, List<String> bookies, boolean skippable) {
+            this(problem, text, ledger, bookies, skippable, null);
+        }
+
+        Disks disks() {
+            return copies == null && !bookies.isEmpty() ? Disks.KNOWN : Disks.of(copies);
+        }
+    }
+
+    RecoveryFacts with(CopyFacts copies) {
+        return failure == null
+                ? this
+                : new RecoveryFacts(
+                        log,
+                        topic,
+                        subscription,
+                        phase,
+                        since,
+                        entries,
+                        applied,
+                        expected,
+                        timeLeftInMillis,
+                        waitingFor,
+                        new Failure(
+                                failure.problem,
+                                failure.text,
+                                copies.ledger(),
+                                failure.bookies,
+                                failure.skippable,
+                                copies));
+    }
 }

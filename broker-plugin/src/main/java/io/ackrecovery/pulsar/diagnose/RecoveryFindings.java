@@ -5,16 +5,16 @@ import io.ackrecovery.log.bookkeeper.SnapshotDamage;
 import io.ackrecovery.pulsar.diagnose.Observations.Transaction;
 import io.ackrecovery.pulsar.diagnose.RecoveryFacts.Failure;
 import io.ackrecovery.store.internal.Advice;
+import io.ackrecovery.store.internal.BookieAdvice;
+import io.ackrecovery.store.internal.BookieAdvice.Disks;
 import io.ackrecovery.store.internal.Problem;
+import io.ackrecovery.store.internal.SnapshotAdvice;
 import io.ackrecovery.supervisor.status.RecoveryPhase;
 import java.util.List;
 import org.apache.pulsar.common.naming.TopicName;
 
 /** The findings about recoveries that have not succeeded, and about damaged snapshots. */
 record RecoveryFindings(Observations seen, long now) {
-
-    private static final String AUDIT = "bin/ack-recovery audit --broker-conf /opt/pulsar/conf/broker.conf";
-    private static final String ADAPT_PATH = " Adapt the path of broker.conf.";
 
     List<Draft> otherCoordinators() {
         return seen.coordinators().stream()
@@ -57,7 +57,7 @@ record RecoveryFindings(Observations seen, long now) {
         if (recovery.phase() == RecoveryPhase.AWAITING_PERMIT) {
             return new Draft(Cause.RECOVERING, subject + " waits for a permit.")
                     .ends("when other recoveries have finished", null)
-                    .step("If the bookies are not busy, raise ackRecoverySupervisorMaxPermits.");
+                    .step(Advice.forMissingPermit());
         }
         Long left = recovery.timeLeftInMillis();
         return new Draft(
@@ -73,7 +73,7 @@ record RecoveryFindings(Observations seen, long now) {
                 .ends(
                         left == null ? "when the log is replayed" : "in about " + Draft.span(left),
                         left == null ? null : now + left)
-                .step("Wait. An unload would start the replay over.");
+                .step(Advice.whileReplaying());
     }
 
     private Draft retrying(String subject, RecoveryFacts recovery, Failure failure) {
@@ -91,28 +91,20 @@ record RecoveryFindings(Observations seen, long now) {
                     .detail(failure.text())
                     .steps(advice(recovery, failure));
         }
-        List<Advice.Step> steps = advice(recovery, failure).steps();
-        Draft draft = new TopicFindings(seen)
+        return new TopicFindings(seen)
                 .withBookies(
                         new Draft(Cause.STORAGE_UNAVAILABLE, subject + " cannot read its log, and keeps retrying.")
                                 .detail(failure.text()),
-                        failure.bookies())
+                        failure.bookies(),
+                        failure.copies())
                 .ends("when the storage is back", null)
-                .step(steps.get(0));
-        failure.bookies().stream()
-                .filter(seen.bookiesDown()::contains)
-                .findFirst()
-                .ifPresent(bookie -> draft.step(
-                        "Before you give up a bookie, list the logs that depend on it. This changes nothing."
-                                + ADAPT_PATH,
-                        AUDIT + " --bookie '" + bookie + "'"));
-        steps.stream().skip(1).forEach(draft::step);
-        return draft;
+                .steps(advice(recovery, failure));
     }
 
     private static Draft stopped(String subject, RecoveryFacts recovery, Failure failure) {
         return new Draft(Cause.RECOVERY_STOPPED, subject + " has stopped.")
                 .detail(failure.text())
+                .copies(failure.copies())
                 .lasts()
                 .steps(advice(recovery, failure));
     }
@@ -122,21 +114,35 @@ record RecoveryFindings(Observations seen, long now) {
                 failure.problem(),
                 Advice.Log.of(
                         recovery.log(), recovery.topic().isEmpty() ? null : recovery.topic(), recovery.subscription()),
-                new Advice.Known(recovery.phase() != RecoveryPhase.STOPPED, failure.skippable(), failure.ledger()));
+                new Advice.Known(
+                        recovery.phase() != RecoveryPhase.STOPPED,
+                        failure.skippable(),
+                        failure.ledger(),
+                        failure.disks()));
     }
 
-    /** Prints no deletion: only an audit knows whether all topics of the namespace can do without their snapshots. */
-    Draft damaged(SnapshotDamage damage) {
-        return new Draft(
+    Draft damaged(LedgerChecks.Snapshots snapshots) {
+        SnapshotDamage damage = snapshots.damage();
+        Disks disks = Disks.of(snapshots.copies());
+        if (damage == null) {
+            return new Draft(Cause.SNAPSHOT_UNREADABLE, "The snapshots of the namespace cannot be read.")
+                    .in(seen.topic(), null)
+                    .detail(snapshots.error())
+                    .copies(snapshots.copies())
+                    .detail("Each topic of the namespace can wait for them at its load.")
+                    .ends("when the storage is back", null)
+                    .steps(BookieAdvice.forUnreadable(disks));
+        }
+        Draft draft = new Draft(
                         Cause.SNAPSHOT_DAMAGED,
                         "The snapshot topic " + damage.topic() + " has lost data in ledger " + damage.ledger() + ".")
                 .in(seen.topic(), null)
                 .detail(
                         "A topic that is already recovered is not held back. At a load, a topic that lacks its snapshot is read whole while its consumers wait, and on a stock broker it may not load.")
                 .lasts()
-                .step(
-                        "DO NOT just delete the snapshot topic: that can deliver aborted messages. Stop the producers and consumers of the namespace. This audit changes nothing, and prints the repair: save its output."
-                                + ADAPT_PATH,
-                        AUDIT + " --namespace " + TopicName.get(seen.topic()).getNamespace());
+                .copies(snapshots.copies());
+        return disks.callForRepair(Problem.LOST)
+                ? draft.steps(BookieAdvice.forUnreadable(disks))
+                : draft.step(SnapshotAdvice.toAudit(TopicName.get(seen.topic()).getNamespace()));
     }
 }

@@ -49,6 +49,10 @@ record RecoveryGroup(
         return List.copyOf(byCause.values());
     }
 
+    RecoveryGroup with(List<RecoveryFacts> sameExamples) {
+        return new RecoveryGroup(stopped, problem, count, since, sameExamples, bookies);
+    }
+
     private RecoveryGroup and(RecoveryGroup other) {
         return new RecoveryGroup(
                 stopped,

@@ -1,7 +1,7 @@
 package io.ackrecovery.pulsar.diagnose;
 
 import io.ackrecovery.admin.hanging.Participant;
-import io.ackrecovery.log.bookkeeper.SnapshotDamage;
+import io.ackrecovery.log.internal.loss.CopyFacts;
 import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.record.TxnId;
 import java.util.List;
@@ -33,7 +33,10 @@ interface Sources {
     CompletableFuture<List<String>> bookiesDown();
 
     /** Reads the snapshot topic of the topic's namespace from the bookies. */
-    CompletableFuture<Optional<SnapshotDamage>> snapshotDamage(String topic);
+    CompletableFuture<Optional<LedgerChecks.Snapshots>> snapshotDamage(String topic);
+
+    /** An unreadable ledger that the load of this topic or partition needs. */
+    CompletableFuture<Optional<CopyFacts>> obstacleToLoad(String topic);
 
     /** The pause lasts longer than a healthy end of a transaction. */
     CompletableFuture<Void> pause();

@@ -49,6 +49,7 @@ final class TenantView {
                 seen.coordinators(),
                 seen.bookiesDown(),
                 seen.snapshots(),
+                seen.obstacles(),
                 // The reason after the colon can name any log or broker.
                 seen.omitted().stream().map(clause -> clause.split(": ", 2)[0]).toList(),
                 true);

@@ -1,5 +1,8 @@
 package io.ackrecovery.pulsar.diagnose;
 
+import io.ackrecovery.log.internal.loss.CopyFacts;
+import io.ackrecovery.store.internal.CursorAdvice;
+import io.ackrecovery.store.internal.CursorAdvice.Role;
 import io.ackrecovery.store.record.TxnId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -10,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param recoveries the unfinished recoveries of the topic and its subscriptions
  * @param holds the oldest open transactions of each log
  * @param omitted what a limit has left out, as clauses
+ * @param replicators those whose next entry cannot be read; null from a broker of release 1.1.0 or earlier
  */
 record TopicFacts(
         String topic,
@@ -18,7 +22,19 @@ record TopicFacts(
         List<RecoveryFacts> recoveries,
         List<Hold> holds,
         List<Subscription> subscriptions,
-        List<String> omitted) {
+        List<String> omitted,
+        @Nullable List<StorageFacts.StuckCursor> replicators) {
+
+    TopicFacts(
+            String topic,
+            Owner owner,
+            State state,
+            List<RecoveryFacts> recoveries,
+            List<Hold> holds,
+            List<Subscription> subscriptions,
+            List<String> omitted) {
+        this(topic, owner, state, recoveries, holds, subscriptions, omitted, List.of());
+    }
 
     enum State {
         LOADED,
@@ -79,8 +95,10 @@ record TopicFacts(
     /**
      * The failed read of a topic's entry.
      *
-     * @param nextLedger null unless the whole ledger is gone and another follows
-     * @param backlogBefore the entries of the subscription's backlog in earlier ledgers
+     * @param nextLedger to which a broker of release 1.1.0 advises a reset; null if that is not safe
+     * @param backlogBefore the entries of the cursor's backlog before the loss
+     * @param role null from a broker of release 1.1.0 or earlier
+     * @param gap null unless the entry will not return, and the end of the loss is known
      */
     record Unreadable(
             long ledger,
@@ -89,7 +107,11 @@ record TopicFacts(
             String error,
             List<String> bookies,
             @Nullable Long nextLedger,
-            long backlogBefore) {}
+            long backlogBefore,
+            @Nullable Role role,
+            boolean topicReplicated,
+            CursorAdvice.@Nullable Gap gap,
+            @Nullable CopyFacts copies) {}
 
     static TopicFacts notLoaded(String topic, Owner owner) {
         return new TopicFacts(topic, owner, State.NOT_LOADED, List.of(), List.of(), List.of(), List.of());

@@ -1,8 +1,12 @@
 package io.ackrecovery.pulsar.diagnose;
 
-import io.ackrecovery.store.hanging.AdminCommands;
+import io.ackrecovery.log.internal.loss.CopyFacts;
+import io.ackrecovery.store.internal.BookieAdvice;
+import io.ackrecovery.store.internal.BookieAdvice.Disks;
+import io.ackrecovery.store.internal.TopicAdvice;
 import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The findings about a topic that is not served, and about its owner. */
 record TopicFindings(Observations seen) {
@@ -10,42 +14,44 @@ record TopicFindings(Observations seen) {
     Draft unexamined(TopicFacts partition) {
         return unexamined("the topic", partition.owner())
                 .in(partition.topic(), null)
-                .step(
-                        "If it runs, read consumers, availablePermits, unackedMessages and ongoingTxnCount in Pulsar's statistics. This loads the topic.",
-                        statistics(partition));
+                .step(advice(partition).toAskPulsar());
     }
 
     static Draft unexamined(String what, Owner owner) {
         return new Draft(Cause.OWNER_NOT_EXAMINED, "The owner of " + what + " cannot be examined.")
                 .detail("Reason: " + owner.error() + ".")
-                .step("If that broker is down, wait: another takes over when its metadata session has expired.");
+                .step(TopicAdvice.forSilentOwner());
     }
 
-    String statistics(TopicFacts partition) {
-        return AdminCommands.onTopic(
-                partition.topic().equals(seen.topic()) ? "topics stats" : "topics partitioned-stats --per-partition",
-                seen.topic());
+    TopicAdvice advice(TopicFacts partition) {
+        return new TopicAdvice(seen.topic(), !partition.topic().equals(seen.topic()));
     }
 
     Draft notServed(TopicFacts partition) {
+        CopyFacts obstacle = seen.obstacles().get(partition.topic());
+        if (obstacle != null) {
+            return new Draft(
+                            Cause.LOAD_FAILING,
+                            "The load of the topic needs the end of ledger " + obstacle.ledger()
+                                    + ", which cannot be read.")
+                    .copies(obstacle)
+                    .steps(BookieAdvice.forUnreadable(Disks.of(obstacle)));
+        }
         String broker = "Broker " + partition.owner().broker();
         return switch (partition.state()) {
             case LOADING ->
                 withBookies(new Draft(Cause.LOADING, broker + " is still loading the topic."), List.of())
-                        .step(
-                                "If this lasts, check the bookies and the metadata store, and search that broker's log for the topic.");
+                        .step(TopicAdvice.whileLoading());
             case CLOSING ->
                 new Draft(Cause.CLOSING, broker + " is unloading or deleting the topic.")
-                        .step("If this lasts, take a thread dump of that broker and restart it.");
+                        .step(TopicAdvice.whileClosing());
             default ->
                 withBookies(
                                 new Draft(
                                         Cause.NOT_LOADED,
                                         "No broker has loaded the topic: no client is connected, or its load fails."),
                                 List.of())
-                        .step(
-                                "Load the topic, which shows the error if that fails. Then diagnose it again.",
-                                statistics(partition));
+                        .step(advice(partition).toLoad());
         };
     }
 
@@ -65,5 +71,9 @@ record TopicFindings(Observations seen) {
             draft.detail("Bookies that are down: " + Draft.list(seen.bookiesDown()) + ".");
         }
         return draft;
+    }
+
+    Draft withBookies(Draft draft, List<String> storing, @Nullable CopyFacts copies) {
+        return copies == null ? withBookies(draft, storing) : draft.copies(copies);
     }
 }

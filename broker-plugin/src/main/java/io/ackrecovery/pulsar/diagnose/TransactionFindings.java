@@ -7,6 +7,7 @@ import io.ackrecovery.pulsar.hanging.evidence.TransactionLookup;
 import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.hanging.Ruling;
 import io.ackrecovery.store.internal.Advice;
+import io.ackrecovery.store.internal.TopicAdvice;
 import io.ackrecovery.store.record.TxnId;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -102,7 +103,7 @@ record TransactionFindings(Observations seen, long now) {
         return draft.detail("The topic is terminated, so it can never deliver these messages, or any later one.")
                 .detail("If it was migrated, stream consumers also get no new message of the scalable topic.")
                 .lasts()
-                .step("Send the messages again to another topic, also the later ones of other producers.");
+                .step(TopicAdvice.forTerminated());
     }
 
     private String onBroker(Transaction transaction) {
@@ -124,16 +125,10 @@ record TransactionFindings(Observations seen, long now) {
                     .because(new RecoveryFindings(seen, now).recovery(recovery.get()));
         }
         if (owner.hasFailed()) {
-            return draft.because(TopicFindings.unexamined(coordinator, owner))
-                    .step(
-                            "If it runs, ask Pulsar for the status and timeout of the transaction.",
-                            "pulsar-admin transactions transaction-metadata --most-sig-bits " + id.mostBits()
-                                    + " --least-sig-bits " + id.leastBits());
+            return draft.because(TopicFindings.unexamined(coordinator, owner)).step(TopicAdvice.toAskCoordinator(id));
         }
         return draft.detail("No broker has loaded " + coordinator + ", so the transaction cannot time out.")
-                .step(
-                        "A coordinator that loads aborts what has timed out, on a stock broker also what is in doubt. To load it, connect a client with transactions."
-                                + " To see its transactions first, run bin/ack-recovery audit.");
+                .step(TopicAdvice.toLoadCoordinator());
     }
 
     private Draft ending(Transaction transaction) {
@@ -169,7 +164,7 @@ record TransactionFindings(Observations seen, long now) {
         if (facts.contains(Fact.IN_DOUBT)) {
             draft = held(Cause.TRANSACTION_IN_DOUBT, transaction)
                     .detail("Skipped records of its coordinator may have ended it, so it does not time out.")
-                    .step("If its client is still running it, let the client end it.")
+                    .step(TopicAdvice.toLetClientEnd())
                     .lasts();
         } else if (ruling(transaction).isScalable()) {
             draft = held(Cause.TRANSACTION_HANGING, transaction)

@@ -80,6 +80,10 @@ public final class UnfinishedRecoveries implements RecoveryObserver {
                 .map(Map.Entry::getKey);
     }
 
+    Optional<Throwable> failure(String log) {
+        return Optional.ofNullable(unfinished.get(log)).map(Begun::failure).map(Causes::unwrap);
+    }
+
     /** Empty if the recovery has ended meanwhile. */
     Optional<RecoveryFacts> describe(RecoveryStatus status, SubscriptionNames.Name name, @Nullable Long entries) {
         return Optional.ofNullable(unfinished.get(status.id()))

@@ -14,6 +14,7 @@ import io.ackrecovery.pulsar.diagnose.BrokerFacts.Held;
 import io.ackrecovery.pulsar.diagnose.BrokerFacts.Sample;
 import io.ackrecovery.pulsar.diagnose.BrokerFacts.Transactions;
 import io.ackrecovery.store.internal.Advice;
+import io.ackrecovery.store.internal.BookieAdvice;
 import io.ackrecovery.store.internal.Problem;
 import io.ackrecovery.supervisor.status.RecoveryPhase;
 import java.util.List;
@@ -122,12 +123,14 @@ class ClusterExplainerTest {
 
         assertThat(explain().findings().get(0).steps())
                 .extracting(Step::text)
-                .isEqualTo(
-                        Advice.of(problem, Advice.Log.of(stopped.log(), null, null), new Advice.Known(false, true, 7L))
-                                .steps()
-                                .stream()
-                                .map(Advice.Step::text)
-                                .toList());
+                .isEqualTo(Advice.of(
+                                problem,
+                                Advice.Log.of(stopped.log(), null, null),
+                                new Advice.Known(false, true, 7L, BookieAdvice.Disks.KNOWN))
+                        .steps()
+                        .stream()
+                        .map(Advice.Step::text)
+                        .toList());
     }
 
     @Test

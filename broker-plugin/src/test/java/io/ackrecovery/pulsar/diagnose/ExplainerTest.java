@@ -9,6 +9,7 @@ import io.ackrecovery.admin.diagnose.Diagnosis.Finding;
 import io.ackrecovery.admin.hanging.Participant;
 import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.log.LogKind;
+import io.ackrecovery.log.internal.loss.CopyFacts;
 import io.ackrecovery.pulsar.diagnose.RecoveryFacts.Failure;
 import io.ackrecovery.pulsar.diagnose.TopicFacts.Consumers;
 import io.ackrecovery.pulsar.diagnose.TopicFacts.Hold;
@@ -20,6 +21,8 @@ import io.ackrecovery.store.hanging.Decision;
 import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.hanging.Ruling;
 import io.ackrecovery.store.internal.Advice;
+import io.ackrecovery.store.internal.BookieAdvice;
+import io.ackrecovery.store.internal.CursorAdvice;
 import io.ackrecovery.store.internal.Problem;
 import io.ackrecovery.store.record.TxnId;
 import io.ackrecovery.supervisor.status.RecoveryPhase;
@@ -232,8 +235,7 @@ class ExplainerTest {
         Finding found = only("coordinator_unavailable");
         assertThat(found.summary() + found.details())
                 .containsSubsequence("(0,17)", "coordinator 0", "ledger 44", "bk2:3181 (down), bk1:3181 (registered)");
-        assertThat(commands(found)).singleElement().asString().endsWith("--bookie 'bk2:3181'");
-        assertThat(found.steps().toString()).contains("Adapt the path");
+        assertThat(commands(found)).singleElement().asString().endsWith("repair --bookies bk2:3181");
         assertThat(found.endsByItself()).isTrue();
     }
 
@@ -259,10 +261,13 @@ class ExplainerTest {
             Advice advice = Advice.of(
                     problem,
                     Advice.Log.of(log, TOPIC, subscription),
-                    new Advice.Known(false, problem == Problem.LOST, 44L));
+                    new Advice.Known(false, problem == Problem.LOST, 44L, BookieAdvice.Disks.KNOWN));
 
             assertThat(only("recovery_stopped").steps())
                     .isEqualTo(advice.steps().stream()
+                            .map(step -> step.equals(BookieAdvice.REPAIR)
+                                    ? BookieAdvice.toRepair(List.of("bk2:3181"))
+                                    : step)
                             .map(step -> new Diagnosis.Step(step.text(), step.command()))
                             .toList());
         }
@@ -364,11 +369,45 @@ class ExplainerTest {
         "false,,0,messages_unavailable,0"
     })
     void onlyLostMessagesAreSkipped(boolean lost, Long next, long before, String cause, int commands) {
-        TopicFacts.Unreadable entry = new TopicFacts.Unreadable(44, 0, lost, "error", List.of(), next, before);
+        TopicFacts.Unreadable entry = new TopicFacts.Unreadable(
+                44,
+                0,
+                lost,
+                "error",
+                List.of(),
+                next,
+                before,
+                CursorAdvice.Role.SUBSCRIPTION,
+                false,
+                next == null ? null : new CursorAdvice.Gap("44:9", next + ":0", false, false),
+                null);
         loaded(TOPIC, new Subscription("s", true, READY, 9, 9, "", entry, false));
         assertThat(commands(only(cause)))
                 .hasSize(commands)
                 .isSubsetOf("pulsar-admin topics reset-cursor --subscription s --messageId 47:0 " + TOPIC);
+    }
+
+    @Test
+    void noResetIsAdvisedIfAnOlderOwnerDoesNotSayWhetherTheSubscriptionIsReplicated() {
+        TopicFacts.Unreadable entry =
+                new TopicFacts.Unreadable(44, 0, true, "error", List.of(), 47L, 0, null, false, null, null);
+        loaded(TOPIC, new Subscription("s", true, READY, 9, 9, "", entry, false));
+
+        assertThat(commands(only("messages_lost"))).isEmpty();
+    }
+
+    @Test
+    void oneRepairNamesTheBookiesThatAreDownOrEmptyButNotToATenant() {
+        recovering(recovery(BUFFER, TOPIC, null, RecoveryPhase.STOPPED, Problem.LOST)
+                .with(new CopyFacts(
+                        44, new TreeMap<>(Map.of("a;b", CopyFacts.State.EMPTY, "sound", CopyFacts.State.MISSING)))));
+
+        assertThat(commands(only("recovery_stopped")))
+                .endsWith("pulsar-admin ack-recovery repair --bookies 'a;b,bk2:3181'")
+                .noneMatch(command -> command.contains(" skip "));
+        assertThat(cluster.diagnoseAsTenant().toString())
+                .contains("Ask an operator")
+                .doesNotContain("bk2");
     }
 
     @Test

@@ -6,7 +6,7 @@ import io.ackrecovery.admin.diagnose.Diagnosis;
 import io.ackrecovery.admin.hanging.Participant;
 import io.ackrecovery.admin.recoveries.Json;
 import io.ackrecovery.admin.recoveries.Refusal;
-import io.ackrecovery.log.bookkeeper.SnapshotDamage;
+import io.ackrecovery.log.internal.loss.CopyFacts;
 import io.ackrecovery.pulsar.hanging.evidence.TransactionLookup;
 import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.record.TxnId;
@@ -37,7 +37,7 @@ final class FakeSources implements Sources {
     final Set<String> silent = new HashSet<>();
     final List<String> requests = new ArrayList<>();
     CompletableFuture<Set<Fact>> recorded = completedFuture(Set.of());
-    CompletableFuture<Optional<SnapshotDamage>> snapshots = completedFuture(Optional.empty());
+    CompletableFuture<Optional<LedgerChecks.Snapshots>> snapshots = completedFuture(Optional.empty());
     Runnable betweenLooks = () -> {};
     ClusterFacts around = new ClusterFacts(
             List.of(), new TreeMap<>(), Optional.of(new BookieFacts(2, List.of(), List.of(), 2)), Optional.of(2));
@@ -119,7 +119,7 @@ final class FakeSources implements Sources {
     }
 
     @Override
-    public CompletableFuture<Optional<SnapshotDamage>> snapshotDamage(String topic) {
+    public CompletableFuture<Optional<LedgerChecks.Snapshots>> snapshotDamage(String topic) {
         return snapshots;
     }
 
@@ -127,5 +127,10 @@ final class FakeSources implements Sources {
     public CompletableFuture<Void> pause() {
         betweenLooks.run();
         return completedFuture(null);
+    }
+
+    @Override
+    public CompletableFuture<Optional<CopyFacts>> obstacleToLoad(String topic) {
+        return completedFuture(Optional.empty());
     }
 }

@@ -189,7 +189,10 @@ class AdviceIT {
         RecoveryResource recovery = new RecoveryResource(broker, SubscriptionLogs.name(topic));
         Pause.until(() -> recovery.await("backing_off").get("skippable").asBoolean());
 
-        String skip = printedSkip(shell.paste("pulsar-admin ack-recovery diagnose " + topic));
+        assertThat(shell.paste("pulsar-admin ack-recovery diagnose " + topic))
+                .contains("ID1,ID2")
+                .doesNotContain("--unavailable");
+        String skip = "pulsar-admin ack-recovery skip --unavailable --topic " + topic + " --subscription sub --yes";
 
         assertThat(shell.paste(skip.replace(" --yes", ""))).contains("not known to be lost", "Nothing was skipped");
         assertThat(shell.paste(skip)).contains("continues without this data");

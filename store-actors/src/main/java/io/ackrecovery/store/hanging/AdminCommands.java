@@ -3,6 +3,8 @@ package io.ackrecovery.store.hanging;
 import io.ackrecovery.log.LogNaming;
 import io.ackrecovery.store.record.TxnId;
 import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /** Commands of {@code pulsar-admin} that brokers and reports suggest, in ASCII and ready to be pasted into a shell. */
@@ -27,19 +29,30 @@ public final class AdminCommands {
     /** A command of the plug-in for the recovery of one subscription, such as {@code retry}. */
     public static String onSubscription(String command, String topic, String subscription) {
         return program(topic + subscription) + " ack-recovery " + command + " --topic " + quoted(topic)
-                + option(subscription);
+                + option("--subscription", subscription);
     }
 
     /** Acknowledges all messages before the first entry of this ledger, and none from there on. */
     public static String resetCursor(String topic, String subscription, long ledger) {
-        return program(topic + subscription) + " topics reset-cursor" + option(subscription) + " --messageId " + ledger
-                + ":0 " + quoted(topic);
+        return onCursor("topics reset-cursor", topic, subscription, "--messageId " + ledger + ":0");
     }
 
-    private static String option(String subscription) {
-        // As a word of its own, such a name would be taken for an option or a file of arguments.
-        String separator = subscription.startsWith("-") || subscription.startsWith("@") ? "=" : " ";
-        return " --subscription" + separator + quoted(subscription);
+    /** A command of Pulsar for a subscription or replicator. The options must need no quotes. */
+    public static String onCursor(String command, String topic, String cursor, String options) {
+        return program(topic + cursor) + " " + command + option("--subscription", cursor) + " " + options + " "
+                + quoted(topic);
+    }
+
+    /** Previews the repair after these bookies have lost their data. */
+    public static String repair(Collection<String> bookies) {
+        String ids = String.join(",", new TreeSet<>(bookies));
+        return program(ids) + " ack-recovery repair" + option("--bookies", ids);
+    }
+
+    private static String option(String name, String value) {
+        // As a word of its own, such a value would be taken for an option or a file of arguments.
+        String separator = value.startsWith("-") || value.startsWith("@") ? "=" : " ";
+        return " " + name + separator + quoted(value);
     }
 
     /** Skips the lost data at which the recovery of a subscription stops. */

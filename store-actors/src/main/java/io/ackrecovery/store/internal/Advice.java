@@ -5,6 +5,7 @@ import io.ackrecovery.log.LogNaming;
 import io.ackrecovery.store.hanging.AdminCommands;
 import io.ackrecovery.store.hanging.Decision;
 import io.ackrecovery.store.hanging.Ruling;
+import io.ackrecovery.store.internal.BookieAdvice.Disks;
 import io.ackrecovery.store.record.TxnId;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,8 +14,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The only table of what an operator should do about a log, a transaction or the Pulsar cluster. The command line,
- * previews and {@code diagnose} present it, and print the text of a step before its command.
+ * The only table of what an operator should do, together with {@link BookieAdvice}, {@link CursorAdvice}, {@link
+ * SnapshotAdvice} and {@link TopicAdvice}. This part is about logs, transactions and the Pulsar cluster. The command
+ * line, previews and {@code diagnose} present it, and print the text of a step before its command.
  *
  * @param steps in the order in which to consider them
  */
@@ -33,7 +35,7 @@ public record Advice(List<Step> steps) {
 
     private static final String TOOL = "pulsar-admin ack-recovery ";
     private static final String PREVIEW = "Omit --yes for a preview.";
-    private static final String RECONNECT = "All clients of the topic reconnect.";
+    static final String RECONNECT = "All clients of the topic reconnect.";
 
     /**
      * One thing to do.
@@ -46,6 +48,10 @@ public record Advice(List<Step> steps) {
 
         static Step of(String action) {
             return new Step(action, List.of(), null);
+        }
+
+        static Step of(String action, String command) {
+            return new Step(action, List.of(), command);
         }
 
         /** All that must be read before the command. */
@@ -105,12 +111,20 @@ public record Advice(List<Step> steps) {
     public record Known(
             boolean isRetrying,
             boolean isSkippable,
-            @Nullable Long ledger) {
+            @Nullable Long ledger,
+            Disks disks) {
+        public Known(boolean isRetrying, boolean isSkippable, @Nullable Long ledger) {
+            this(isRetrying, isSkippable, ledger, Disks.UNKNOWN);
+        }
 
         /** For a tool that has read the log itself, and has no status of a recovery. */
         public static Known offline(Problem problem, @Nullable Long ledger) {
             return new Known(false, problem == Problem.LOST || problem == Problem.MALFORMED, ledger);
         }
+    }
+
+    static Advice inOrder(Step... steps) {
+        return new Advice(List.of(steps));
     }
 
     /** For a recovery that has failed, or would fail. */
@@ -120,10 +134,14 @@ public record Advice(List<Step> steps) {
         }
         List<Step> steps = new ArrayList<>();
         steps.add(new Step(
-                repair(problem, known.ledger() == null ? "the ledger" : "ledger " + known.ledger()),
+                problem == Problem.UNAVAILABLE && known.disks().areBroken()
+                        ? BookieAdvice.toRestore(known.disks()).action() + " Then retry."
+                        : repair(problem, known.ledger() == null ? "the ledger" : "ledger " + known.ledger()),
                 log.kind() == LogKind.PENDING_ACKS ? List.of(RECONNECT) : List.of(),
                 log.command("retry")));
-        if (known.isSkippable()) {
+        if (known.disks().callForRepair(problem)) {
+            steps.add(BookieAdvice.REPAIR);
+        } else if (known.isSkippable()) {
             steps.add(new Step("Otherwise skip the data for good.", beforeSkip(log.kind(), false), log.skip("skip")));
         }
         return new Advice(steps);
@@ -148,22 +166,22 @@ public record Advice(List<Step> steps) {
         return switch (problem) {
             case SNAPSHOT_UNAVAILABLE -> {
                 String command = log.command("skip --snapshot");
-                yield List.of(new Step(
-                        "If that takes too long, read the whole topic instead.",
-                        beforeSkipOfSnapshot(),
-                        command == null ? null : command + " --yes"));
+                yield List.of(
+                        new Step(
+                                "If that takes too long, read the whole topic instead.",
+                                beforeSkipOfSnapshot(),
+                                command == null ? null : command + " --yes"),
+                        BookieAdvice.REPAIR);
             }
             case UNAVAILABLE ->
                 List.of(
-                        Step.of(
-                                "Start the bookies, or restore the way to them and to the metadata store. No retry or restart is needed."),
-                        known.isSkippable()
+                        BookieAdvice.toRestore(known.disks()),
+                        known.isSkippable() && known.disks() == Disks.UNKNOWN
                                 ? new Step(
-                                        "If the bookies are gone for good, skip the rest of the ledger.",
+                                        "If its storage is gone for good, skip the unavailable entries.",
                                         beforeSkip(log.kind(), true),
                                         log.skip("skip --unavailable"))
-                                : Step.of(
-                                        "If the bookies are gone for good, see docs/operations.md#a-ledger-stays-unavailable"));
+                                : BookieAdvice.REPAIR);
             default ->
                 List.of(
                         Step.of(
@@ -192,11 +210,8 @@ public record Advice(List<Step> steps) {
                                 "Every broker must have the plug-in, because a stock broker lets transactions in doubt time out.");
                 });
         if (mayReturn && kind == LogKind.TRANSACTION_BUFFER) {
-            warnings.add("If any bookie of the ledger still has its data, consumers can get ABORTED messages:"
-                    + " see docs/operations.md#a-ledger-stays-unavailable first.");
-        }
-        if (mayReturn && kind == LogKind.COORDINATOR) {
-            warnings.add("After the skip, delete the ledger before you commit a transaction in doubt.");
+            warnings.add(
+                    "The transactional messages in the gap stay hidden, also COMMITTED ones, even if the bookies return.");
         }
         return List.copyOf(warnings);
     }
@@ -252,20 +267,12 @@ public record Advice(List<Step> steps) {
                 + " expired. Otherwise correct what its line above says.");
     }
 
-    public static Advice forBookiesDown() {
-        return new Advice(List.of(
-                Step.of("Start them. Recoveries and consumers then continue by themselves."),
-                Step.of("If one is gone for good, list the logs that depend on it with 'audit --bookie ID', then"
-                        + " decommission it, which deletes its cookie. Keep the cookie while a coordinator's log"
-                        + " depends on that bookie."),
-                Step.of("If a bookie is retired and no ledger needs it, delete its cookie with"
-                        + " 'bookkeeper shell cookie_delete HOST:PORT'. For an id of another form, delete"
-                        + " /ledgers/cookies/ID in BookKeeper's metadata store. Until then,"
-                        + " the bookie counts as down.")));
+    public static Step forMissingPermit() {
+        return Step.of("If the bookies are not busy, raise ackRecoverySupervisorMaxPermits.");
     }
 
-    public static Step forTooFewBookies() {
-        return Step.of("Start or add bookies. A bookie is read-only if its disk is full: free some space.");
+    public static Step whileReplaying() {
+        return Step.of("Wait. An unload would start the replay over.");
     }
 
     public static Step toInitialiseCoordinators() {

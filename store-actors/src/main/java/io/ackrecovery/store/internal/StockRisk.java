@@ -19,6 +19,10 @@ public enum StockRisk {
     NO_SNAPSHOT(
             "finds no snapshot, and delivers aborted and uncommitted messages",
             "Load the topic on a broker with the plug-in, and wait for its next snapshot"),
+    HIDDEN_ENTRIES(
+            "does not know which entries of this topic were given up, and can deliver their aborted and uncommitted"
+                    + " messages",
+            "Consume the topic, and wait until its retention has removed those ledgers"),
     TERMINATED(
             "skips the replay of this terminated topic, and delivers the messages that were aborted since its snapshot",
             "Consume and delete the topic"),

@@ -1,9 +1,9 @@
 package io.ackrecovery.cli;
 
 import io.ackrecovery.log.TopicNames;
-import io.ackrecovery.log.bookkeeper.BufferSnapshots;
 import io.ackrecovery.store.hanging.AdminCommands;
 import io.ackrecovery.store.internal.Advice;
+import io.ackrecovery.store.internal.SnapshotAdvice;
 import io.ackrecovery.store.record.TxnId;
 import java.util.Optional;
 
@@ -43,13 +43,12 @@ public final class PulsarAdminCommand {
 
     /** Deletes a system topic with snapshots, or one partition of it. Brokers are connected to it. */
     public static String deleteSnapshots(String topic) {
-        return AdminCommands.onTopic("topics delete --force", topic);
+        return SnapshotAdvice.deleteSnapshots(topic);
     }
 
     /** Marks a topic as one with transactions, as the plug-in does when it loads one. */
     public static String mark(String topic) {
-        return AdminCommands.onTopic(
-                "topics update-properties --property " + BufferSnapshots.HAD_TRANSACTIONS + "=true", topic);
+        return SnapshotAdvice.mark(topic);
     }
 
     public static String unload(String topic) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.ackrecovery.cli.ExitCode;
 import io.ackrecovery.cli.audit.LogReport.Kind;
 import io.ackrecovery.cli.hanging.HangingReport;
+import io.ackrecovery.store.internal.BookieAdvice;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -34,7 +35,8 @@ record AuditReport(
         Long entriesPerSecond,
         List<LogReport> logs,
         HangingReport hanging,
-        List<DamagedSnapshots> damagedSnapshots) {
+        List<DamagedSnapshots> damagedSnapshots,
+        String repairCommand) {
 
     static final int VERSION = 1;
     private static final double MILLIS = 1_000;
@@ -87,7 +89,8 @@ record AuditReport(
                 read == 0 ? null : (Long) Math.round(perMilli * MILLIS),
                 estimated,
                 hanging,
-                DamagedSnapshots.of(logs, shard.equals(Shard.ALL) && scope.coversWholeNamespaces()));
+                DamagedSnapshots.of(logs, shard.equals(Shard.ALL) && scope.coversWholeNamespaces()),
+                BookieAdvice.toRepair(LogReport.toRepair(logs)).command());
     }
 
     private static int count(List<LogReport> logs, LogVerdict verdict) {

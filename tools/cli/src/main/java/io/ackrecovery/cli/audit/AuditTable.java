@@ -7,6 +7,7 @@ import io.ackrecovery.cli.hanging.HangingTable;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.survey.LogFilter;
 import io.ackrecovery.store.internal.Advice;
+import io.ackrecovery.store.internal.BookieAdvice;
 import io.ackrecovery.supervisor.status.Gap;
 import java.io.PrintWriter;
 import java.util.HashSet;
@@ -49,6 +50,14 @@ final class AuditTable {
         }
         out.println();
         report.damagedSnapshots().forEach(this::print);
+        if (report.repairCommand() != null) {
+            out.println(paint.bad("Bookies are down, empty or faulty"));
+            detail(
+                    "remedy:",
+                    BookieAdvice.toRepair(LogReport.toRepair(report.logs())).text());
+            detail("repair:", report.repairCommand());
+            out.println();
+        }
         HangingTable hanging = new HangingTable(out, paint, all);
         hanging.print(report.hanging());
 
@@ -91,6 +100,12 @@ final class AuditTable {
         if (log.cause() != null) {
             String message = TerminalText.of(log.cause().message());
             out.printf(DETAIL, "cause:", log.verdict().needsAction() ? paint.bad(message) : message);
+            detail(
+                    "bookies:",
+                    log.cause().bookies().isEmpty()
+                            ? null
+                            : "of ledger " + log.cause().ledger() + ": "
+                                    + String.join(", ", log.cause().bookies()));
             log.advice()
                     .ifPresentOrElse(
                             advice -> advice.steps().forEach(step -> {

@@ -11,6 +11,7 @@ import io.ackrecovery.log.LogRefused;
 import io.ackrecovery.log.MalformedEntry;
 import io.ackrecovery.store.internal.Problem;
 import io.ackrecovery.supervisor.policy.Causes;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -20,8 +21,27 @@ import java.util.Optional;
  * @param ledger null if the failure does not concern a specific ledger
  * @param entry entry in that ledger; null if the failure does not concern a specific entry
  * @param remedy null if no exception is known
+ * @param bookies the bookies of that ledger, each with its answer
+ * @param toRepair the bookies to name to a repair; empty unless lost disks can be the cause
  */
-record CauseReport(String kind, String message, Long ledger, Long entry, String remedy) {
+record CauseReport(
+        String kind,
+        String message,
+        Long ledger,
+        Long entry,
+        String remedy,
+        List<String> bookies,
+        List<String> toRepair) {
+
+    /** Documents of earlier versions have neither list. */
+    CauseReport {
+        bookies = bookies == null ? List.of() : List.copyOf(bookies);
+        toRepair = toRepair == null ? List.of() : List.copyOf(toRepair);
+    }
+
+    CauseReport(String kind, String message, Long ledger, Long entry, String remedy) {
+        this(kind, message, ledger, entry, remedy, List.of(), List.of());
+    }
 
     /** @param failure null for none */
     static CauseReport of(Throwable failure, LogKind log) {

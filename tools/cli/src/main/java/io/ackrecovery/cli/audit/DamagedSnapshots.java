@@ -1,8 +1,11 @@
 package io.ackrecovery.cli.audit;
 
-import io.ackrecovery.cli.PulsarAdminCommand;
 import io.ackrecovery.cli.audit.SnapshotReport.Loss;
 import io.ackrecovery.log.bookkeeper.SnapshotDamage.Part;
+import io.ackrecovery.store.hanging.AdminCommands;
+import io.ackrecovery.store.internal.BookieAdvice;
+import io.ackrecovery.store.internal.SnapshotAdvice;
+import io.ackrecovery.store.internal.SnapshotAdvice.Procedure;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -18,12 +21,6 @@ import java.util.Set;
  */
 record DamagedSnapshots(
         String topic, long ledger, int affectedTopics, String effect, String remedy, List<String> commands) {
-
-    /** Unless this condition holds, a broker ignores the property that marks a topic as having transactions. */
-    private static final String PRECONDITION = "every broker has the plug-in's transaction buffer, none has logged"
-            + " \"Ack Recovery is not active\", and none sets brokerEntryPayloadProcessors";
-
-    private record Step(String remedy, List<String> commands) {}
 
     /** @param wholeNamespaces whether the logs include every topic of their namespaces */
     static List<DamagedSnapshots> of(List<LogReport> logs, boolean wholeNamespaces) {
@@ -42,10 +39,14 @@ record DamagedSnapshots(
                 undecidedNamespaces.add(namespaceOf(log.topic()));
             }
         }
+        List<String> toRepair = LogReport.toRepair(logs);
         List<DamagedSnapshots> all = new ArrayList<>();
         affected.forEach((loss, topics) -> {
-            Step next =
-                    nextStep(loss, topics, wholeNamespaces && !undecidedNamespaces.contains(namespaceOf(loss.topic())));
+            Procedure next = nextStep(
+                    loss,
+                    topics,
+                    wholeNamespaces && !undecidedNamespaces.contains(namespaceOf(loss.topic())),
+                    toRepair);
             all.add(new DamagedSnapshots(
                     loss.topic(), loss.ledger(), topics.size(), effect(loss.part()), next.remedy(), next.commands()));
         });
@@ -61,53 +62,18 @@ record DamagedSnapshots(
         };
     }
 
-    /** A topic with neither a snapshot nor the mark delivers its aborted messages, so the marks must come first. */
-    private static Step nextStep(Loss loss, List<LogReport> topics, boolean isComplete) {
-        if (loss.part() == Part.SEGMENT) {
-            return new Step("load these topics on a broker with the plug-in, which writes new snapshots", List.of());
+    private static Procedure nextStep(Loss loss, List<LogReport> topics, boolean isComplete, List<String> toRepair) {
+        if (topics.stream().anyMatch(log -> !log.snapshot().toRepair().isEmpty())) {
+            return new Procedure(BookieAdvice.toRepair(toRepair).text(), List.of(AdminCommands.repair(toRepair)));
         }
-        // A mark loads the snapshot topic. Pulsar may then drop the lost ledger, and no later audit finds the damage.
-        if (!isComplete) {
-            return new Step(
-                    "the repair needs a verdict on every topic: load none of them, and audit the whole namespace "
-                            + namespaceOf(loss.topic()),
-                    List.of());
-        }
-        List<String> remedies = new ArrayList<>();
-        List<String> commands = new ArrayList<>();
-        for (String topic : needingMark(topics, false)) {
-            commands.add(PulsarAdminCommand.mark(topic));
-            // If Pulsar drops or skips the ledger, the mark has loaded the topic as one without transactions.
-            commands.add(PulsarAdminCommand.unload(topic));
-        }
-        if (!commands.isEmpty()) {
-            remedies.add("make sure that " + PRECONDITION);
-            remedies.add("stop the producers and consumers of the namespace, run all commands, then audit again");
-        }
-        List<String> terminated = needingMark(topics, true);
-        if (!terminated.isEmpty()) {
-            remedies.add(adviceOnTerminated(loss.part()) + ": " + String.join(", ", terminated));
-        }
-        if (!remedies.isEmpty()) {
-            remedies.add(
-                    "save this list first: it cannot be printed again once a load has made Pulsar drop the ledger");
-            return new Step(String.join("; ", remedies), commands);
-        }
-        return loss.part() == Part.LAST_LEDGER
-                ? new Step(
-                        "no topic needs a mark; the next load of the snapshot topic removes the ledger",
-                        List.of(PulsarAdminCommand.unload(loss.topic())))
-                : new Step(
-                        "delete the snapshot topic, but only if " + PRECONDITION
-                                + ": any other broker would deliver aborted messages",
-                        List.of(PulsarAdminCommand.deleteSnapshots(loss.topic())));
-    }
-
-    private static String adviceOnTerminated(Part part) {
-        return part == Part.LAST_LEDGER
-                ? "DO NOT consume these terminated topics, which cannot be marked and would deliver aborted messages"
-                : "consume and delete these terminated topics, which cannot be marked (with"
-                        + " autoSkipNonRecoverableData=true, they can deliver aborted messages)";
+        return SnapshotAdvice.next(
+                new SnapshotAdvice.Damage(
+                        loss.topic(),
+                        namespaceOf(loss.topic()),
+                        loss.part(),
+                        needingMark(topics, false),
+                        needingMark(topics, true)),
+                isComplete);
     }
 
     private static List<String> needingMark(List<LogReport> topics, boolean terminated) {

@@ -10,6 +10,8 @@ import io.ackrecovery.cli.hanging.Suspects;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.bookkeeper.DroppedLedgers;
+import io.ackrecovery.log.bookkeeper.FailureContext;
+import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.bookkeeper.StoredCursor;
 import io.ackrecovery.log.bookkeeper.TopicSnapshot;
 import io.ackrecovery.log.survey.FoundLog;
@@ -51,6 +53,14 @@ final class LogExamination {
     private final Map<String, List<Subscription>> shared;
     private final InstantSource clock;
     private final Suspects suspects;
+    private final StorageExamination storage;
+
+    /**
+     * What is known about a log before its replay.
+     *
+     * @param dependent see {@link LogReport#dependentLedgers}
+     */
+    private record Surveyed(LogSurvey metadata, List<Long> dependent, Set<StockRisk> risks) {}
 
     LogExamination(
             ReadOnlyCluster cluster,
@@ -69,11 +79,13 @@ final class LogExamination {
         this.shared = shared;
         this.clock = clock;
         this.suspects = suspects;
+        storage = new StorageExamination(cluster);
     }
 
     /** The stage never fails. */
     CompletionStage<LogReport> examine(FoundLog log) {
         return cluster.survey(log.name(), log.subscription())
+                .thenCompose(metadata -> surveyed(log, metadata))
                 .thenCompose(survey -> log.isUsed()
                         ? replay(log, survey)
                         : CompletableFuture.completedFuture(
@@ -81,14 +93,14 @@ final class LogExamination {
                 .exceptionallyCompose(failure -> unreadable(log, Causes.unwrap(failure)));
     }
 
-    private CompletionStage<LogReport> replay(FoundLog log, LogSurvey survey) {
+    private CompletionStage<LogReport> replay(FoundLog log, Surveyed survey) {
         if (log.kind() == LogKind.TRANSACTION_BUFFER) {
             return replayTopic(log, survey);
         }
         if (log.kind() == LogKind.COORDINATOR) {
             return replayCoordinator(log, survey);
         }
-        LogPosition settled = survey.subscription();
+        LogPosition settled = survey.metadata().subscription();
         AuditTarget target = new AuditTarget(new TopicPosition(settled.ledgerId(), settled.entryId()));
         TransactionReplay replay =
                 new TransactionReplay(new PendingAckRecovery(log.name(), target), target::openTransactions);
@@ -96,12 +108,12 @@ final class LogExamination {
                 .thenApply(replayed -> report(log, survey, replayed, null, target::stockRisks));
     }
 
-    private CompletionStage<LogReport> replayCoordinator(FoundLog log, LogSurvey survey) {
+    private CompletionStage<LogReport> replayCoordinator(FoundLog log, Surveyed survey) {
         Set<StockRisk> risks = EnumSet.noneOf(StockRisk.class);
         return DroppedLedgers.of(cluster.storedLogs().metadata(), log.name())
                 .thenCompose(dropped -> {
                     TransactionReplay replay = TransactionReplay.ofCoordinator(
-                            log.name(), survey.cursor(), (entry, records) -> {}, dropped, unfinished -> {
+                            log.name(), survey.metadata().cursor(), (entry, records) -> {}, dropped, unfinished -> {
                                 if (unfinished.inDoubt()) {
                                     risks.add(StockRisk.IN_DOUBT);
                                 }
@@ -116,7 +128,7 @@ final class LogExamination {
     }
 
     /** The replay comes first, because it retries snapshots that are unavailable. */
-    private CompletionStage<LogReport> replayTopic(FoundLog log, LogSurvey survey) {
+    private CompletionStage<LogReport> replayTopic(FoundLog log, Surveyed survey) {
         BufferTransactions transactions = new BufferTransactions(aborted -> false);
         AtomicBoolean hasTransactions = new AtomicBoolean();
         TransactionReplay replay =
@@ -125,20 +137,22 @@ final class LogExamination {
             if (replayed.meter().size() < 0 && LogVerdict.of(replayed.outcome()) == LogVerdict.UNKNOWN) {
                 return CompletableFuture.completedFuture(report(log, survey, replayed, null, Set::of));
             }
-            return cluster.snapshot(log.name()).thenApply(snapshot -> {
-                SnapshotReport found = SnapshotReport.of(
-                        snapshot, hasTransactions.get() || !(replayed.outcome() instanceof Outcome.Complete));
-                return snapshot.isReplayed()
-                        ? report(log, survey, replayed, found, () -> stockRisks(snapshot, survey, transactions))
-                        : notReplayed(log, LogVerdict.LOADS, null, survey, found);
-            });
+            return cluster.snapshot(log.name())
+                    .thenCompose(snapshot -> storage.toRepair(snapshot).thenApply(toRepair -> {
+                        SnapshotReport found = SnapshotReport.of(
+                                snapshot,
+                                hasTransactions.get() || !(replayed.outcome() instanceof Outcome.Complete),
+                                toRepair);
+                        return snapshot.isReplayed()
+                                ? report(log, survey, replayed, found, () -> stockRisks(snapshot, survey, transactions))
+                                : notReplayed(log, LogVerdict.LOADS, null, survey, found);
+                    }));
         });
     }
 
     /** @param transactions those that the replay has found after the snapshot */
-    private static Set<StockRisk> stockRisks(
-            TopicSnapshot snapshot, LogSurvey survey, BufferTransactions transactions) {
-        List<LedgerFacts> ledgers = survey.ledgers();
+    private static Set<StockRisk> stockRisks(TopicSnapshot snapshot, Surveyed survey, BufferTransactions transactions) {
+        List<LedgerFacts> ledgers = survey.metadata().ledgers();
         if (!transactions.aborted().isEmpty()
                 && snapshot.terminated()
                 && !ledgers.isEmpty()
@@ -164,12 +178,29 @@ final class LogExamination {
             TransactionReplay replay,
             boolean skipAllowed,
             Function<List<OpenTransaction>, Shrinking> shrinking) {
-        return replays.replay(replay.recovery(), skipAllowed)
-                .thenApply(outcome -> new Replayed(outcome, replay, shrinking, logs.take(log.name())));
+        return replays.replay(replay.recovery(), skipAllowed).thenCompose(outcome -> {
+            Meter meter = logs.take(log.name());
+            return cause(log, outcome).thenApply(cause -> new Replayed(outcome, cause, replay, shrinking, meter));
+        });
+    }
+
+    private CompletionStage<CauseReport> cause(FoundLog log, Outcome outcome) {
+        if (outcome instanceof Outcome.Partial partial && partial.cause() != null) {
+            return storage.cause(log, partial.cause());
+        }
+        if (outcome instanceof Outcome.Stopped stopped) {
+            return storage.cause(log, stopped.cause());
+        }
+        if (outcome instanceof Outcome.Refused refused) {
+            return CompletableFuture.completedStage(CauseReport.withoutKind(refused.reason()));
+        }
+        return CompletableFuture.completedStage(
+                outcome == null ? CauseReport.withoutKind("not read completely within --log-timeout") : null);
     }
 
     private record Replayed(
             Outcome outcome,
+            CauseReport cause,
             TransactionReplay replay,
             Function<List<OpenTransaction>, Shrinking> shrinking,
             Meter meter) {
@@ -177,19 +208,6 @@ final class LogExamination {
         boolean isReadCompletely() {
             return outcome instanceof Outcome.Complete
                     || outcome instanceof Outcome.Partial partial && partial.cause() == null;
-        }
-
-        CauseReport cause(LogKind kind) {
-            if (outcome instanceof Outcome.Partial partial) {
-                return CauseReport.of(partial.cause(), kind);
-            }
-            if (outcome instanceof Outcome.Stopped stopped) {
-                return CauseReport.of(stopped.cause(), kind);
-            }
-            if (outcome instanceof Outcome.Refused refused) {
-                return CauseReport.withoutKind(refused.reason());
-            }
-            return outcome == null ? CauseReport.withoutKind("not read completely within --log-timeout") : null;
         }
 
         List<Gap> gaps() {
@@ -202,16 +220,13 @@ final class LogExamination {
 
     /** @param found called after the open transactions were requested */
     private LogReport report(
-            FoundLog log,
-            LogSurvey survey,
-            Replayed replayed,
-            SnapshotReport snapshot,
-            Supplier<Set<StockRisk>> found) {
-        GoneLedgers gone = new GoneLedgers(log.kind(), survey);
+            FoundLog log, Surveyed survey, Replayed replayed, SnapshotReport snapshot, Supplier<Set<StockRisk>> found) {
+        GoneLedgers gone = new GoneLedgers(log.kind(), survey.metadata());
         boolean complete = replayed.isReadCompletely();
         List<OpenTransaction> open = complete ? replayed.replay().open().get() : List.of();
         Meter meter = replayed.meter();
         Set<StockRisk> risks = new HashSet<>(complete ? found.get() : Set.of());
+        risks.addAll(survey.risks());
         if (!replayed.gaps().isEmpty()) {
             risks.add(StockRisk.GAP);
         }
@@ -226,20 +241,20 @@ final class LogExamination {
                 log.topic().orElse(null),
                 log.subscription().map(Subscription::name).orElse(null),
                 LogVerdict.of(replayed.outcome()),
-                replayed.cause(log.kind()),
+                replayed.cause(),
                 replayed.gaps(),
                 meter.size() < 0 ? null : (Long) meter.size(),
                 meter.bytes(),
-                survey.bytes(),
-                survey.ledgers().size(),
+                survey.metadata().bytes(),
+                survey.metadata().ledgers().size(),
                 complete ? (Long) meter.took().toMillis() : null,
                 null,
                 open.size(),
-                TransactionAge.oldest(open, survey.ledgers(), clock.instant()),
+                TransactionAge.oldest(open, survey.metadata().ledgers(), clock.instant()),
                 complete ? replayed.shrinking().apply(open) : null,
                 gone.ids(),
                 null,
-                dependent(survey),
+                survey.dependent(),
                 null,
                 replayed.outcome() instanceof Outcome.Complete ? gone.whyItLoads() : null,
                 snapshot,
@@ -253,31 +268,21 @@ final class LogExamination {
      */
     CompletionStage<LogReport> unreadable(FoundLog log, Throwable failure) {
         suspects.addUnread(log);
-        CauseReport cause = CauseReport.of(failure, log.kind());
         CompletionStage<List<LedgerFacts>> listed =
                 bookies.isEmpty() ? CompletableFuture.completedStage(List.of()) : cluster.ledgers(log.name());
-        return listed.handle((ledgers, unlisted) -> {
-            LogSurvey survey =
-                    new LogSurvey(unlisted == null ? ledgers : List.of(), StoredCursor.NONE, LogPosition.EARLIEST);
-            return notReplayed(
-                    log, LogVerdict.UNKNOWN, cause, survey, null, unlisted == null ? dependent(survey) : null);
-        });
+        return listed.thenCompose(
+                        ledgers -> surveyed(log, new LogSurvey(ledgers, StoredCursor.NONE, LogPosition.EARLIEST)))
+                .exceptionally(unlisted ->
+                        new Surveyed(new LogSurvey(List.of(), StoredCursor.NONE, LogPosition.EARLIEST), null, Set.of()))
+                .thenCombine(
+                        storage.cause(log, failure),
+                        (survey, cause) -> notReplayed(log, LogVerdict.UNKNOWN, cause, survey, null));
     }
 
     /** Report of a log that was not replayed. */
     private LogReport notReplayed(
-            FoundLog log, LogVerdict verdict, CauseReport cause, LogSurvey survey, SnapshotReport snapshot) {
-        return notReplayed(log, verdict, cause, survey, snapshot, dependent(survey));
-    }
-
-    private LogReport notReplayed(
-            FoundLog log,
-            LogVerdict verdict,
-            CauseReport cause,
-            LogSurvey survey,
-            SnapshotReport snapshot,
-            List<Long> dependent) {
-        GoneLedgers gone = new GoneLedgers(log.kind(), survey);
+            FoundLog log, LogVerdict verdict, CauseReport cause, Surveyed survey, SnapshotReport snapshot) {
+        GoneLedgers gone = new GoneLedgers(log.kind(), survey.metadata());
         return new LogReport(
                 log.name(),
                 Kind.of(log),
@@ -288,8 +293,8 @@ final class LogExamination {
                 List.of(),
                 null,
                 0,
-                survey.bytes(),
-                survey.ledgers().size(),
+                survey.metadata().bytes(),
+                survey.metadata().ledgers().size(),
                 null,
                 null,
                 0,
@@ -299,20 +304,23 @@ final class LogExamination {
                 Kind.of(log) == Kind.orphan
                         ? PulsarAdminCommand.deleteLog(log.name()).orElse(null)
                         : null,
-                dependent,
+                survey.dependent(),
                 null,
                 verdict == LogVerdict.LOADS ? gone.whyItLoads() : null,
                 snapshot,
-                onStock(log, Set.of()),
+                onStock(log, survey.risks()),
                 shared.containsKey(log.name()));
     }
 
-    private List<Long> dependent(LogSurvey survey) {
-        return bookies.isEmpty()
-                ? null
-                : survey.ledgers().stream()
-                        .filter(ledger -> ledger.dependsOn(bookies))
-                        .map(LedgerFacts::id)
-                        .toList();
+    private CompletionStage<Surveyed> surveyed(FoundLog log, LogSurvey metadata) {
+        return Stages.classified(
+                storage.dependent(metadata.ledgers(), bookies)
+                        .thenCombine(
+                                storage.hidesEntries(log, metadata.ledgers()),
+                                (dependent, hides) -> new Surveyed(
+                                        metadata,
+                                        bookies.isEmpty() ? null : dependent,
+                                        hides ? Set.of(StockRisk.HIDDEN_ENTRIES) : Set.of())),
+                FailureContext.of(log.name(), "read its metadata"));
     }
 }

@@ -9,6 +9,7 @@ import io.ackrecovery.store.internal.Advice;
 import io.ackrecovery.supervisor.status.Gap;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Report of one log; the components are fields of the JSON document, see {@code docs/json.md}.
@@ -110,14 +111,30 @@ record LogReport(
                 shared);
     }
 
+    /** The bookies to name to one repair of all these logs. */
+    static List<String> toRepair(List<LogReport> logs) {
+        return logs.stream()
+                .flatMap(log -> Stream.concat(
+                        Stream.ofNullable(log.cause).map(CauseReport::toRepair),
+                        Stream.ofNullable(log.snapshot).map(SnapshotReport::toRepair)))
+                .flatMap(List::stream)
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
     private Optional<String> skip() {
         return advice().flatMap(advice -> advice.steps().stream().skip(1).findFirst())
                 .map(Advice.Step::command);
     }
 
-    /** Empty unless the log would stop. A skip is the second step. */
+    /** Empty unless the log would stop, and no repair applies. A skip is the second step. */
     Optional<Advice> advice() {
-        if (verdict != LogVerdict.STOPS || cause == null || kind == Kind.orphan || kind == Kind.foreign) {
+        if (verdict != LogVerdict.STOPS
+                || cause == null
+                || !cause.toRepair().isEmpty()
+                || kind == Kind.orphan
+                || kind == Kind.foreign) {
             return Optional.empty();
         }
         Advice.Log failed = switch (kind) {

@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param losses empty if the snapshot is only missing
  * @param needsMark whether the topic may have transactions that the plug-in would overlook without the snapshot topic
+ * @param toRepair see {@link CauseReport}
  */
-record SnapshotReport(List<Loss> losses, boolean needsMark, boolean terminated) {
+record SnapshotReport(List<Loss> losses, boolean needsMark, boolean terminated, List<String> toRepair) {
 
     /** @param topic the snapshot topic, or its partition */
     record Loss(String topic, long ledger, Part part) {
@@ -26,10 +27,11 @@ record SnapshotReport(List<Loss> losses, boolean needsMark, boolean terminated) 
 
     SnapshotReport {
         losses = List.copyOf(losses);
+        toRepair = toRepair == null ? List.of() : List.copyOf(toRepair);
     }
 
     /** Null if the snapshot is intact. */
-    static @Nullable SnapshotReport of(TopicSnapshot snapshot, boolean mayHaveTransactions) {
+    static @Nullable SnapshotReport of(TopicSnapshot snapshot, boolean mayHaveTransactions, List<String> toRepair) {
         if (snapshot.position().isPresent() && snapshot.damage().isEmpty()) {
             return null;
         }
@@ -38,6 +40,7 @@ record SnapshotReport(List<Loss> losses, boolean needsMark, boolean terminated) 
                         .map(damage -> new Loss(damage.topic(), damage.ledger(), damage.part()))
                         .toList(),
                 mayHaveTransactions && !snapshot.marked() && snapshot.position().isEmpty(),
-                snapshot.terminated());
+                snapshot.terminated(),
+                toRepair);
     }
 }

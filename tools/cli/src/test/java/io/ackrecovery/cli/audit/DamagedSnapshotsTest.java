@@ -108,7 +108,8 @@ class DamagedSnapshotsTest {
 
     private static LogReport affected(Part part, boolean needsMark, boolean terminated) {
         return topic(
-                LogVerdict.LOADS, new SnapshotReport(List.of(new Loss(SNAPSHOTS, 7, part)), needsMark, terminated));
+                LogVerdict.LOADS,
+                new SnapshotReport(List.of(new Loss(SNAPSHOTS, 7, part)), needsMark, terminated, List.of()));
     }
 
     private static LogReport topic(LogVerdict verdict, SnapshotReport snapshot) {

@@ -1,0 +1,367 @@
+package io.ackrecovery.log.internal.loss;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.ackrecovery.log.LogCorrupted;
+import io.ackrecovery.log.LogKind;
+import io.ackrecovery.log.LogLoss;
+import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.LogUnavailable;
+import io.ackrecovery.log.bookkeeper.SnapshotFormat;
+import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.log.bookkeeper.StoredMetadata;
+import io.ackrecovery.log.internal.loss.CopyFacts.State;
+import io.ackrecovery.log.internal.loss.LedgerCopies.Copy;
+import io.ackrecovery.log.metadata.MetaStoreAnswer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.apache.bookkeeper.client.BKException;
+import org.apache.bookkeeper.client.BookKeeper;
+import org.apache.bookkeeper.client.api.LedgerMetadata;
+import org.apache.bookkeeper.discover.RegistrationClient;
+import org.apache.bookkeeper.net.BookieId;
+import org.apache.pulsar.metadata.api.MetadataStore;
+
+/**
+ * Explains unreadable data with a few reads from single bookies. Fences and writes nothing. Stages fail or hang only
+ * with the metadata store.
+ *
+ * @param store the local metadata store of the Pulsar cluster
+ * @param timeout after which a bookie counts as silent
+ */
+public record CopyChecks(BookKeeper client, MetadataStore store, Duration timeout) {
+    private static final int AT_ONCE = 32;
+    private static final int MAX_CURSORS = 32;
+    private static final Copy NO_ANSWER = new Copy(BKException.Code.TimeoutException, -1, -1, -1);
+
+    /** The copies of an entry that was confirmed. */
+    public CompletableFuture<CopyFacts> entry(LogPosition entry) {
+        return withLedger(entry.ledgerId(), ledger -> entry(ledger, entry.entryId()));
+    }
+
+    /**
+     * The first entry from here on that has no copy, or else the first. Asks for one entry of each stripe.
+     *
+     * @param confirmed an entry that is known to exist, in case the ledger is open
+     */
+    public CompletableFuture<CopyFacts> entries(LogPosition from, long confirmed) {
+        return withLedger(from.ledgerId(), ledger -> {
+            long last = Math.max(from.entryId(), ledger.isClosed() ? ledger.getLastEntryId() : confirmed);
+            return Stages.forEach(stripes(ledger, from.entryId(), last).toList(), AT_ONCE, id -> entry(ledger, id))
+                    .thenApply(all -> all.stream()
+                            .filter(CopyFacts::hasNoCopy)
+                            .findFirst()
+                            .orElse(all.get(0)));
+        });
+    }
+
+    private static Stream<Long> stripes(LedgerMetadata ledger, long first, long last) {
+        return LongStream.rangeClosed(first, last)
+                .limit(ledger.getEnsembleSize() > ledger.getWriteQuorumSize() ? ledger.getEnsembleSize() : 1)
+                .boxed();
+    }
+
+    /** Empty if the failure has no position, or if its entry is stored but damaged. */
+    public CompletableFuture<Optional<CopyFacts>> at(Throwable failure) {
+        if (failure instanceof LogLoss loss && !(loss instanceof LogCorrupted) && loss.gap() != null) {
+            LogPosition first = loss.gap().first();
+            return entries(first, first.entryId() + loss.gap().entries() - 1).thenApply(Optional::of);
+        }
+        if (failure instanceof LogUnavailable unavailable && unavailable.where().isPresent()) {
+            LogPosition where = unavailable.where().get();
+            return (where.entryId() < 0 ? withLedger(where.ledgerId(), this::end) : entries(where, -1))
+                    .thenApply(Optional::of);
+        }
+        return completedFuture(Optional.empty());
+    }
+
+    /** Like {@link #at}, and also explains a failure to open this log. */
+    public CompletableFuture<Optional<CopyFacts>> explain(Throwable failure, StoredMetadata stored, String log) {
+        return failure instanceof LogUnavailable unavailable
+                        && unavailable.where().isEmpty()
+                        && LogKind.of(log) != LogKind.TRANSACTION_BUFFER
+                ? obstacleToOpen(stored, log)
+                : at(failure);
+    }
+
+    /** The last ledger of a managed ledger, or the ledger of one of its first cursors, if its end cannot be found. */
+    public CompletableFuture<Optional<CopyFacts>> obstacleToOpen(StoredMetadata stored, String managedLedger) {
+        // A coordinator refuses what BookKeeper would accept, see LedgerCopies.requireRecoverable.
+        boolean refusesEmpty = LogKind.of(managedLedger) == LogKind.COORDINATOR;
+        return lastLedger(stored, managedLedger)
+                .thenCompose(last -> obstacle(last.filter(ledger -> !ledger.isClosed()), refusesEmpty))
+                .thenCompose(
+                        found -> found.isPresent() ? completedFuture(found) : obstacleInCursors(stored, managedLedger));
+    }
+
+    /** Empty if the managed ledger or its last ledger does not exist. */
+    public CompletableFuture<Optional<LedgerMetadata>> lastLedger(StoredMetadata stored, String managedLedger) {
+        return stored.metaStore()
+                .asyncExists(managedLedger)
+                .thenCompose(exists -> exists ? stored.ledgers(managedLedger) : completedFuture(List.of()))
+                .thenCompose(all -> all.isEmpty()
+                        ? completedFuture(Optional.empty())
+                        : metadata(all.get(all.size() - 1).id()));
+    }
+
+    private CompletableFuture<Optional<CopyFacts>> obstacleInCursors(StoredMetadata stored, String managedLedger) {
+        MetaStoreAnswer<List<String>> cursors = new MetaStoreAnswer<>();
+        stored.metaStore().getCursors(managedLedger, cursors);
+        return cursors.thenCompose(names -> Stages.forEach(
+                        names.stream().limit(MAX_CURSORS).toList(),
+                        AT_ONCE,
+                        cursor -> stored.cursorLedger(managedLedger, cursor)
+                                .thenCompose(id -> id.map(this::metadata).orElse(completedFuture(Optional.empty())))
+                                .thenCompose(ledger -> obstacle(ledger, false))))
+                .thenApply(found -> found.stream().flatMap(Optional::stream).findFirst());
+    }
+
+    private CompletableFuture<Optional<CopyFacts>> obstacle(Optional<LedgerMetadata> found, boolean refusesEmpty) {
+        if (found.isEmpty() || (found.get().isClosed() && found.get().getLastEntryId() < 0)) {
+            return completedFuture(Optional.empty());
+        }
+        LedgerMetadata ledger = found.get();
+        return end(ledger).thenApply(copies -> {
+            boolean blocks = ledger.isClosed()
+                    ? copies.hasNoCopy()
+                    : copies.that(State.DOWN, State.FAULTY, State.EMPTY).size() >= ledger.getAckQuorumSize()
+                            || (refusesEmpty && copies.any(State.EMPTY));
+            return blocks ? Optional.of(copies) : Optional.empty();
+        });
+    }
+
+    /**
+     * Fails with {@link LogUnavailable} if a schema of a snapshot topic has no copy. Pulsar itself replaces a schema
+     * whose ledger was deleted.
+     */
+    public CompletableFuture<Void> requireSnapshotSchemas(String managedLedger, SnapshotFormat format) {
+        String single = managedLedger.substring(0, managedLedger.lastIndexOf('/')) + "/__transaction_buffer_snapshot";
+        List<String> topics = format == SnapshotFormat.SINGLE
+                ? List.of(single)
+                : List.of(single, single + "_indexes", single + "_segments");
+        return Stages.forEach(
+                        topics,
+                        AT_ONCE,
+                        topic -> SchemaLedgers.of(store, topic)
+                                .thenCompose(ledgers -> Stages.forEach(
+                                        ledgers, AT_ONCE, ledger -> requireSchema(topic, new LogPosition(ledger, 0)))))
+                .thenAccept(all -> {});
+    }
+
+    private CompletableFuture<Void> requireSchema(String topic, LogPosition schema) {
+        return entry(schema)
+                .thenCompose(copies -> copies.hasNoCopy()
+                        ? failedFuture(new LogUnavailable(
+                                        "cannot read the schema of " + topic + " in ledger " + schema.ledgerId()
+                                                + " on bookies "
+                                                + copies.bookies().keySet(),
+                                        null)
+                                .at(schema))
+                        : completedFuture(null));
+    }
+
+    /**
+     * The entries with so many bookies down that a copy may be missing, or with one that has begun with empty disks.
+     * Asks no bookie.
+     */
+    public CompletableFuture<List<LogPosition>> endangered(List<LogPosition> entries) {
+        List<LogPosition> oldestFirst = entries.stream().sorted().toList();
+        return registered()
+                .thenCompose(running -> Stages.forEach(oldestFirst, AT_ONCE, entry -> metadata(entry.ledgerId()))
+                        .thenCompose(ledgers -> {
+                            // Each cookie is read once, for the oldest ledger of its bookie.
+                            Map<BookieId, CompletableFuture<Boolean>> younger = new HashMap<>();
+                            List<CompletableFuture<Optional<LogPosition>>> found = new ArrayList<>();
+                            for (int i = 0; i < oldestFirst.size(); i++) {
+                                LogPosition entry = oldestFirst.get(i);
+                                ledgers.get(i)
+                                        .ifPresent(ledger ->
+                                                found.add(isEndangered(ledger, entry.entryId(), running, younger)
+                                                        .thenApply(is -> is ? Optional.of(entry) : Optional.empty())));
+                            }
+                            return Stages.forEach(found, AT_ONCE, each -> each);
+                        }))
+                .thenApply(found -> found.stream().flatMap(Optional::stream).toList());
+    }
+
+    private CompletableFuture<Boolean> isEndangered(
+            LedgerMetadata ledger,
+            long entry,
+            Set<BookieId> running,
+            Map<BookieId, CompletableFuture<Boolean>> younger) {
+        List<BookieId> ensemble = ledger.getEnsembleAt(entry);
+        long down =
+                ensemble.stream().filter(bookie -> !running.contains(bookie)).count();
+        return Stages.forEach(
+                        ensemble, ensemble.size(), bookie -> younger.computeIfAbsent(bookie, copies(ledger)::isYounger))
+                .thenApply(replaced -> replaced.contains(true) || down >= ledger.getAckQuorumSize());
+    }
+
+    /** Whether only these bookies may still have an entry at the start or end of one of the ledger's fragments. */
+    public CompletableFuture<Boolean> dependsOn(long id, Set<String> bookies) {
+        return metadata(id)
+                .thenCompose(found -> found.isEmpty()
+                        ? completedFuture(false)
+                        : lastConfirmed(found.get()).thenCompose(last -> dependsOn(found.get(), last, bookies)));
+    }
+
+    private CompletableFuture<Boolean> dependsOn(LedgerMetadata ledger, long confirmed, Set<String> given) {
+        List<Long> edges = ledger.getAllEnsembles().keySet().stream()
+                .flatMap(first -> {
+                    Long next = ledger.getAllEnsembles().higherKey(first);
+                    long last = next == null ? confirmed : next - 1;
+                    return Stream.concat(stripes(ledger, first, last), Stream.of(Math.max(first, last)));
+                })
+                .distinct()
+                .filter(edge -> !ledger.isClosed() || edge <= confirmed)
+                .filter(edge -> LedgerCopies.bookiesOf(ledger, edge).stream()
+                        .map(BookieId::getId)
+                        .anyMatch(given::contains))
+                .toList();
+        return Stages.forEach(
+                        edges,
+                        AT_ONCE,
+                        edge -> entry(ledger, edge).thenApply(copies -> {
+                            List<String> holders = edge <= confirmed
+                                    ? copies.that(State.STORED, State.DOWN, State.SILENT)
+                                    : copies.that(State.STORED);
+                            return given.containsAll(copies.that(State.STORED))
+                                    && !Collections.disjoint(given, holders);
+                        }))
+                .thenApply(depends -> depends.contains(true));
+    }
+
+    private CompletableFuture<Long> lastConfirmed(LedgerMetadata ledger) {
+        long first = ledger.getAllEnsembles().lastKey();
+        return ledger.isClosed()
+                ? completedFuture(ledger.getLastEntryId())
+                : registered()
+                        .thenCompose(running -> Stages.forEach(
+                                ledger.getEnsembleAt(first).stream()
+                                        .filter(running::contains)
+                                        .toList(),
+                                AT_ONCE,
+                                bookie -> inTime(copies(ledger).last(bookie))))
+                        .thenApply(
+                                all -> all.stream().mapToLong(Copy::confirmed).reduce(first - 1, Math::max));
+    }
+
+    /** The bookies that have a cookie and are not registered. */
+    public CompletableFuture<List<String>> down() {
+        return registry()
+                .getAllBookies()
+                .thenCombine(
+                        registered(),
+                        (all, running) -> all.getValue().stream()
+                                .filter(bookie -> !running.contains(bookie))
+                                .map(BookieId::getId)
+                                .toList());
+    }
+
+    private CompletableFuture<CopyFacts> entry(LedgerMetadata ledger, long entry) {
+        return ask(
+                ledger,
+                LedgerCopies.bookiesOf(ledger, entry),
+                bookie -> inTime(copies(ledger).of(bookie, entry)).thenCompose(copy -> {
+                    if (copy.code() == BKException.Code.NoSuchLedgerExistsException) {
+                        return completedFuture(State.EMPTY);
+                    }
+                    return copy.isMissing() ? whyMissing(ledger, bookie) : completedFuture(stateOf(copy));
+                }));
+    }
+
+    /** No bookie has an open ledger that was never written to, and one that has joined it later may simply be new. */
+    private CompletableFuture<CopyFacts> end(LedgerMetadata ledger) {
+        if (ledger.isClosed() && ledger.getLastEntryId() >= 0) {
+            return entry(ledger, ledger.getLastEntryId());
+        }
+        long first = ledger.getAllEnsembles().lastKey();
+        return ask(
+                ledger,
+                ledger.getEnsembleAt(first),
+                bookie -> inTime(copies(ledger).last(bookie))
+                        .thenCompose(copy -> copy.endsBefore(first)
+                                        && ledger.getEnsembleAt(0).contains(bookie)
+                                ? whyMissing(ledger, bookie)
+                                : completedFuture(stateOf(copy))));
+    }
+
+    private CompletableFuture<State> whyMissing(LedgerMetadata ledger, BookieId bookie) {
+        return copies(ledger).isYounger(bookie).thenApply(isYounger -> isYounger ? State.EMPTY : State.MISSING);
+    }
+
+    private static State stateOf(Copy copy) {
+        if (copy.exists()) {
+            return State.STORED;
+        }
+        if (copy.isMissing()) {
+            return State.MISSING;
+        }
+        return copy.isReadError() ? State.FAULTY : State.SILENT;
+    }
+
+    private CompletableFuture<CopyFacts> ask(
+            LedgerMetadata ledger, List<BookieId> bookies, Function<BookieId, CompletableFuture<State>> request) {
+        SortedMap<String, State> answers = new ConcurrentSkipListMap<>();
+        return registered()
+                .thenCompose(running -> Stages.forEach(
+                        bookies,
+                        AT_ONCE,
+                        bookie -> (running.contains(bookie) ? request.apply(bookie) : completedFuture(State.DOWN))
+                                .thenAccept(state -> answers.put(bookie.getId(), state))))
+                .thenApply(all -> new CopyFacts(ledger.getLedgerId(), answers));
+    }
+
+    private CompletableFuture<Copy> inTime(CompletableFuture<Copy> answer) {
+        return answer.completeOnTimeout(NO_ANSWER, timeout.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private LedgerCopies copies(LedgerMetadata ledger) {
+        return new LedgerCopies(client, store, ledger);
+    }
+
+    private CompletableFuture<CopyFacts> withLedger(
+            long id, Function<LedgerMetadata, CompletableFuture<CopyFacts>> check) {
+        return metadata(id)
+                .thenCompose(found -> found.map(check).orElse(completedFuture(new CopyFacts(id, new TreeMap<>()))));
+    }
+
+    private CompletableFuture<Optional<LedgerMetadata>> metadata(long ledger) {
+        return Stages.call(() -> client.getLedgerMetadata(ledger))
+                .thenApply(Optional::of)
+                .exceptionallyCompose(failure -> BKException.getExceptionCode(failure)
+                                == BKException.Code.NoSuchLedgerExistsOnMetadataServerException
+                        ? completedFuture(Optional.empty())
+                        : failedFuture(failure));
+    }
+
+    private RegistrationClient registry() {
+        return client.getMetadataClientDriver().getRegistrationClient();
+    }
+
+    private CompletableFuture<Set<BookieId>> registered() {
+        return registry()
+                .getWritableBookies()
+                .thenCombine(
+                        registry().getReadOnlyBookies(),
+                        (writable, readOnly) -> Stream.concat(
+                                        writable.getValue().stream(), readOnly.getValue().stream())
+                                .collect(Collectors.toSet()));
+    }
+}

@@ -1,0 +1,19 @@
+package io.ackrecovery.pulsar.buffer;
+
+import org.apache.pulsar.broker.service.persistent.PersistentTopic;
+
+/** Shows which loaded topics did without their snapshot, because it was lost or an operator skipped it. */
+public final class SkippedSnapshots {
+    private SkippedSnapshots() {}
+
+    public static boolean includes(PersistentTopic topic) {
+        return topic.getTransactionBuffer() instanceof GuardedBuffer buffer && buffer.snapshotSkipped.get();
+    }
+
+    /** For a topic whose snapshot topics can be read again. */
+    public static void remove(PersistentTopic topic) {
+        if (topic.getTransactionBuffer() instanceof GuardedBuffer buffer) {
+            buffer.snapshotSkipped.set(false);
+        }
+    }
+}

@@ -1,0 +1,87 @@
+package io.ackrecovery.store.internal;
+
+import io.ackrecovery.log.internal.loss.CopyFacts;
+import io.ackrecovery.log.internal.loss.CopyFacts.State;
+import io.ackrecovery.store.hanging.AdminCommands;
+import io.ackrecovery.store.internal.Advice.Step;
+import java.util.Collection;
+import org.jspecify.annotations.Nullable;
+
+/** The part of {@link Advice} about bookies. */
+public final class BookieAdvice {
+    /** A tool replaces this with {@link #toRepair} when it has all facts, so that its commands name the same bookies. */
+    public static final Step REPAIR = Step.of(
+            "If bookies have lost their data for good, name all of them to the command repair, as --bookies ID1,ID2."
+                    + " Without --yes, it changes nothing.");
+
+    /** What is known about the bookies of unreadable data. */
+    public enum Disks {
+        /** The data is in tiered storage, its ledger was deleted, or the failure names none. */
+        UNKNOWN,
+        /** The bookies are known, and none has shown that its disk is empty or faulty. */
+        KNOWN,
+        EMPTY,
+        FAULTY;
+
+        public static Disks of(@Nullable CopyFacts copies) {
+            if (copies == null || copies.wasDeleted()) {
+                return UNKNOWN;
+            }
+            if (copies.any(State.FAULTY)) {
+                return FAULTY;
+            }
+            return copies.any(State.EMPTY) ? EMPTY : KNOWN;
+        }
+
+        boolean areBroken() {
+            return this == EMPTY || this == FAULTY;
+        }
+
+        /** A single lost entry on sound bookies needs only a skip. */
+        public boolean callForRepair(Problem problem) {
+            return problem == Problem.UNAVAILABLE ? this != UNKNOWN : problem == Problem.LOST && areBroken();
+        }
+    }
+
+    private BookieAdvice() {}
+
+    public static Step toRepair(Collection<String> bookies) {
+        return bookies.isEmpty()
+                ? REPAIR
+                : Step.of(
+                        "If these bookies have lost their data for good, preview the repair, which changes nothing."
+                                + " Add any other bookie that has lost its disks.",
+                        AdminCommands.repair(bookies));
+    }
+
+    static Step toRestore(Disks disks) {
+        return Step.of(
+                switch (disks) {
+                    case UNKNOWN, KNOWN ->
+                        "Start the bookies, or restore the way to them and to the metadata store. No retry or restart is needed.";
+                    case EMPTY ->
+                        "Bookies run without their data. If the disks with a copy still exist, bring those back.";
+                    case FAULTY ->
+                        "A running bookie cannot read its copy. Check its log and its disks, and bring back any other copy.";
+                });
+    }
+
+    /** For a ledger that still has its metadata. */
+    public static Advice forUnreadable(Disks disks) {
+        return Advice.inOrder(toRestore(disks), REPAIR);
+    }
+
+    public static Advice forBookiesDown() {
+        return Advice.inOrder(
+                Step.of("Start them. Recoveries and consumers then continue by themselves."),
+                REPAIR,
+                Step.of(
+                        "A retired bookie counts as down while it has a cookie. Delete that only after the repair and BookKeeper's"
+                                + " recovery, with 'bookkeeper shell cookie_delete HOST:PORT'. For an id of another form, delete"
+                                + " /ledgers/cookies/ID in BookKeeper's metadata store."));
+    }
+
+    public static Step forTooFewBookies() {
+        return Step.of("Start or add bookies. A bookie is read-only if its disk is full: free some space.");
+    }
+}

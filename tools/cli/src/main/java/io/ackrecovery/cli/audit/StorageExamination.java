@@ -1,0 +1,128 @@
+package io.ackrecovery.cli.audit;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.ackrecovery.log.LogKind;
+import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.log.bookkeeper.StoredMetadata;
+import io.ackrecovery.log.bookkeeper.TopicSnapshot;
+import io.ackrecovery.log.internal.loss.CopyChecks;
+import io.ackrecovery.log.internal.loss.CopyFacts;
+import io.ackrecovery.log.internal.loss.StoredLosses;
+import io.ackrecovery.log.survey.FoundLog;
+import io.ackrecovery.log.survey.LedgerFacts;
+import io.ackrecovery.log.survey.ReadOnlyCluster;
+import io.ackrecovery.store.internal.Advice;
+import io.ackrecovery.store.internal.BookieAdvice;
+import io.ackrecovery.store.internal.BookieAdvice.Disks;
+import io.ackrecovery.store.internal.Problem;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Adds to an audit what a replay does not show: the answers of single bookies, and the stored losses. Thread-safe. */
+final class StorageExamination {
+    private static final int AT_ONCE = 8;
+    private static final long TIMEOUT_SECONDS = 60;
+
+    private final CopyChecks checks;
+    private final StoredMetadata stored;
+
+    StorageExamination(ReadOnlyCluster cluster) {
+        checks = cluster.copyChecks();
+        stored = cluster.storedLogs().metadata();
+    }
+
+    /** The stage never fails. */
+    CompletableFuture<CauseReport> cause(FoundLog log, Throwable failure) {
+        CauseReport plain = CauseReport.of(failure, log.kind());
+        Problem problem = Problem.of(failure);
+        return Stages.call(() -> checks.explain(failure, stored, log.name()))
+                .thenCompose(found -> found.isEmpty()
+                        ? completedFuture(plain)
+                        : toRepair(problem, found)
+                                .thenApply(bookies -> new CauseReport(
+                                        plain.kind(),
+                                        plain.message(),
+                                        found.get().ledger(),
+                                        plain.entry(),
+                                        Disks.of(found.get()).callForRepair(problem)
+                                                ? remedy(log, problem, found.get(), bookies)
+                                                : plain.remedy(),
+                                        found.get().answers(),
+                                        bookies)))
+                .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .exceptionally(unknown -> plain);
+    }
+
+    private static String remedy(FoundLog log, Problem problem, CopyFacts copies, List<String> toRepair) {
+        return Advice.of(
+                        problem,
+                        Advice.Log.unnamed(log.kind()),
+                        new Advice.Known(false, false, copies.ledger(), Disks.of(copies)))
+                .steps()
+                .stream()
+                .map(step -> step.equals(BookieAdvice.REPAIR) ? BookieAdvice.toRepair(toRepair) : step)
+                .map(Advice.Step::text)
+                .collect(Collectors.joining(" "));
+    }
+
+    /** Empty unless lost disks have damaged the snapshot. */
+    CompletableFuture<List<String>> toRepair(TopicSnapshot snapshot) {
+        return Stages.forEach(
+                        snapshot.damage(),
+                        AT_ONCE,
+                        damage -> checks.at(damage.loss()).thenCompose(copies -> toRepair(Problem.LOST, copies)))
+                .thenApply(all -> all.stream().flatMap(List::stream).distinct().toList());
+    }
+
+    private CompletableFuture<List<String>> toRepair(Problem problem, Optional<CopyFacts> found) {
+        List<String> suspects = found.filter(copies -> Disks.of(copies).callForRepair(problem))
+                .map(CopyFacts::suspects)
+                .orElse(List.of());
+        return suspects.isEmpty()
+                ? completedFuture(suspects)
+                : checks.down()
+                        .thenApply(down -> Stream.concat(down.stream(), suspects.stream())
+                                .distinct()
+                                .sorted()
+                                .toList());
+    }
+
+    /** The ledgers that would lose entries without these bookies. */
+    CompletableFuture<List<Long>> dependent(List<LedgerFacts> ledgers, Set<String> bookies) {
+        List<LedgerFacts> concerned = ledgers.stream()
+                .filter(ledger -> !ledger.offloaded()
+                        && ledger.ensembles().values().stream()
+                                .flatMap(List::stream)
+                                .anyMatch(bookies::contains))
+                .toList();
+        return Stages.forEach(
+                        concerned,
+                        AT_ONCE,
+                        ledger -> ledger.dependsOn(bookies)
+                                ? completedFuture(true)
+                                : checks.dependsOn(ledger.id(), bookies))
+                .thenApply(depends -> IntStream.range(0, concerned.size())
+                        .filter(depends::get)
+                        .mapToObj(index -> concerned.get(index).id())
+                        .toList());
+    }
+
+    /** Whether a topic retains entries whose messages only the plug-in hides. A deleted ledger delivers none. */
+    CompletableFuture<Boolean> hidesEntries(FoundLog log, List<LedgerFacts> ledgers) {
+        return log.kind() != LogKind.TRANSACTION_BUFFER
+                ? completedFuture(false)
+                : new StoredLosses(checks.store())
+                        .of(LogKind.topicOf(log.name()))
+                        .thenApply(losses -> ledgers.stream()
+                                .filter(ledger -> ledger.state() != LedgerFacts.State.GONE || ledger.offloaded())
+                                .anyMatch(ledger -> losses.gone().containsKey(ledger.id())
+                                        || losses.unread().containsKey(ledger.id())));
+    }
+}
