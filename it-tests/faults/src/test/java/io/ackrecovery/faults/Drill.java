@@ -113,7 +113,7 @@ final class Drill {
             start(List.of(crashed));
         } else {
             // The open ledgers continue on the other bookies.
-            awaitCommits(before, commits(before) + 1);
+            awaitCommits(before, commits(before) + COMMITS_PER_PHASE / 2);
         }
         BookKeeper bookKeeper = cluster.bookKeeper();
         PulsarCluster.awaitRecovery()

@@ -96,7 +96,13 @@ final class DrillOperator {
                         .get(0)
                         .substring(shellCommand.length())
                         .split(" "));
-        say("Repaired, with %d decisions about transactions.", decisions);
+        String diagnosis = shell.paste(TOOL + "diagnose --json");
+        assertThat(new ObjectMapper()
+                        .readTree(diagnosis.substring(diagnosis.indexOf('{')))
+                        .get("findings")
+                        .findValuesAsText("cause"))
+                .isSubsetOf("bookies_down");
+        say("Repaired. Decisions about transactions: %d.", decisions);
     }
 
     private int decide(List<String> ends) throws Exception {

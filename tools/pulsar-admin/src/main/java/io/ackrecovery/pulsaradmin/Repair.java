@@ -76,7 +76,9 @@ record Repair(BrokerApi api, Output out) {
             out.note("ENDS are open ledgers that may have had more entries. --json lists the other topics.");
         }
         printList("Consequences:", report.path("consequences"));
-        printList("Steps, in this order:", report.path("steps"));
+        if (report.path("state").asText().equals("previewed")) {
+            printList("Steps, in this order:", report.path("steps"));
+        }
         if (!report.path("next").isEmpty()) {
             out.note("");
             out.note("Left to you:");
