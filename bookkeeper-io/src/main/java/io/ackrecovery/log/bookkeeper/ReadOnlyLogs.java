@@ -141,12 +141,12 @@ public final class ReadOnlyLogs implements PendingAckLogs {
         return new Rest(chain.count(chain.nextValid(from)), chain.end());
     }
 
-    /** Opens a closed ledger that belongs to no managed ledger. */
+    /** Opens the compacted ledger of a snapshot topic, which belongs to no managed ledger. */
     CompletableFuture<PendingAckLog> openLedger(long id) {
         return withLastLedgerCounted(List.of(new Ledger(id, 0, 0, 0, Optional.empty())))
                 .thenApply(ledgers -> new ReadOnlyLog(
                         opener,
-                        chain("ledger " + id, ledgers),
+                        chain("of compacted snapshots", ledgers),
                         () -> CompletableFuture.completedFuture(StoredCursor.NONE),
                         StoredCursor.NONE,
                         Set.of(),

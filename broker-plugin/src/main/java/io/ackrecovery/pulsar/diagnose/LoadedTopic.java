@@ -7,6 +7,7 @@ import io.ackrecovery.pulsar.logs.OpenTransactions;
 import io.ackrecovery.pulsar.logs.TxnIds;
 import io.ackrecovery.store.internal.CursorAdvice.Role;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -61,6 +62,11 @@ record LoadedTopic(PersistentTopic topic) {
         return after.compareTo(last) >= 0
                 ? 0
                 : topic.getManagedLedger().getNumberOfEntries(Range.openClosed(after, last));
+    }
+
+    /** A topic without a transaction buffer, such as a system topic, has no limit for reads. */
+    private Position lastDeliverable() {
+        return Collections.min(List.of(topic.getMaxReadPosition(), topic.getLastPosition()));
     }
 
     static Position before(Position position) {
@@ -128,7 +134,7 @@ record LoadedTopic(PersistentTopic topic) {
         Position read = before(subscription.getCursor().getReadPosition());
         TopicFacts.Consumers consumers = consumers(subscription);
         long backlog = backlogOf(subscription);
-        long unread = entries(read, topic.getMaxReadPosition());
+        long unread = entries(read, lastDeliverable());
         String progress = read + " "
                 + subscription.getConsumers().stream()
                         .mapToLong(Consumer::getMsgOutCounter)
@@ -170,7 +176,7 @@ record LoadedTopic(PersistentTopic topic) {
 
     private Optional<WaitingCursor> waiting(String name, Role role, ManagedCursor cursor) {
         Position next = cursor.getReadPosition();
-        return entries(before(next), topic.getMaxReadPosition()) > 0
+        return entries(before(next), lastDeliverable()) > 0
                 ? Optional.of(new WaitingCursor(topic, name, role, cursor, next))
                 : Optional.empty();
     }

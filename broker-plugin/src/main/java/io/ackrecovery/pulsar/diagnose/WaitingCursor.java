@@ -1,5 +1,7 @@
 package io.ackrecovery.pulsar.diagnose;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.bookkeeper.Positions;
 import io.ackrecovery.log.internal.loss.CopyFacts;
@@ -37,6 +39,9 @@ record WaitingCursor(PersistentTopic topic, String name, Role role, ManagedCurso
     CompletableFuture<Optional<Unreadable>> unreadable(EntryReads reads) {
         ManagedLedger log = topic.getManagedLedger();
         Position entry = awaited();
+        if (entry.compareTo(log.getLastConfirmedEntry()) > 0) {
+            return completedFuture(Optional.empty());
+        }
         return reads.failure(log, entry)
                 .thenApply(failure -> failure
                         // Pulsar reports a ledger that was trimmed meanwhile as lost.

@@ -9,6 +9,8 @@ import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.TransactionClient;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.List;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.pulsar.client.api.Consumer;
@@ -23,12 +25,13 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 class EmptyBookiesIT {
     private static final String TOPIC = "persistent://public/default/orders";
-    private static final String REPAIR = "pulsar-admin ack-recovery repair --bookies 'bookie-0,bookie-1,bookie-2'";
 
     @Test
     void theToolsAskTheCopiesAndNameTheEmptyBookies(@TempDir Path folder) throws Exception {
         try (FragileCluster cluster = new FragileCluster(folder, 3, 2)) {
             RunningBroker broker = cluster.broker;
+            String third = cluster.ids.get(2);
+            String repair = repair(cluster.ids.subList(0, 3));
             Transaction transaction = broker.client().begin();
             broker.client().produce(TOPIC + "-out", transaction, 0, 3);
             try (Consumer<Integer> consumer = broker.client().subscribe(TOPIC)) {
@@ -36,22 +39,22 @@ class EmptyBookiesIT {
                 TransactionClient.ack(consumer, transaction, 15);
             }
             cluster.replaceDisk(0);
-            assertThat(cluster.audit(0, "--bookie", "bookie-2")).contains("Logs at risk without bookie-2: 0");
+            assertThat(cluster.audit(0, "--bookie", third)).contains("Logs at risk without " + third + ": 0");
 
             cluster.replaceDisk(1);
-            assertThat(cluster.audit(3, "--bookie", "bookie-2"))
+            assertThat(cluster.audit(3, "--bookie", third))
                     .contains(
-                            "Logs at risk without bookie-2: 3",
+                            "Logs at risk without " + third + ": 3",
                             "have come back empty",
-                            "--bookies 'bookie-0,bookie-1'");
+                            repair(cluster.ids.subList(0, 2)));
             cluster.diagnosis.assertHealthy();
 
             cluster.replaceDisk(2);
-            assertThat(commands(cluster.diagnosis.ofCluster("ledgers_unreadable", "bookie-2 (empty)")))
+            assertThat(commands(cluster.diagnosis.ofCluster("ledgers_unreadable", third + " (empty)")))
                     .as("before any load")
-                    .containsExactly(REPAIR);
+                    .containsExactly(repair);
             assertThat(cluster.audit(2, "--tenant", "public"))
-                    .contains("LedgerLost", REPAIR)
+                    .contains("LedgerLost", repair)
                     .doesNotContain("ack-recovery skip");
 
             Coordinators coordinators = Coordinators.of(broker.broker());
@@ -62,13 +65,17 @@ class EmptyBookiesIT {
             coordinators.connect(0);
             assertThat(commands(cluster.diagnosis.ofCluster("coordinator_recovering", "(empty)")))
                     .as("after a crash")
-                    .containsExactly(REPAIR);
+                    .containsExactly(repair);
 
             broker.unload(TOPIC);
             SnapshotNamespace.load(broker, TOPIC);
             assertThat(commands(cluster.diagnosis.ofTopic(TOPIC, "recovery_stopped", "(empty)")))
-                    .endsWith(REPAIR)
+                    .endsWith(repair)
                     .noneMatch(command -> command.contains(" skip "));
         }
+    }
+
+    private static String repair(List<String> bookies) {
+        return "pulsar-admin ack-recovery repair --bookies '" + String.join(",", new TreeSet<>(bookies)) + "'";
     }
 }

@@ -6,17 +6,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ackrecovery.it.support.BookieDisk;
 import io.ackrecovery.it.support.BrokerCluster;
+import io.ackrecovery.it.support.OperatorShell;
 import io.ackrecovery.it.support.Pause;
+import io.ackrecovery.it.support.RepairResource;
 import io.ackrecovery.it.support.RunningBroker;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.pulsar.broker.PulsarService;
+import org.apache.pulsar.broker.ServiceConfiguration;
 import org.apache.pulsar.client.admin.PulsarAdmin;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.Message;
@@ -49,17 +53,20 @@ class ReplicatedLossIT {
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
         storage = keep(new BrokerCluster());
-        standby = keep(keep(new BrokerCluster()).start(BrokerCluster.STOCK, conf -> {
-            conf.setClusterName("standby");
-            conf.setTransactionCoordinatorEnabled(false);
-        }));
+        ServiceConfiguration plain =
+                BrokerCluster.configuration(keep(new BrokerCluster()).metadataUrl(), BrokerCluster.STOCK);
+        plain.setClusterName("standby");
+        plain.setTransactionCoordinatorEnabled(false);
+        standby = keep(new PulsarService(plain, Optional.empty(), status -> {}));
+        standby.start();
         primary = keep(storage.run(BrokerCluster.OURS, conf -> {
             BrokerCluster.serveApi(conf);
             conf.setManagedLedgerCacheSizeMB(0);
         }));
+        standby.getAdminClient().clusters().createCluster("it", address(primary.broker()));
         for (PulsarService broker : List.of(primary.broker(), standby)) {
             PulsarAdmin admin = broker.getAdminClient();
-            admin.clusters().updateCluster("it", address(primary.broker()));
+
             admin.clusters().createCluster("standby", address(standby));
             admin.tenants()
                     .createTenant(
@@ -120,7 +127,8 @@ class ReplicatedLossIT {
         long ledger = primary.ledgersOf(topic).get(1);
         try (BookieDisk disk = new BookieDisk(storage.bookies().get(0))) {
             disk.makeUnreadable(ledger, 0);
-            FragileCluster.giveUp(primary, topic, ledger, 0, 2);
+            disk.makeUnreadable(ledger, 1);
+            new RepairResource(primary, storage.bookies().get(0).getBookieId().getId(), NAMESPACE).repair();
             try (Consumer<Integer> consumer = primary.client().subscribe(topic)) {
                 assertThat(commands(diagnosis.ofTopic(topic, "messages_lost", "up to 10 entries")))
                         .isEmpty();

@@ -6,10 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ackrecovery.it.support.BookieDisk;
-import io.ackrecovery.it.support.Bookies;
+import io.ackrecovery.it.support.OperatorShell;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.SnapshotReaders;
-import io.ackrecovery.log.internal.loss.SchemaLedgers;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Set;
@@ -32,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 class UnreadableLedgersIT {
-    private static final String REPAIR = "pulsar-admin ack-recovery repair --bookies bookie-1";
+
     private static final String SNAPSHOTS = "__transaction_buffer_snapshot";
 
     private static FragileCluster cluster;
@@ -40,6 +39,9 @@ class UnreadableLedgersIT {
 
     private final RunningBroker broker = cluster.broker;
     private final DiagnosisResource diagnosis = cluster.diagnosis;
+    private final String running = cluster.ids.get(0);
+    private final String gone = cluster.ids.get(1);
+    private final String repair = "pulsar-admin ack-recovery repair --bookies " + gone;
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
@@ -64,14 +66,14 @@ class UnreadableLedgersIT {
         SnapshotNamespace namespace = SnapshotNamespace.create(broker, "public/compacted", false);
         String topic = namespace.write("orders");
         LedgerMetadata compacted = cluster.metadata(namespace.compact(namespace.topic(SNAPSHOTS)));
-        String named = "ledger " + compacted.getLedgerId() + ": bookie-1 (down)";
+        String named = "ledger " + compacted.getLedgerId() + ": " + gone + " (down)";
         cluster.lose(compacted);
         try {
             assertThat(commands(diagnosis.ofCluster("ledgers_unreadable", "compacted ledger", named)))
-                    .containsExactly(REPAIR);
+                    .containsExactly(repair);
             assertThat(commands(diagnosis.ofTopic(topic, "snapshot_unreadable", named)))
-                    .containsExactly(REPAIR);
-            assertThat(cluster.audit(3, "--namespace", namespace.name())).contains(named, REPAIR);
+                    .containsExactly(repair);
+            assertThat(cluster.audit(3, "--namespace", namespace.name())).contains(named, repair);
 
             readers.fail(Integer.MAX_VALUE);
             broker.unload(topic);
@@ -80,7 +82,7 @@ class UnreadableLedgersIT {
                     commands(diagnosis.ofTopic(topic, "snapshot_unavailable")).get(0));
 
             assertThat(commands(diagnosis.ofCluster("snapshot_skipped", topic, named)))
-                    .containsExactly(REPAIR);
+                    .containsExactly(repair);
         } finally {
             readers.heal();
             cluster.store(compacted);
@@ -91,16 +93,20 @@ class UnreadableLedgersIT {
     void bothToolsNameTheSchemaOfASnapshotTopic() throws Exception {
         SnapshotNamespace namespace = SnapshotNamespace.create(broker, "public/schema", false);
         String topic = namespace.write("orders");
-        long ledger = SchemaLedgers.of(broker.broker().getLocalMetadataStore(), "public/schema/persistent/" + SNAPSHOTS)
-                .get()
-                .get(0);
-        String named = "ledger " + ledger + ": bookie-1 (down)";
+        long ledger = broker.broker()
+                .getAdminClient()
+                .topics()
+                .getInternalStats(namespace.topic(SNAPSHOTS))
+                .schemaLedgers
+                .get(0)
+                .ledgerId;
+        String named = "ledger " + ledger + ": " + gone + " (down)";
         LedgerMetadata schema = cluster.metadata(ledger);
         cluster.lose(schema);
         try {
-            assertThat(cluster.audit(3, "--namespace", namespace.name())).contains("the schema of", named, REPAIR);
+            assertThat(cluster.audit(3, "--namespace", namespace.name())).contains("the schema of", named, repair);
             assertThat(commands(diagnosis.ofTopic(topic, "snapshot_unreadable", "the schema of", named)))
-                    .containsExactly(REPAIR);
+                    .containsExactly(repair);
             diagnosis.ofCluster("ledgers_unreadable", "schema ledger", named);
         } finally {
             cluster.store(schema);
@@ -111,18 +117,18 @@ class UnreadableLedgersIT {
     void aTopicThatCannotLoadNamesItsLastLedger() throws Exception {
         String topic = SnapshotNamespace.create(broker, "public/last", false).write("orders");
         LedgerMetadata open = cluster.metadata(Collections.max(broker.ledgersOf(topic)));
-        String named = "ledger " + open.getLedgerId() + ": bookie-1 (down)";
+        String named = "ledger " + open.getLedgerId() + ": " + gone + " (down)";
         broker.unload(topic);
         cluster.lose(open);
         try {
             assertThatThrownBy(() -> SnapshotNamespace.load(broker, topic)).hasMessageContaining("error code");
 
             assertThat(commands(diagnosis.ofCluster("load_failing", topic, named)))
-                    .containsExactly(REPAIR);
+                    .containsExactly(repair);
             assertThat(commands(diagnosis.ofTopic(topic, "load_failing", named)))
-                    .containsExactly(REPAIR);
+                    .containsExactly(repair);
             assertThat(cluster.audit(3, "--topic", topic))
-                    .contains("ledger " + open.getLedgerId() + " on bookies [bookie-1]", REPAIR);
+                    .contains("ledger " + open.getLedgerId() + " on bookies [" + gone + "]", repair);
         } finally {
             cluster.store(open);
         }
@@ -133,15 +139,21 @@ class UnreadableLedgersIT {
         String topic = SnapshotNamespace.create(broker, "public/sector", false).write("orders");
         // This ledger begins with the message 4.
         long ledger = broker.ledgersOf(topic).get(1);
-        try (BookieDisk disk = new BookieDisk(Bookies.running(cluster.bookies).get(0))) {
+        try (BookieDisk disk = new BookieDisk(cluster.storage.bookies().get(0))) {
             disk.makeUnreadable(ledger, 0);
             try (Consumer<Integer> consumer = broker.client().subscribe(topic)) {
-                JsonNode stuck = diagnosis.ofCluster("messages_unavailable", topic, "bookie-0 (read error)");
+                JsonNode stuck = diagnosis.ofCluster("messages_unavailable", topic, running + " (read error)");
                 assertThat(stuck.toString())
-                        .contains("repair --bookies bookie-0")
+                        .contains("repair --bookies " + running)
                         .doesNotContain("Start");
 
-                FragileCluster.giveUp(broker, topic, ledger, 0, 1);
+                shell.paste(commands(stuck).get(0) + " --yes");
+                assertThat(Set.copyOf(broker.client().deliveredBeforeNext(consumer)))
+                        .hasSize(49)
+                        .doesNotContain(4);
+                diagnosis.assertHealthy();
+            }
+            try (Consumer<Integer> consumer = broker.client().subscribe(topic, "later")) {
                 shell.paste(commands(diagnosis.ofTopic(topic, "messages_lost", "topics unload"))
                         .get(0));
                 assertThat(Set.copyOf(broker.client().deliveredBeforeNext(consumer)))

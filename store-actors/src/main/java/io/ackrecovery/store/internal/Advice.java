@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The only table of what an operator should do, together with {@link BookieAdvice}, {@link CursorAdvice}, {@link
- * SnapshotAdvice} and {@link TopicAdvice}. This part is about logs, transactions and the Pulsar cluster. The command
- * line, previews and {@code diagnose} present it, and print the text of a step before its command.
+ * RepairAdvice}, {@link SnapshotAdvice} and {@link TopicAdvice}. This part is about logs, transactions and the Pulsar
+ * cluster. The command line, previews and {@code diagnose} present it, and print the text of a step before its command.
  *
  * @param steps in the order in which to consider them
  */
