@@ -82,18 +82,45 @@ public final class StoredLogs {
      * @return false if something is lost that no operator has skipped
      */
     public CompletableFuture<Boolean> readLast(String log, long count, Predicate<LogEntry> entries) {
-        return openWhole(log).thenCompose(whole -> read(whole, after(whole, whole.size() - count), entries));
+        return readLast(log, count, entries, () -> {});
+    }
+
+    /**
+     * @param onGap runs before the stage completes if the log is known to have lost or skipped entries among or after
+     *     those that are read, also if an operator has accepted that
+     */
+    public CompletableFuture<Boolean> readLast(String log, long count, Predicate<LogEntry> entries, Runnable onGap) {
+        return openWhole(log).thenCompose(whole -> readAfter(whole, whole.size() - count, entries, onGap));
     }
 
     /** Like {@link #readLast}, for the entries up to and including a position. */
     public CompletableFuture<Boolean> readUpTo(String log, LogPosition last, long count, Predicate<LogEntry> entries) {
-        return openWhole(log)
-                .thenCompose(whole -> read(
-                        whole,
-                        after(whole, countUpTo(whole, last) - count),
-                        entry -> !entry.position().isAfter(last)
-                                && entries.test(entry)
-                                && last.isAfter(entry.position())));
+        return readUpTo(log, last, count, entries, () -> {});
+    }
+
+    /** @param onGap see {@link #readLast(String, long, Predicate, Runnable)} */
+    public CompletableFuture<Boolean> readUpTo(
+            String log, LogPosition last, long count, Predicate<LogEntry> entries, Runnable onGap) {
+        Predicate<LogEntry> upToLast =
+                entry -> !entry.position().isAfter(last) && entries.test(entry) && last.isAfter(entry.position());
+        return openWhole(log).thenCompose(whole -> readAfter(whole, countUpTo(whole, last) - count, upToLast, onGap));
+    }
+
+    private CompletableFuture<Boolean> readAfter(
+            PendingAckLog whole, long omitted, Predicate<LogEntry> entries, Runnable onGap) {
+        LogPosition from = after(whole, omitted);
+        // No read fails for entries that are given up, or for a skipped ledger that the log has dropped.
+        boolean hasGap = whole.givenUp().stream()
+                        .anyMatch(gap -> omitted <= 0 || gap.resumeAt().isAfter(from))
+                || !whole.approved()
+                        .after(new LogPosition(from.ledgerId(), from.entryId() - 1))
+                        .isEmpty();
+        return read(whole, from, entries).thenApply(isComplete -> {
+            if (hasGap || !isComplete) {
+                onGap.run();
+            }
+            return isComplete;
+        });
     }
 
     private CompletableFuture<PendingAckLog> openWhole(String log) {

@@ -12,6 +12,7 @@ import io.ackrecovery.admin.recoveries.Caller;
 import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.log.TopicNames;
 import io.ackrecovery.pulsar.hanging.access.HangingSettings;
+import io.ackrecovery.pulsar.hanging.check.RecentSkips;
 import io.ackrecovery.pulsar.hanging.evidence.TransactionLookup;
 import io.ackrecovery.pulsar.logs.SnapshotScans;
 import io.ackrecovery.store.record.TxnId;
@@ -66,6 +67,7 @@ public final class BrokerDiagnoses implements Diagnoses, AutoCloseable {
             AdminContext node,
             UnfinishedRecoveries unfinished,
             Supplier<HangingReport> lastCheck,
+            RecentSkips skips,
             InstantSource clock,
             List<Meter> meters) {
         this.broker = broker;
@@ -73,7 +75,8 @@ public final class BrokerDiagnoses implements Diagnoses, AutoCloseable {
         timeout = settings.timeout();
         local = new LocalFacts(
                 broker, node, unfinished, new TransactionLookup(broker, settings, node.previews(), thread));
-        summary = new LocalSummary(broker, node, unfinished, lastCheck, own, thread);
+        summary =
+                new LocalSummary(broker, node, unfinished, lastCheck, ready -> skips.any(settings, ready), own, thread);
         HoldTimes times = new HoldTimes();
         gauges = meters.stream()
                 .map(meter ->
@@ -108,11 +111,13 @@ public final class BrokerDiagnoses implements Diagnoses, AutoCloseable {
                 .whenComplete((diagnosis, failure) -> running.release());
     }
 
-    /** Reads no ledger, and takes no permit, so that open dashboards cannot block the diagnosis of a topic. */
+    /** Takes no permit, so that open dashboards cannot block the diagnosis of a topic. */
     @Override
     public CompletionStage<ClusterDiagnosis> diagnoseCluster(Brokers brokers, Caller caller) {
-        return run(() -> sources(brokers, caller).cluster(false))
-                .thenApply(cluster -> new ClusterExplainer(cluster, clock.millis()).explain());
+        return new ChecksAfterSkip(brokers, caller)
+                .diagnose(
+                        () -> run(() -> sources(brokers, caller).cluster(false)),
+                        cluster -> new ClusterExplainer(cluster, clock.millis()).explain());
     }
 
     @Override

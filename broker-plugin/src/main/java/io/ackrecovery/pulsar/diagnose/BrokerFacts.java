@@ -24,15 +24,21 @@ record BrokerFacts(
      *
      * @param isChecked whether the periodic check for hanging transactions is on and has a result
      * @param old the transactions that the coordinators of this broker have had open for long
+     * @param hasSkipped whether a recent skip in this broker outdates the periodic checks of all
      */
     record Transactions(
             int readyCoordinators,
             boolean isChecked,
             Sample hanging,
             Sample old,
-            List<HangingReport.NotKnown> notKnown) {
+            List<HangingReport.NotKnown> notKnown,
+            boolean hasSkipped) {
 
         static final Transactions NONE = new Transactions(0, false, Sample.NONE, Sample.NONE, List.of());
+
+        Transactions(int ready, boolean isChecked, Sample hanging, Sample old, List<HangingReport.NotKnown> notKnown) {
+            this(ready, isChecked, hanging, old, notKnown, false);
+        }
     }
 
     /** The oldest of some transactions. Their ids are kept, because several brokers can report one transaction. */

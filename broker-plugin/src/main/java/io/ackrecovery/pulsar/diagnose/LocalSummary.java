@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pulsar.broker.PulsarService;
@@ -32,6 +33,7 @@ record LocalSummary(
         AdminContext node,
         UnfinishedRecoveries unfinished,
         Supplier<HangingReport> lastCheck,
+        Predicate<Collection<Coordinators.Local>> hasSkipped,
         DiagnoseSettings settings,
         Executor thread) {
 
@@ -101,7 +103,8 @@ record LocalSummary(
                 checkedAt != null,
                 sample(hanging, report.incomplete()),
                 sample(old, false),
-                report.notKnown());
+                report.notKnown(),
+                hasSkipped.test(ready));
     }
 
     /** Empty if the transaction has not used a topic. Its beginning is 0 if its first record was skipped. */

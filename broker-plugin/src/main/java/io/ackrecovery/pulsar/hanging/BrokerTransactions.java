@@ -44,6 +44,7 @@ import io.ackrecovery.supervisor.status.LossPreviews;
 import io.opentelemetry.api.metrics.Meter;
 import io.opentelemetry.api.metrics.ObservableDoubleGauge;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -74,6 +75,11 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
     /** A command waits for the coordinator, the topics, their logs and the participants in turn. */
     private static final int WAITS_OF_A_COMMAND = 5;
 
+    /** Limits the use of a look if no periodic check replaces it. */
+    private static final Duration LOOK_COUNTS_FOR = Duration.ofMinutes(1);
+
+    private record Look(HangingReport report, Instant expiresAt) {}
+
     private final PulsarService broker;
     private final HangingSettings settings;
     private final InstantSource clock;
@@ -88,6 +94,9 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
     private final BrokerDirectory directory;
     private final List<ObservableDoubleGauge> gauges = new CopyOnWriteArrayList<>();
     private volatile HangingReport report = HangingReport.EMPTY;
+
+    /** Null if a periodic check or a command has followed it. */
+    private volatile @Nullable Look lastLook;
 
     /** When the last periodic check has succeeded, in milliseconds since 1970. */
     private volatile long checkedAt;
@@ -129,6 +138,7 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
                 new Participants(broker, calls, unloaded),
                 StoredDecisions.of(broker),
                 doubts,
+                coordinators::find,
                 settings.maxSearchEntries());
         searches = new FullSearches(unloaded, clock);
         check = new HangingCheck(
@@ -170,7 +180,6 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
         thread.schedule(
                 () -> enqueue(this::run).whenComplete((found, failure) -> {
                     if (failure == null) {
-                        report = found;
                         checkedAt = clock.millis();
                     } else {
                         LOG.warn("Cannot check for hanging transactions: {}", Causes.text(failure));
@@ -198,6 +207,8 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
                     .filter(each -> !stuck.contains(each))
                     .forEach(each -> LOG.warn("Transactions cannot end: {}", each));
             stuck = stuckNow;
+            report = found;
+            lastLook = null;
             return found;
         });
     }
@@ -210,6 +221,12 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
     @Override
     public HangingReport report() {
         return report;
+    }
+
+    /** The result of the last periodic check, or of a {@link #look} since then. */
+    public HangingReport latestReport() {
+        Look look = lastLook;
+        return look != null && clock.instant().isBefore(look.expiresAt()) ? look.report() : report;
     }
 
     @Override
@@ -233,7 +250,12 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
             if (queuedLook == null) {
                 queuedLook = enqueue(() -> {
                     queuedLook = null;
-                    return new OnDemandCheck(check, coordinators, search, clock).run(report.off());
+                    return new OnDemandCheck(check, coordinators, search, clock)
+                            .run(report.off())
+                            .thenApply(found -> {
+                                lastLook = new Look(found, clock.instant().plus(LOOK_COUNTS_FOR));
+                                return found;
+                            });
                 });
             }
             return queuedLook;
@@ -341,7 +363,12 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
         EndPreview before = describe(found);
         return new Ending(found, request, decision, coordinators, search)
                 .run(clock.millis())
-                .whenCompleteAsync((ended, failure) -> check.onEnded(found.transaction()), thread)
+                .whenCompleteAsync(
+                        (ended, failure) -> {
+                            check.onEnded(found.transaction());
+                            lastLook = null;
+                        },
+                        thread)
                 .thenApply(ended -> before);
     }
 

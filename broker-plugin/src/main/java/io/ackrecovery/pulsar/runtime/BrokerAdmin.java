@@ -12,6 +12,7 @@ import io.ackrecovery.pulsar.cluster.BrokerPeers;
 import io.ackrecovery.pulsar.diagnose.BrokerDiagnoses;
 import io.ackrecovery.pulsar.diagnose.UnfinishedRecoveries;
 import io.ackrecovery.pulsar.hanging.BrokerTransactions;
+import io.ackrecovery.pulsar.hanging.check.RecentSkips;
 import io.ackrecovery.pulsar.logs.BrokerLogs;
 import io.ackrecovery.pulsar.logs.LogUsers;
 import io.ackrecovery.pulsar.logs.ReloadingRecoveries;
@@ -32,7 +33,12 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pulsar.broker.PulsarService;
 
 /** What the admin API of a broker remembers of its recoveries. Thread-safe. */
-record BrokerAdmin(RecoveryFeed feed, RecoveryHistory history, LossBook losses, UnfinishedRecoveries unfinished) {
+record BrokerAdmin(
+        RecoveryFeed feed,
+        RecoveryHistory history,
+        LossBook losses,
+        UnfinishedRecoveries unfinished,
+        RecentSkips skips) {
 
     /** Where {@code AckRecoveryServlet} serves the API. */
     private static final String API_BASE = "/admin/v3/ack-recovery";
@@ -44,11 +50,12 @@ record BrokerAdmin(RecoveryFeed feed, RecoveryHistory history, LossBook losses, 
                 new RecoveryFeed(),
                 new RecoveryHistory(settings.maxHistory(), clock),
                 new LossBook(),
-                new UnfinishedRecoveries(clock));
+                new UnfinishedRecoveries(clock),
+                new RecentSkips(clock));
     }
 
     RecoveryObserver observer() {
-        return RecoveryObserver.all(losses, unfinished, feed, history);
+        return RecoveryObserver.all(skips, losses, unfinished, feed, history);
     }
 
     /** Also answers the other nodes of the cluster, and checks for hanging transactions until the system ends. */
@@ -105,7 +112,8 @@ record BrokerAdmin(RecoveryFeed feed, RecoveryHistory history, LossBook losses, 
                 settings.diagnose(),
                 operations,
                 unfinished,
-                hanging::report,
+                hanging::latestReport,
+                skips,
                 clock,
                 meters);
         system.getWhenTerminated().thenRun(diagnoses::close);

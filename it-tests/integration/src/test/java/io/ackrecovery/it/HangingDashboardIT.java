@@ -11,9 +11,11 @@ import io.ackrecovery.it.support.HangingResource;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RunningBroker;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.pulsar.client.api.Consumer;
+import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -57,6 +59,40 @@ class HangingDashboardIT {
             try (Consumer<Integer> consumer = broker.client().subscribe(TOPIC)) {
                 assertThat(broker.client().deliveredBeforeNext(consumer)).containsExactly(0, 1, 2, 3);
             }
+
+            // Only several brokers have a table.
+            try (RunningBroker second = cluster.run(BrokerCluster.OURS, HangingResource::configure)) {
+                assertTablesKeepTheirRowsInAnIncident(broker, browser);
+                assertThat(browser.text("#nodes")).contains(second.broker().getBrokerId());
+            }
         }
+    }
+
+    private static void assertTablesKeepTheirRowsInAnIncident(RunningBroker broker, Browser browser) throws Exception {
+        HangingCases cases = new HangingCases(broker);
+        for (int i = 0; i < 10; i++) {
+            Transaction transaction = cases.send(TOPIC + i, Duration.ofHours(1));
+            cases.failOver(transaction, 0, 1_000);
+            broker.client().produce(TOPIC + i, transaction, 2, 1);
+        }
+        new HangingResource(broker).awaitReport(report -> report.get("count").asInt() == 10);
+        browser.show(1366, 768, false);
+        browser.open(broker.api() + "/");
+        Pause.until(() -> browser.text("#hanging-title").startsWith("10 ")
+                && browser.text("#health").contains("hang."));
+        browser.click("#health summary");
+        browser.screenshot(Path.of("target/screenshots/hanging-incident.png"));
+
+        assertThat(pixels(browser, "nodes", "clientHeight"))
+                .isPositive()
+                .isEqualTo(pixels(browser, "nodes", "scrollHeight"));
+        assertThat(pixels(browser, "scroll", "clientHeight")).isGreaterThan(100);
+        assertThat(browser.text("#hanging li")).containsSubsequence("counter JUMPS", "end-transaction --transaction");
+        assertThat(Accessibility.violations(browser)).isEmpty();
+    }
+
+    private static int pixels(Browser browser, String id, String property) {
+        return browser.script("return document.getElementById('" + id + "')." + property)
+                .asInt();
     }
 }

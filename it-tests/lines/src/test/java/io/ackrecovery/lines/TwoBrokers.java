@@ -28,23 +28,29 @@ record TwoBrokers(BrokerCluster cluster, RunningBroker near, RunningBroker far, 
     static final int SEARCHED = 20;
 
     static TwoBrokers start(Path folder) throws Exception {
+        return start(folder, Map.of());
+    }
+
+    /** With these settings of the plug-in. */
+    static TwoBrokers start(Path folder, Map<String, String> settings) throws Exception {
         BrokerCluster cluster = new BrokerCluster();
-        RunningBroker near = cluster.run(BrokerCluster.OURS, TwoBrokers::configure);
+        RunningBroker near = cluster.run(BrokerCluster.OURS, conf -> configure(conf, settings));
         HangingCases.own(near.broker(), "public/default");
-        RunningBroker far = cluster.run(BrokerCluster.OURS, TwoBrokers::configure);
+        RunningBroker far = cluster.run(BrokerCluster.OURS, conf -> configure(conf, settings));
         far.broker().getAdminClient().namespaces().createNamespace("public/far");
         HangingCases.own(far.broker(), "public/far");
         return new TwoBrokers(
                 cluster, near, far, new OperatorShell(folder, near.broker().getWebServiceAddress()), folder);
     }
 
-    private static void configure(ServiceConfiguration conf) {
+    private static void configure(ServiceConfiguration conf, Map<String, String> settings) {
         HangingResource.configure(conf);
         conf.setManagedLedgerMaxEntriesPerLedger(1000);
         conf.setBrokerDeleteInactiveTopicsEnabled(false);
         conf.getProperties().setProperty("ackRecoveryHangingMaxSearchEntries", String.valueOf(SEARCHED));
         // This guard would end what a test has left in the coordinator.
         conf.getProperties().setProperty("ackRecoveryBrokerDisabledGuards", "given-up-end");
+        conf.getProperties().putAll(settings);
     }
 
     Coordinators coordinators() {

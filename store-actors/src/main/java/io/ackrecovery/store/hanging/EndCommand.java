@@ -31,13 +31,13 @@ public final class EndCommand {
     static String of(TxnId transaction, Decision decision, Collection<String> topics, boolean giveUp, boolean search) {
         String names =
                 topics.stream().distinct().sorted().map(EndCommand::encoded).collect(Collectors.joining(","));
-        // Without --topics, --give-up and --yes, a transaction in doubt ends at once instead of being shown.
-        String noTopics = giveUp ? "" : " --topics ''";
+        // Without --topics, --give-up, --search and --yes, a transaction in doubt ends at once instead of being shown.
+        boolean hasNoOtherOption = names.isEmpty() && !giveUp;
         return "pulsar-admin ack-recovery end-transaction --transaction '" + transaction + "'"
-                + (names.isEmpty() ? noTopics : " --topics " + names)
+                + (names.isEmpty() ? "" : " --topics " + names)
                 + " --" + decision
                 + (giveUp ? " --give-up" : "")
-                + (search ? " --search" : "") + " --yes";
+                + (search || hasNoOtherOption ? " --search" : "") + " --yes";
     }
 
     /** An option of a custom command cannot be repeated, and a name may contain a comma. */

@@ -65,7 +65,10 @@ public enum Fact {
     SCALABLE_ABORTED,
     SCALABLE_OPEN,
     /** A scalable coordinator has assigned this id, and its record has expired or is not understood. */
-    SCALABLE_UNKNOWN;
+    SCALABLE_UNKNOWN,
+
+    /** An examined log has lost or skipped entries, so a missing record proves nothing. Release 1.1.0 refuses this. */
+    ENTRIES_LOST;
 
     /** What a coordinator that has the transaction says. */
     public static Fact ofCoordinator(Status status, boolean inDoubt, boolean hasTimedOut) {

@@ -8,6 +8,7 @@ import static io.ackrecovery.store.hanging.Fact.ACKS_LATE;
 import static io.ackrecovery.store.hanging.Fact.ACKS_OPEN;
 import static io.ackrecovery.store.hanging.Fact.COMMITTING;
 import static io.ackrecovery.store.hanging.Fact.COMMIT_MARKER;
+import static io.ackrecovery.store.hanging.Fact.ENTRIES_LOST;
 import static io.ackrecovery.store.hanging.Fact.ERASED;
 import static io.ackrecovery.store.hanging.Fact.FORGOTTEN;
 import static io.ackrecovery.store.hanging.Fact.IN_DOUBT;
@@ -79,6 +80,11 @@ public final class Ruling {
         Basis unless(boolean isContradicted, String contradiction) {
             return isContradicted ? new Basis(Outcome.CONFLICT, decision, reason + ", but " + contradiction) : this;
         }
+
+        /** For a contradiction that loses no message. */
+        Basis although(boolean isContradicted, String contradiction) {
+            return isContradicted ? new Basis(outcome, decision, reason + ", although " + contradiction) : this;
+        }
     }
 
     private static final String SEARCH =
@@ -106,6 +112,16 @@ public final class Ruling {
     private static final String COUNTER_WENT_BACK =
             "A log has the commit of an unassigned id, so the coordinator may have lost its log. STOP TRANSACTIONAL"
                     + " CLIENTS until all such transactions have ended: from the first command on, Pulsar may abort each.";
+    private static final String JUMPS =
+            "The coordinator's counter JUMPS far beyond this id, unless it already has. A client that then fails back"
+                    + " within a transaction BLOCKS topics of the other Pulsar cluster, and a stock broker has no"
+                    + " command for that: first see docs/repair.md#geo-replication.";
+    private static final String PASSED_LOSS =
+            "An examined log has LOST ENTRIES, which may include messages or markers of this transaction.";
+    private static final String RELEASED = "a subscription has recorded an abort, so its inputs there come again";
+    private static final Basis DOUBTFUL_ABORT =
+            Basis.undecided("a topic or subscription has aborted it, but Pulsar also aborts a committed transaction"
+                    + " whose records are lost");
     private static final Basis ABORT_MARKER = Basis.of(ABORT, "a topic or subscription has recorded its abort");
     private static final String HIDDEN = "a topic has recorded its abort";
 
@@ -142,10 +158,15 @@ public final class Ruling {
                     "the coordinator is still running it; wait for its timeout, or use pulsar-admin transactions abort-transaction");
         }
         if (is(COMMITTING)) {
-            return Basis.of(COMMIT, "its coordinator has recorded its commit").unless(has(MESSAGES_ABORTED), HIDDEN);
+            return Basis.of(COMMIT, "its coordinator has recorded its commit")
+                    .although(
+                            has(OPERATOR_ABORT, ACKS_ABORTED),
+                            has(OPERATOR_ABORT) ? "an operator has decided to abort it" : RELEASED)
+                    .unless(has(MESSAGES_ABORTED), HIDDEN);
         }
         if (is(ABORTING)) {
             return Basis.of(ABORT, "its coordinator has recorded its abort")
+                    .although(has(OPERATOR_COMMIT), "an operator has decided to commit it")
                     .unless(has(COMMIT_MARKER), "a topic or subscription has recorded its commit");
         }
         if (isScalable() && scalable != ScalableState.UNKNOWN) {
@@ -153,12 +174,16 @@ public final class Ruling {
         }
         if (has(COMMIT_MARKER)) {
             return Basis.of(COMMIT, "a topic or subscription has recorded its commit")
+                    .although(
+                            is(TIMED_OUT) || has(ACKS_ABORTED),
+                            is(TIMED_OUT) ? "it has timed out in its coordinator" : RELEASED)
                     .unless(
                             has(MESSAGES_ABORTED, OPERATOR_ABORT),
                             has(MESSAGES_ABORTED) ? HIDDEN : "an operator has decided to abort it");
         }
         if (has(OPERATOR_COMMIT)) {
             return Basis.of(COMMIT, "an operator has decided to commit it, which can still take effect")
+                    .although(has(ACKS_ABORTED), RELEASED)
                     .unless(has(MESSAGES_ABORTED), HIDDEN);
         }
         if (has(OPERATOR_ABORT)) {
@@ -168,7 +193,8 @@ public final class Ruling {
             return Basis.of(ABORT, "it has timed out in its coordinator");
         }
         if (has(MESSAGES_ABORTED, ACKS_ABORTED)) {
-            return ABORT_MARKER;
+            boolean canCommitSomething = has(MESSAGES_OPEN) || (has(ACKS_OPEN) && !has(MESSAGES_ABORTED));
+            return isGone() && hasLostRecords() && canCommitSomething ? DOUBTFUL_ABORT : ABORT_MARKER;
         }
         if (isScalable()) {
             return Basis.undecided("the decision is unknown: " + scalable.clause());
@@ -176,8 +202,18 @@ public final class Ruling {
         if (is(NEVER_ASSIGNED) && !has(SEARCHED_ALL)) {
             return Basis.undecided("no coordinator has assigned its id, and no operator has ended it");
         }
-        return Basis.undecided(
-                has(SEARCHED_ALL) ? "no remaining log records a decision" : "the search for a decision is incomplete");
+        String searched =
+                has(SEARCHED_ALL) ? "no remaining log records a decision" : "the search for a decision is incomplete";
+        return Basis.undecided(searched + (hasLostRecords() ? ", and lost entries may have recorded one" : ""));
+    }
+
+    private boolean hasLostRecords() {
+        return has(ENTRIES_LOST) || is(ERASED) || is(IN_DOUBT);
+    }
+
+    /** Whether an abort was found that does not count as the decision. A commit then needs a preview. */
+    public boolean doubtsAbort() {
+        return basis.equals(DOUBTFUL_ABORT);
     }
 
     private Basis weighScalableRecord() {
@@ -230,8 +266,13 @@ public final class Ruling {
                 : basis.reason();
     }
 
-    /** Why the transaction may have participants and markers that were not examined, as a sentence. */
+    /** Why the transaction may have participants and markers that were not examined, as sentences. */
     public Optional<String> unexamined() {
+        return Stream.concat(unsearched().stream(), when(has(ENTRIES_LOST), PASSED_LOSS).stream())
+                .reduce((first, second) -> first + " " + second);
+    }
+
+    private Optional<String> unsearched() {
         boolean isUnassigned = has(NEVER_ASSIGNED) && scalable == ScalableState.NOT_ASSIGNED;
         if (isUnassigned && isGone() && (has(FORGOTTEN) || (has(COMMIT_MARKER) && !has(OPERATOR_COMMIT)))) {
             return Optional.of(COUNTER_WENT_BACK);
@@ -318,7 +359,20 @@ public final class Ruling {
     }
 
     private String sideEffect(Decision end) {
-        return isScalable() && claimsId(end) ? PASSES_OTHERS : "";
+        return jumps(end) ? (isScalable() ? PASSES_OTHERS : "") + " " + JUMPS : "";
+    }
+
+    /** What an offered end does beyond this transaction, for an output that lacks {@link End#effect}. */
+    public Optional<String> warning() {
+        return Stream.of(Decision.values())
+                .filter(end -> offers(end) && jumps(end))
+                .findFirst()
+                .map(end -> sideEffect(end).strip());
+    }
+
+    /** Also if the id counts as forgotten, because a broker doubts the counter. */
+    private boolean jumps(Decision end) {
+        return isGone() && has(NEVER_ASSIGNED) && claimsId(end);
     }
 
     private Optional<String> refusal(Decision wanted, Optional<String> risk) {

@@ -21,6 +21,7 @@ public final class Traces {
     private final Predicate<TxnId> wanted;
     private final MessageRecordReader messages = new MessageRecordReader();
     private final Map<TxnId, Trace> found = new HashMap<>();
+    private boolean hasGap;
 
     public Traces(LogKind kind, Set<TxnId> wanted) {
         this(wanted::contains, kind);
@@ -46,6 +47,7 @@ public final class Traces {
             PendingAckRecordFormat.decode(entry.payload()).forEach(this::add);
         } catch (MalformedRecord unreadable) {
             // Like a lost entry, this one can never show a decision.
+            onGap();
         }
     }
 
@@ -68,6 +70,15 @@ public final class Traces {
                             ? before.withMarker(isCommit ? Decision.COMMIT : Decision.ABORT)
                             : before.withRecord());
         }
+    }
+
+    /** The log has lost or skipped entries, so a missing marker proves nothing. */
+    public void onGap() {
+        hasGap = true;
+    }
+
+    public boolean hasGap() {
+        return hasGap;
     }
 
     public Trace of(TxnId transaction) {

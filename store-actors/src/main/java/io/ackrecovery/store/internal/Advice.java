@@ -286,12 +286,15 @@ public record Advice(List<Step> steps) {
                     List.of(),
                     null)));
         }
+        String decided = ruling.outcome() == Ruling.Outcome.CONFLICT
+                ? "Its records contradict each other, and only this end is allowed. Check in the application first."
+                : "End it.";
         return new Advice(commands.stream()
                 .map(command -> {
                     // The names in a command are encoded, so they contain no option.
                     Decision end = command.contains(" --commit ") ? Decision.COMMIT : Decision.ABORT;
                     String action = ruling.decision().isPresent()
-                            ? "End it."
+                            ? decided
                             : "If the application has " + (end == Decision.COMMIT ? "" : "not ") + "committed it, "
                                     + end + " it.";
                     return new Step(action, List.of(ruling.end(end).effect(), "This cannot be undone."), command);

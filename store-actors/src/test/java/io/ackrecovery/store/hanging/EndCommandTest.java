@@ -22,6 +22,6 @@ class EndCommandTest {
         assertThat(EndCommand.of(new TxnId(0, 2), Decision.ABORT, List.of(), true))
                 .endsWith("--transaction '(0,2)' --abort --give-up --yes");
         assertThat(EndCommand.of(new TxnId(0, 2), Decision.ABORT, List.of(), false))
-                .endsWith("--transaction '(0,2)' --topics '' --abort --yes");
+                .endsWith("--transaction '(0,2)' --abort --search --yes");
     }
 }

@@ -58,7 +58,10 @@ class RulingTest {
             operator_commit                  | commit    | commit
             operator_abort                   | abort     | abort
             timed_out                        | abort     | abort
+            erased messages_aborted messages_open | undecided | none
             messages_aborted                 | abort     | abort
+            erased acks_aborted messages_open | undecided | none
+            erased acks_aborted acks_open    | undecided | none
             acks_aborted                     | abort     | abort
                                              | undecided | none
             """.lines()
@@ -124,16 +127,40 @@ class RulingTest {
         });
     }
 
-    /** Only a running coordinator shows this difference, so an audit takes both for forgotten. */
+    /** An audit reports an erased transaction as forgotten, with lost entries. */
     @Test
     void theCommandsDoNotDependOnWhatOnlyABrokerSees() {
         assertAlways(
                 Set.of(),
-                (facts, ruling) -> Stream.of(FORGOTTEN, ERASED)
-                                .map(each -> commands(Fact.union(facts, Set.of(each))))
-                                .distinct()
-                                .count()
-                        == 1);
+                (facts, ruling) -> commands(Fact.union(facts, Set.of(ERASED)))
+                        .equals(commands(Fact.union(facts, Set.of(FORGOTTEN, Fact.ENTRIES_LOST)))));
+    }
+
+    @ParameterizedTest
+    @MethodSource("coordinators")
+    void aLossIsStatedAndChangesOnlyTheWeightOfAnAbortMarker(Fact coordinator) {
+        assertAlways(Set.of(coordinator), (facts, intact) -> {
+            Ruling lost = Ruling.of(Fact.union(facts, Set.of(Fact.ENTRIES_LOST)));
+            boolean isAsExpected = lost.doubtsAbort()
+                    ? lost.decision().isEmpty()
+                            && (!facts.contains(SEARCHED_ALL) || (allows(lost, COMMIT) && allows(lost, ABORT)))
+                    : lost.end(COMMIT).acknowledgements() == intact.end(COMMIT).acknowledgements()
+                            && ends(end -> allows(lost, end)).equals(ends(end -> allows(intact, end)));
+            return isAsExpected && lost.unexamined().orElseThrow().contains("LOST ENTRIES");
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "committing operator_abort",
+        "committing acks_aborted",
+        "aborting operator_commit",
+        "timed_out commit_marker",
+        "forgotten commit_marker acks_aborted",
+        "forgotten operator_commit acks_aborted"
+    })
+    void theReasonNamesAFactAgainstTheDecision(String facts) {
+        assertThat(Ruling.of(parse(facts)).reason()).contains(", although ");
     }
 
     @ParameterizedTest
@@ -272,11 +299,12 @@ class RulingTest {
         assertThat(open.withMarker(ABORT).withRecord().inTopic(false)).containsOnly(MESSAGES_ABORTED);
     }
 
-    /** With each subset of the facts that are not about a coordinator. */
+    /** With each subset of the facts that are not about a coordinator or lost entries. */
     private static void assertAlways(Set<Fact> given, BiPredicate<Set<Fact>, Ruling> holds) {
         List<Fact> others = Stream.of(Fact.values())
                 .filter(fact ->
                         !coordinators().contains(fact) && !scalableRecords().contains(fact) && !given.contains(fact))
+                .filter(fact -> fact != Fact.ENTRIES_LOST)
                 .toList();
         assertThat(IntStream.range(0, 1 << others.size())
                         .mapToObj(subset -> Fact.union(

@@ -109,11 +109,18 @@ record EndHanging(
         } else {
             List<String> ends = decision.map(List::of).orElseGet(() -> offered(ruling));
             ends.forEach(end -> printEffect(ruling.path(end), end));
+            if (recorded.isEmpty() || isConflict(ruling)) {
+                out.note("Check in the application whether it was committed.");
+            }
             out.note("Nothing was ended. "
                     + (ends.isEmpty()
                             ? NO_SAFE_END
                             : "Repeat the command with --" + String.join(" or --", ends) + " and --yes."));
         }
+    }
+
+    static boolean isConflict(JsonNode ruling) {
+        return ruling.path("outcome").asText().equals("conflict");
     }
 
     /** The ends that may be right. A broker with an earlier version gives only the decision. */
@@ -125,19 +132,12 @@ record EndHanging(
                         .toList();
     }
 
-    /** A failed search changes only the wording, so a broker that does not know this fact is asked without it. */
     private JsonNode ruling(Set<String> facts, boolean searchFailed) throws Exception {
+        Set<String> all = new TreeSet<>(facts);
         if (searchFailed) {
-            try {
-                return api().ruling(Stream.concat(facts.stream(), Stream.of("search_failed"))
-                        .toList());
-            } catch (PulsarAdminException failed) {
-                if (failed.getStatusCode() != 400) {
-                    throw failed;
-                }
-            }
+            all.add("search_failed");
         }
-        return api().ruling(facts);
+        return NewerFacts.send(all, api()::ruling);
     }
 
     private void requireAllowed(JsonNode ruling, String decision) throws PulsarAdminException {
@@ -265,7 +265,7 @@ record EndHanging(
         requireRecovered(notRecovered);
         JsonNode ruling = ruling(facts, searchFailed);
         out.note(ruling.path(decision).path("effect").asText());
-        if (ruling.path("outcome").asText().equals("conflict")) {
+        if (isConflict(ruling)) {
             List<Name> aborted = Stream.of(previews, answers)
                     .flatMap(each -> each.names("abortedIn").stream())
                     .distinct()
@@ -286,11 +286,21 @@ record EndHanging(
         List<Preview> answers = new ArrayList<>();
         for (Preview preview : previews.inOrderOfEnd()) {
             List<Name> unlisted = preview.hasCoordinator() ? previews.unlisted() : List.of();
-            Preview ended = send(
-                    preview.broker(),
-                    decision,
-                    preview.topics(),
-                    Map.of("unlisted", unlisted, "giveUp", giveUp, "facts", facts, "messagesOnly", messagesOnly));
+            Preview ended = NewerFacts.send(
+                    facts,
+                    known -> send(
+                            preview.broker(),
+                            decision,
+                            preview.topics(),
+                            Map.of(
+                                    "unlisted",
+                                    unlisted,
+                                    "giveUp",
+                                    giveUp,
+                                    "facts",
+                                    known,
+                                    "messagesOnly",
+                                    messagesOnly)));
             if (ended.hasSeenLessThan(preview)) {
                 throw refusal("Topics were unloaded meanwhile; repeat the command");
             }

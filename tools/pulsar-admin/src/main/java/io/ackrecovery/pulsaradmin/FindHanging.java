@@ -96,7 +96,7 @@ record FindHanging(BrokerApi api, Output out) {
             findings.forEach(finding -> finding.path("facts").forEach(fact -> facts.add(fact.asText())));
             JsonNode ruling = rulings.get(facts);
             if (ruling == null) {
-                ruling = api.ruling(facts);
+                ruling = NewerFacts.send(facts, api::ruling);
                 rulings.put(facts, ruling);
             }
             boolean giveUp = findings.stream()
@@ -111,8 +111,9 @@ record FindHanging(BrokerApi api, Output out) {
     private static void apply(JsonNode ruling, boolean giveUp, ObjectNode finding) {
         // The names in a command are encoded, so they contain no option.
         String subject = finding.at("/commands/0").asText().replaceFirst(" --(commit|abort) .*", "");
-        String flags =
-                (giveUp ? " --give-up" : "") + (ruling.path("needsSearch").asBoolean() ? " --search" : "");
+        // Without any of these options, omitting --yes would not give a preview.
+        boolean search = ruling.path("needsSearch").asBoolean() || !(giveUp || subject.contains(" --topics "));
+        String flags = (giveUp ? " --give-up" : "") + (search ? " --search" : "");
         List<String> ends = subject.isEmpty() ? List.of() : EndHanging.offered(ruling);
         ArrayNode commands = finding.putArray("commands");
         ends.forEach(end -> commands.add(subject + " --" + end + flags + " --yes"));
@@ -128,6 +129,9 @@ record FindHanging(BrokerApi api, Output out) {
     }
 
     private static String instruction(JsonNode hanging) {
+        if (EndHanging.isConflict(hanging)) {
+            return "Its records contradict each other, and only this end is allowed. Check in the application first:";
+        }
         if (hanging.hasNonNull("decision")) {
             return "To end it:";
         }
@@ -149,6 +153,9 @@ record FindHanging(BrokerApi api, Output out) {
             hanging.path("participants").forEach(out::participant);
             if (hanging.has("outcome")) {
                 out.ruling(hanging);
+            }
+            if (hanging.path("kind").asText().equals("in_doubt")) {
+                out.note("  If its client is still running it, let the client end it.");
             }
             out.note("  " + instruction(hanging));
             JsonNode ruling = rulings.getOrDefault(hanging.path("transaction").asText(), MissingNode.getInstance());

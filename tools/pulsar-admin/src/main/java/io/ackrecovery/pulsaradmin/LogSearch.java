@@ -27,6 +27,8 @@ record LogSearch(BrokerApi api, Output out, String transaction) {
         } while (!progress.path("done").asBoolean(true));
         progress.path("found").forEach(out::participant);
         progress.path("unreadable").forEach(log -> System.err.println(Output.escaped("Not searched: " + log.asText())));
+        progress.path("withGaps")
+                .forEach(log -> System.err.println(Output.escaped("Passed over lost entries: " + log.asText())));
         return progress;
     }
 

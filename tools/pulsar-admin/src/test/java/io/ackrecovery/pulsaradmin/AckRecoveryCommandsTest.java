@@ -256,6 +256,19 @@ class AckRecoveryCommandsTest {
     }
 
     @Test
+    void aBrokerThatRefusesANewerFactIsAskedWithoutIt() throws Exception {
+        scriptHanging("a", "acks_open");
+        broker.on("GET hanging/now?broker=a", 200, """
+                {"checkedAt": "now", "count": 1, "transactions": [{"transaction": "(0,1)",
+                 "facts": ["acks_open", "commit_marker", "entries_lost"], "commands": ["end --abort --yes"]}]}
+                """)
+                .on("GET hanging/now?broker=b", 200, "{\"checkedAt\": \"now\"}")
+                .on("GET ruling?facts=acks_open%2Ccommit_marker%2Centries_lost", 400, "{\"error\": \"unknown fact\"}");
+
+        assertThat(run("find-hanging", Map.of())).contains("end --commit --search --yes");
+    }
+
+    @Test
     void aCommitOnOneBrokerForbidsTheAbortOnAllAndMessagesGoFirst() throws Exception {
         scriptHanging("a", "acks_open");
         scriptHanging("b", "commit_marker");

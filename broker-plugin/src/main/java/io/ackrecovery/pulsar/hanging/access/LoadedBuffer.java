@@ -92,8 +92,7 @@ public record LoadedBuffer(PersistentTopic topic, TopicTransactionBuffer buffer)
     @Override
     public Optional<String> obstacle(TxnID transaction) {
         return abortedAfter(transaction, buffer.getStats(true).lowWaterMarks)
-                .filter(other -> !(buffer instanceof SupervisedTransactionBuffer ours
-                        && ours.inDoubt().contains(other)))
+                .filter(other -> !isInDoubt(other))
                 .map(LoadedParticipant::wouldAbort);
     }
 
@@ -110,5 +109,11 @@ public record LoadedBuffer(PersistentTopic topic, TopicTransactionBuffer buffer)
     @Override
     public Position searchFrom(TxnID transaction, ManagedLedger log) {
         return firstMessage(transaction).orElseGet(log::getLastConfirmedEntry);
+    }
+
+    /** Whether entries that the recovery has not read may have ended the transaction. */
+    public boolean isInDoubt(TxnID transaction) {
+        return buffer instanceof SupervisedTransactionBuffer ours
+                && ours.inDoubt().contains(transaction);
     }
 }

@@ -48,6 +48,7 @@ public final class HangingCheck {
     private final EvidenceSearch evidence;
     private final Map<TxnID, TrackedTransaction> transactions = new HashMap<>();
     private Set<TrackedTransaction> logged = Set.of();
+    private Set<TxnID> inDoubt = Set.of();
     private TxnID lastTurn = new TxnID(Long.MAX_VALUE, Long.MAX_VALUE);
     private boolean hadLongUnknown;
     private boolean incomplete;
@@ -77,6 +78,11 @@ public final class HangingCheck {
                 .thenCompose(published -> remote.ask(others, now, true))
                 .thenCompose(asked -> searchEvidence(open, now))
                 .thenApply(searched -> report(open, now, 0));
+    }
+
+    /** The coordinators of this broker have these transactions in doubt. They hang even before their timeout. */
+    void onDoubts(Set<TxnID> doubtful) {
+        inDoubt = doubtful;
     }
 
     /** Begins an operator's look at all transactions that are open now. Asks nothing yet, because most end soon. */
@@ -131,10 +137,11 @@ public final class HangingCheck {
         Set<TxnID> seen = new HashSet<>(open.keySet());
         local.values().stream()
                 .flatMap(coordinator -> coordinator.unfinished().values().stream())
-                .filter(transaction -> !CoordinatorAnswer.Here.of(transaction).isRunning(now))
+                .filter(transaction -> inDoubt.contains(transaction.id())
+                        || !CoordinatorAnswer.Here.of(transaction).isRunning(now))
                 .forEach(transaction -> seen.add(transaction.id()));
         // Healthy transactions must not use up the limit.
-        seen.removeIf(id -> isRunningHere(id, local, now));
+        seen.removeIf(id -> !inDoubt.contains(id) && isRunningHere(id, local, now));
         transactions.keySet().retainAll(seen);
         incomplete = seen.size() > settings.maxTransactions();
         if (incomplete) {
@@ -179,6 +186,7 @@ public final class HangingCheck {
         for (TrackedTransaction tracked : transactions.values()) {
             Coordinators.Local coordinator = local.get(tracked.id.getMostSigBits());
             if (coordinator != null) {
+                tracked.onDoubt(inDoubt.contains(tracked.id));
                 CoordinatorAnswer answer = coordinator.find(tracked.id);
                 if (answer instanceof CoordinatorAnswer.Here || isDue.test(tracked)) {
                     tracked.onAnswer(answer, now);

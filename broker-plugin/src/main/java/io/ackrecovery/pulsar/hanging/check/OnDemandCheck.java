@@ -6,6 +6,7 @@ import io.ackrecovery.pulsar.hanging.access.Calls;
 import io.ackrecovery.pulsar.hanging.access.Coordinators;
 import io.ackrecovery.pulsar.hanging.access.LoadedParticipant;
 import io.ackrecovery.pulsar.hanging.access.ParticipantLocks;
+import io.ackrecovery.pulsar.hanging.access.Requests;
 import io.ackrecovery.pulsar.hanging.evidence.EvidenceSearch;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -29,6 +30,20 @@ public record OnDemandCheck(HangingCheck check, Coordinators coordinators, Evide
     private static final int MAX_LISTED = 100;
 
     public CompletableFuture<HangingReport> run(@Nullable String off) {
+        return inDoubt().thenCompose(doubtful -> {
+            check.onDoubts(doubtful.stream().map(Requests::transaction).collect(Collectors.toSet()));
+            return look(off);
+        });
+    }
+
+    private CompletableFuture<List<String>> inDoubt() {
+        return Stages.forEach(List.copyOf(coordinators.local().keySet()), Calls.AT_ONCE, search::inDoubt)
+                .thenApplyAsync(
+                        all -> all.stream().flatMap(List::stream).toList(),
+                        search.calls().thread());
+    }
+
+    private CompletableFuture<HangingReport> look(@Nullable String off) {
         long begun = check.beginLook(open());
         CompletableFuture<HangingReport> looked =
                 check.isTracking() ? pass(begun).thenCompose(first -> confirm(begun)) : check.look(open(), begun);
@@ -78,9 +93,8 @@ public record OnDemandCheck(HangingCheck check, Coordinators coordinators, Evide
                 .collect(Collectors.toSet());
         Stream<String> notRecovered = LoadedParticipant.notRecovered(coordinators.broker()).stream()
                 .map(each -> each.name() + " is not recovered");
-        return Stages.forEach(List.copyOf(coordinators.local().keySet()), Calls.AT_ONCE, search::inDoubt)
+        return inDoubt()
                 .thenApply(inDoubt -> inDoubt.stream()
-                        .flatMap(List::stream)
                         .filter(id -> !listed.contains(id))
                         .map(id -> "transaction " + id + " is in doubt, and hangs unless its client ends it"))
                 .thenCombine(

@@ -16,6 +16,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.naming.TopicName;
 
@@ -36,6 +37,7 @@ final class TrackedTransaction {
     private boolean isHanging;
     private boolean isSecondLook;
     private boolean isListed;
+    private boolean isInDoubt;
     private long answeredAt = Long.MIN_VALUE;
     private Evidence evidence = Evidence.of(Set.of());
     private boolean isSearched;
@@ -75,15 +77,22 @@ final class TrackedTransaction {
                 && (answer instanceof CoordinatorAnswer.Forgotten
                         || (answer instanceof CoordinatorAnswer.Here here
                                 && here.status() == Status.OPEN
-                                && !here.isRunning(now - settings.minAge().toMillis()))
+                                && (isInDoubt
+                                        || !here.isRunning(
+                                                now - settings.minAge().toMillis())))
                         || now - kindSince >= settings.minAge().toMillis());
         kind = seen;
         coordinatorAnswer = Optional.of(answer);
     }
 
-    private static Optional<HangingKind> classify(CoordinatorAnswer answer, long now) {
+    /** No timeout ends such a transaction, so the check does not wait for one. */
+    void onDoubt(boolean inDoubt) {
+        isInDoubt = inDoubt;
+    }
+
+    private Optional<HangingKind> classify(CoordinatorAnswer answer, long now) {
         if (answer instanceof CoordinatorAnswer.Here here) {
-            return HangingKind.of(Optional.of(here.status()), !here.isRunning(now));
+            return HangingKind.of(Optional.of(here.status()), isInDoubt || !here.isRunning(now));
         }
         return answer instanceof CoordinatorAnswer.Forgotten
                 ? HangingKind.of(Optional.empty(), true)
@@ -229,14 +238,19 @@ final class TrackedTransaction {
         boolean giveUp = participants.stream().anyMatch(Participant::deleted);
         Evidence all = evidence.andOpenIn(holders);
         Ruling ruling = all.ruling();
+        boolean isBeforeTimeout =
+                coordinatorAnswer.orElse(null) instanceof CoordinatorAnswer.Here here && here.isRunning(now);
         return new HangingReport.Hanging(
                 id.toString(),
-                kind().toString(),
+                isBeforeTimeout ? Fact.IN_DOUBT.toString() : kind().toString(),
                 age(now),
                 ruling.decision().map(Decision::toString).orElse(null),
                 participants,
                 ruling.commands(TxnIds.fromPulsar(id), topics, giveUp),
                 Fact.names(all.facts()),
-                ruling.reason());
+                ruling.reason(),
+                ruling.outcome().toString(),
+                Stream.concat(ruling.unexamined().stream(), ruling.warning().stream())
+                        .toList());
     }
 }

@@ -138,6 +138,10 @@ public record InDoubtCommands(
                 List.of(),
                 decision);
         ending.refuseIfRuledOut();
+        Ruling ruling = Ruling.of(facts);
+        if (decision == Decision.COMMIT && ruling.doubtsAbort()) {
+            throw new Refusal(409, ruling.reason() + "; use the command that find-hanging prints, which has a preview");
+        }
         if (decision == Decision.ABORT && found.coordinatorAnswer().isUnassigned()) {
             // The counter must jump first, which has consequences that this command has no preview for.
             throw new Refusal(

@@ -24,8 +24,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.pulsar.client.api.transaction.TxnID;
 
@@ -34,6 +36,7 @@ import org.apache.pulsar.client.api.transaction.TxnID;
  * the other participants that its coordinator lists.
  *
  * @param doubts knows the transactions of a coordinator that a skip has left in doubt
+ * @param askAgain asks the coordinator of an unassigned id after a loaded log was read; never fails
  */
 public record EvidenceSearch(
         Calls calls,
@@ -41,6 +44,7 @@ public record EvidenceSearch(
         Participants participants,
         StoredDecisions decisions,
         LossPreviews doubts,
+        Function<TxnID, CompletableFuture<CoordinatorAnswer>> askAgain,
         int maxEntries) {
 
     private static final int MAX_LOGS = 32;
@@ -99,7 +103,8 @@ public record EvidenceSearch(
             TxnID transaction, Optional<TransactionCounter> counter, List<LoadedParticipant> logs) {
         AtomicInteger left = new AtomicInteger(MAX_LOGS);
         return Stages.forEach(logs, LOGS_AT_ONCE, log -> {
-                    MarkerSearch search = new MarkerSearch(participants.unloaded(), locks, log, transaction, counter);
+                    MarkerSearch search =
+                            new MarkerSearch(participants.unloaded(), locks, log, transaction, counter, askAgain);
                     return left.getAndDecrement() <= 0
                             ? search.omit()
                             : search.run(maxEntries).exceptionallyCompose(failure -> {
@@ -139,6 +144,7 @@ public record EvidenceSearch(
     private CompletableFuture<Set<Fact>> inListed(
             TxnID transaction, StoredLogs logs, Participant listed, BooleanSupplier isAwaited) {
         TxnId id = TxnIds.fromPulsar(transaction);
+        AtomicBoolean hasGap = new AtomicBoolean();
         return logs.participant(listed.topic(), Optional.ofNullable(listed.subscription()))
                 .thenCompose(log -> log instanceof ParticipantLog.Present present
                         ? participants
@@ -146,18 +152,22 @@ public record EvidenceSearch(
                                 .trace(
                                         present.log(),
                                         Set.of(id),
-                                        reader -> logs.readLast(present.log().name(), maxEntries, reader),
+                                        reader -> logs.readLast(
+                                                present.log().name(), maxEntries, reader, () -> hasGap.set(true)),
                                         isAwaited)
                                 .thenApply(read -> Fact.union(
                                         read.facts(id), read.isComplete() ? Set.of() : Set.of(Fact.NOT_RECOVERED)))
                         : CompletableFuture.completedFuture(Set.<Fact>of()))
+                .thenApply(facts -> hasGap.get() ? Fact.union(facts, Set.of(Fact.ENTRIES_LOST)) : facts)
                 .exceptionally(unreadable -> Set.of());
     }
 
     /** A subscription whose last entries show nothing can have earlier acknowledgements, which a commit would apply. */
     private static Set<Fact> orAssumed(Participant listed, Set<Fact> found) {
-        return Set.of(Fact.NOT_RECOVERED).containsAll(found) && listed.subscription() != null
-                ? Set.of(Fact.ACKS_OPEN)
-                : found;
+        if (listed.subscription() == null
+                || !Set.of(Fact.NOT_RECOVERED, Fact.ENTRIES_LOST).containsAll(found)) {
+            return found;
+        }
+        return found.contains(Fact.ENTRIES_LOST) ? Set.of(Fact.ACKS_OPEN, Fact.ENTRIES_LOST) : Set.of(Fact.ACKS_OPEN);
     }
 }

@@ -103,6 +103,9 @@ public record Examination(
             notes.add(commit.effect());
         }
         ruling.unexamined().ifPresent(notes::add);
+        ruling.warning()
+                .filter(warning -> notes.stream().noneMatch(note -> note.contains(warning)))
+                .ifPresent(notes::add);
         if (coordinatorAnswer instanceof CoordinatorAnswer.NotKnown answer) {
             notes.add("no answer from its coordinator: " + answer.reason());
         }

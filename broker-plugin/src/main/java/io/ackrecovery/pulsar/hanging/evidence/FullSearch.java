@@ -46,6 +46,7 @@ final class FullSearch {
     private final InstantSource clock;
     private final Map<TxnId, Found> found = new HashMap<>();
     private final List<String> unreadable = new ArrayList<>();
+    private final List<String> withGaps = new ArrayList<>();
     private final CompletableFuture<Void> done = new CompletableFuture<>();
     private List<FoundLog> all = List.of();
     private int searched;
@@ -104,10 +105,10 @@ final class FullSearch {
 
     /**
      * Reports damage without failing, so that the markers before it count. A topic without a sign of transactions is
-     * read too, because its snapshot may be lost, but its damage is ignored.
+     * read too, because its snapshot may be lost, but its damage does not make the search incomplete.
      */
     private CompletableFuture<Boolean> read(StoredLogs logs, FoundLog log, Predicate<LogEntry> reader) {
-        return logs.readLast(log.name(), Long.MAX_VALUE, reader)
+        return logs.readLast(log.name(), Long.MAX_VALUE, reader, () -> thread().execute(() -> onGap(log)))
                 .thenCompose(isWhole -> isReplayable(logs, log, isWhole))
                 .thenApply(isReplayable -> isReplayable ? Optional.<String>empty() : Optional.of(LOST))
                 .exceptionally(failure -> Optional.of(Causes.text(failure)))
@@ -123,8 +124,8 @@ final class FullSearch {
     }
 
     /**
-     * A loss counts only if a replay meets it. No command can repair one before the cursor or snapshot, and Pulsar may
-     * trim those entries at any time, so they count as trimmed.
+     * A loss makes the search incomplete only if a replay meets it. No skip covers one before the cursor or snapshot,
+     * and Pulsar may trim those entries at any time.
      */
     private CompletableFuture<Boolean> isReplayable(StoredLogs logs, FoundLog log, boolean isWhole) {
         // Only the opening for a replay notices that a pending-ack log has lost its last ledger.
@@ -144,6 +145,12 @@ final class FullSearch {
     private void onUnreadable(FoundLog log, String reason) {
         if (unreadable.size() < MAX_UNREADABLE) {
             unreadable.add(log.asTopic() + ": " + reason);
+        }
+    }
+
+    private void onGap(FoundLog log) {
+        if (withGaps.size() < MAX_UNREADABLE) {
+            withGaps.add(log.asTopic());
         }
     }
 
@@ -211,6 +218,9 @@ final class FullSearch {
         Found own = Objects.requireNonNull(found.get(transaction));
         Set<Fact> facts = new HashSet<>(own.facts());
         facts.removeAll(outdated);
+        if (!withGaps.isEmpty()) {
+            facts.add(Fact.ENTRIES_LOST);
+        }
         if (isComplete()) {
             facts.add(Fact.SEARCHED_ALL);
         }
@@ -221,7 +231,8 @@ final class FullSearch {
                 entries,
                 List.copyOf(own.logs()),
                 List.copyOf(unreadable),
-                Fact.names(facts));
+                Fact.names(facts),
+                List.copyOf(withGaps));
     }
 
     boolean isComplete() {

@@ -1,11 +1,13 @@
 package io.ackrecovery.pulsar.hanging.evidence;
 
 import io.ackrecovery.admin.hanging.Participant;
+import io.ackrecovery.log.LogEntry;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.bookkeeper.Positions;
 import io.ackrecovery.log.survey.StoredLogs;
 import io.ackrecovery.pulsar.hanging.access.Calls;
+import io.ackrecovery.pulsar.hanging.access.CoordinatorAnswer;
 import io.ackrecovery.pulsar.hanging.access.LoadedBuffer;
 import io.ackrecovery.pulsar.hanging.access.LoadedParticipant;
 import io.ackrecovery.pulsar.hanging.access.ParticipantLocks;
@@ -17,11 +19,16 @@ import io.ackrecovery.store.hanging.Trace;
 import io.ackrecovery.store.hanging.Traces;
 import io.ackrecovery.store.internal.TransactionCounter;
 import io.ackrecovery.store.record.TxnId;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.apache.bookkeeper.mledger.ManagedLedger;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.naming.TopicName;
@@ -32,13 +39,15 @@ import org.apache.pulsar.common.naming.TopicName;
  * cache belongs to the consumers.
  *
  * @param counter of the coordinator, if the markers should show whether it has gone back
+ * @param coordinator gives a current answer, and never fails
  */
 record MarkerSearch(
         UnloadedLogs unloaded,
         ParticipantLocks locks,
         LoadedParticipant holder,
         TxnID transaction,
-        Optional<TransactionCounter> counter) {
+        Optional<TransactionCounter> counter,
+        Function<TxnID, CompletableFuture<CoordinatorAnswer>> coordinator) {
 
     private static final long MAX_BYTES = 64L << 20;
 
@@ -52,8 +61,8 @@ record MarkerSearch(
      */
     record Result(Participant log, Set<Fact> facts, boolean isPartial) {}
 
-    /** @param ofCoordinator what the markers of other transactions add to the coordinator's answer */
-    private record Markers(Set<Decision> found, Set<Fact> ofCoordinator, boolean isPartial) {}
+    /** @param beyondCounter the other committed transactions whose ids were unassigned before the read */
+    private record Markers(Set<Decision> found, List<TxnId> beyondCounter, boolean hasGap, boolean isPartial) {}
 
     /** Fails if an entry that is not lost cannot be read. */
     CompletableFuture<Result> run(int maxEntries) {
@@ -65,7 +74,7 @@ record MarkerSearch(
 
     /** What the holder knows without a read. */
     CompletableFuture<Result> omit() {
-        return result("was not searched", new Markers(Set.of(), Set.of(), true));
+        return result("was not searched", new Markers(Set.of(), List.of(), false, true));
     }
 
     private CompletableFuture<Markers> search(ManagedLedger log, int maxEntries, BooleanSupplier isAwaited) {
@@ -87,13 +96,25 @@ record MarkerSearch(
         TxnId id = TxnIds.fromPulsar(transaction);
         Traces traces = Traces.matching(LogKind.of(log), each -> each.equals(id) || isAlsoUnassigned(each));
         AtomicLong entries = new AtomicLong();
-        return logs.readUpTo(log, last, count, entry -> {
-                    traces.add(entry);
-                    entries.incrementAndGet();
-                    return isAwaited.getAsBoolean();
-                })
+
+        Predicate<LogEntry> reader = entry -> {
+            traces.add(entry);
+            entries.incrementAndGet();
+            return isAwaited.getAsBoolean();
+        };
+        return logs.readUpTo(log, last, count, reader, traces::onGap)
                 .thenApply(isComplete -> new Markers(
-                        traces.of(id).markers(), ofCoordinator(traces, id), !isComplete || entries.get() >= count));
+                        traces.of(id).markers(),
+                        otherCommits(traces, id),
+                        traces.hasGap(),
+                        traces.hasGap() || entries.get() >= count));
+    }
+
+    private static List<TxnId> otherCommits(Traces traces, TxnId id) {
+        return traces.markers().entrySet().stream()
+                .filter(each -> !each.getKey().equals(id) && each.getValue().contains(Decision.COMMIT))
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     private boolean isAlsoUnassigned(TxnId other) {
@@ -106,10 +127,17 @@ record MarkerSearch(
      * No client can commit an id from another Pulsar cluster. So the commit of an unassigned id suggests that the
      * counter has gone back with a lost log, and that the coordinator has assigned and forgotten this id too.
      */
-    private static Set<Fact> ofCoordinator(Traces traces, TxnId id) {
-        boolean hasGoneBack = traces.markers().entrySet().stream()
-                .anyMatch(each -> !each.getKey().equals(id) && each.getValue().contains(Decision.COMMIT));
-        return hasGoneBack ? Set.of(Fact.FORGOTTEN) : Set.of();
+    private CompletableFuture<Boolean> hasCounterGoneBack(List<TxnId> committed) {
+        if (committed.isEmpty()) {
+            return CompletableFuture.completedFuture(false);
+        }
+        // Clients go on during the read, so only a counter that is newer than the markers counts.
+        return coordinator
+                .apply(transaction)
+                .thenApply(answer -> answer instanceof CoordinatorAnswer.Forgotten now
+                        ? committed.stream()
+                                .anyMatch(id -> now.counter().whyAbsent(id.leastBits()) == Fact.NEVER_ASSIGNED)
+                        : answer instanceof CoordinatorAnswer.NotKnown);
     }
 
     /** A holder that is stuck may know of an abort, so it counts as not examined. */
@@ -119,7 +147,15 @@ record MarkerSearch(
                 .exceptionally(stuck -> Fact.union(
                         holder.facts(new Trace(holder.open().contains(transaction), markers.found())),
                         Set.of(Fact.NOT_RECOVERED)))
-                .thenApply(facts -> new Result(
-                        holder.describe(state), Fact.union(facts, markers.ofCoordinator()), markers.isPartial()));
+                .thenCombine(hasCounterGoneBack(markers.beyondCounter()), (ofHolder, hasGoneBack) -> {
+                    Set<Fact> facts = new HashSet<>(ofHolder);
+                    if (hasGoneBack) {
+                        facts.add(Fact.FORGOTTEN);
+                    }
+                    if (markers.hasGap() || (holder instanceof LoadedBuffer topic && topic.isInDoubt(transaction))) {
+                        facts.add(Fact.ENTRIES_LOST);
+                    }
+                    return new Result(holder.describe(state), facts, markers.isPartial());
+                });
     }
 }

@@ -51,13 +51,14 @@ public final class TransactionLookup {
     public TransactionLookup(PulsarService broker, HangingSettings settings, LossPreviews doubts, Executor thread) {
         this.broker = broker;
         Calls calls = new Calls(thread, settings.timeout());
-        // Examines no loaded log, so this starts no thread.
+        // Examines no loaded log, so this starts no thread and asks no coordinator.
         search = new EvidenceSearch(
                 calls,
                 new ParticipantLocks(calls, Thread::new),
                 new Participants(broker, calls, new UnloadedLogs(broker, calls)),
                 StoredDecisions.of(broker),
                 doubts,
+                id -> CompletableFuture.completedFuture(Coordinators.notLoaded()),
                 settings.maxSearchEntries());
     }
 

@@ -38,6 +38,7 @@ record Finding(
     /** Why a coordinator does not have a transaction. */
     enum Absence {
         FORGOTTEN,
+        ERASED,
         NEVER_ASSIGNED,
         NO_COORDINATOR
     }
@@ -88,9 +89,16 @@ record Finding(
 
     private Set<Fact> facts() {
         Set<Fact> facts = EnumSet.of(logged.map(late -> Fact.ofCoordinator(late.status(), late.inDoubt(), true))
-                .orElse(absence == Absence.FORGOTTEN ? Fact.FORGOTTEN : Fact.NEVER_ASSIGNED));
+                .orElse(
+                        absence == Absence.FORGOTTEN || absence == Absence.ERASED
+                                ? Fact.FORGOTTEN
+                                : Fact.NEVER_ASSIGNED));
         ofOperator.map(Fact::ofOperator).ifPresent(facts::add);
         facts.addAll(scalable);
+        if ((logged.isEmpty() && absence == Absence.ERASED)
+                || participants.values().stream().anyMatch(state -> state instanceof Read read && read.hasGap())) {
+            facts.add(Fact.ENTRIES_LOST);
+        }
         participants.forEach((participant, state) -> {
             if (state instanceof Read read) {
                 facts.addAll(

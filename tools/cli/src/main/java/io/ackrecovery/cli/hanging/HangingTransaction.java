@@ -138,7 +138,8 @@ public record HangingTransaction(
                 .toList();
         boolean giveUp = kind != HangingKind.UNKNOWN_TO_COORDINATOR
                 && participants.stream().anyMatch(participant -> participant.state() == State.gone);
-        return ruling.commands(id, topics, giveUp);
+        List<String> all = participants.stream().map(ParticipantReport::topic).toList();
+        return ruling.commands(id, topics.isEmpty() && !giveUp ? all : topics, giveUp);
     }
 
     /** @param reports what several shards report about one transaction, from the earliest to the latest */

@@ -89,9 +89,11 @@ final class Look {
             return Finding.Absence.NEVER_ASSIGNED;
         }
         TransactionCounter counter = counters.get(id.mostBits());
-        return counter != null && counter.whyAbsent(id.leastBits()) == Fact.NEVER_ASSIGNED
-                ? Finding.Absence.NEVER_ASSIGNED
-                : Finding.Absence.FORGOTTEN;
+        return switch (counter == null ? Fact.FORGOTTEN : counter.whyAbsent(id.leastBits())) {
+            case NEVER_ASSIGNED -> Finding.Absence.NEVER_ASSIGNED;
+            case ERASED -> Finding.Absence.ERASED;
+            default -> Finding.Absence.FORGOTTEN;
+        };
     }
 
     /** Omits unreadable counters. Their coordinators' transactions count as forgotten, which has the stricter rule. */

@@ -13,7 +13,7 @@ import java.util.Set;
 sealed interface ParticipantState {
 
     /** @param markers the commits and aborts in the log; a transaction still holds what it has written after its end */
-    record Read(Map<TxnId, Hold> holds, Map<TxnId, Set<Decision>> markers, boolean isTerminated)
+    record Read(Map<TxnId, Hold> holds, Map<TxnId, Set<Decision>> markers, boolean isTerminated, boolean hasGap)
             implements ParticipantState {
 
         Trace of(TxnId transaction) {

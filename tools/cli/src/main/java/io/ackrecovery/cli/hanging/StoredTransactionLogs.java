@@ -38,6 +38,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +50,9 @@ final class StoredTransactionLogs implements TransactionLogs {
             "/admin/partitioned-topics/pulsar/system/persistent/transaction_coordinator_assign";
 
     private static final String COUNTER = "max_local_txn_id";
+
+    /** What a broker adds to the counter when it loads a log with a gap. */
+    private static final long NUMBERS_OF_A_GAP = 1L << 32;
 
     private final LogAccess access;
     private final ReadOnlyCluster cluster;
@@ -92,12 +96,14 @@ final class StoredTransactionLogs implements TransactionLogs {
     public CompletionStage<TransactionCounter> counter(long coordinator) {
         String log = LogKind.logOfCoordinator(coordinator);
         List<LogEntry> last = new CopyOnWriteArrayList<>();
-        return limited(stored.readLast(log, 1, last::add)
+        AtomicBoolean isEndLost = new AtomicBoolean();
+        return limited(stored.readLast(log, 1, last::add, () -> isEndLost.set(true))
                 .thenCompose(isComplete -> isComplete
                         ? stored.metadata().properties(log)
                         : CompletableFuture.failedFuture(new LogRefused("the last entry of " + log + " is lost", null)))
                 .thenApply(properties -> new TransactionCounter(
-                        Math.max(Long.parseLong(properties.getOrDefault(COUNTER, "-1")), highestId(last)))));
+                        Math.max(Long.parseLong(properties.getOrDefault(COUNTER, "-1")), highestId(last))
+                                + (isEndLost.get() ? NUMBERS_OF_A_GAP : 0))));
     }
 
     private static long highestId(List<LogEntry> entries) {
@@ -158,10 +164,11 @@ final class StoredTransactionLogs implements TransactionLogs {
     /** A replay omits the markers before the snapshot or cursor. A broker needs none of those entries to load the log. */
     private CompletionStage<ParticipantState> read(FoundLog log, Set<TxnId> wanted) {
         Traces traces = new Traces(log.kind(), wanted);
-        return stored.readLast(log.name(), TopicReading.LOOK_BACK, entry -> {
-                    traces.add(entry);
-                    return true;
-                })
+        Predicate<LogEntry> reader = entry -> {
+            traces.add(entry);
+            return true;
+        };
+        return stored.readLast(log.name(), TopicReading.LOOK_BACK, reader, traces::onGap)
                 .exceptionally(unreadable -> false)
                 .thenCompose(isComplete -> log.subscription().isEmpty()
                         ? readTopic(log, new TopicReading(log.name(), wanted, traces))

@@ -86,7 +86,7 @@ final class SubscriptionReading implements PendingAckTarget {
                                 ledger.flatMap(LedgerFacts::closed)));
             }
         }
-        return new ParticipantState.Read(holds, traces.markers(), false);
+        return new ParticipantState.Read(holds, traces.markers(), false, traces.hasGap());
     }
 
     private static String text(String first, int entries) {

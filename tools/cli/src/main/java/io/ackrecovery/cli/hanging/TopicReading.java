@@ -97,6 +97,10 @@ final class TopicReading {
                     transaction,
                     new Hold(first.toString(), "consumers get no message from " + first + " on", time, time));
         });
-        return new ParticipantState.Read(holds, traces.markers(), isTerminated);
+        return new ParticipantState.Read(
+                holds,
+                traces.markers(),
+                isTerminated,
+                traces.hasGap() || !transactions.gaps().isEmpty());
     }
 }

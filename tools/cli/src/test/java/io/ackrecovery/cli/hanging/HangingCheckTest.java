@@ -227,7 +227,7 @@ class HangingCheckTest {
 
         @Override
         public CompletionStage<ParticipantState> participant(Participant participant, Set<TxnId> wanted) {
-            return read(() -> new ParticipantState.Read(Map.copyOf(holds), Map.copyOf(markers), false));
+            return read(() -> new ParticipantState.Read(Map.copyOf(holds), Map.copyOf(markers), false, false));
         }
 
         @Override

@@ -9,6 +9,7 @@ const POLL_MILLIS = 5_000;
 const KINDS = {
   unknown_to_coordinator: "is unknown to its coordinator",
   overdue: "is open after its timeout",
+  in_doubt: "is in doubt, and hangs unless its client ends it",
   stuck_committing: "is stuck while committing",
   stuck_aborting: "is stuck while aborting",
 };
@@ -21,14 +22,22 @@ function element(tag, ...children) {
   return created;
 }
 
-function hangingItem({transaction, kind, decision, reason, participants, commands, node}) {
+function instruction(decision, outcome, reason) {
+  if (decision === null) {
+    return `No decision was found: ${reason}. Check in the application whether it was committed, then run one of these.`;
+  }
+  return outcome === "conflict"
+    ? `Its records contradict each other: ${reason}. Only this end is allowed; check in the application first.`
+    : `It must ${decision}: ${reason}.`;
+}
+
+function hangingItem({transaction, kind, decision, outcome, reason, warnings = [], participants, commands, node}) {
   return element("li",
     element("b", `${transaction}${node ? ` on ${node}` : ""} ${KINDS[kind] ?? kind}`), element("span"),
     ...participants.map((each) =>
       element("p", `${topicName(each)}${each.subscription === null ? "" : `, subscription ${each.subscription}`}: ${each.state}`)),
-    element("p", decision === null
-      ? `No decision was found: ${reason}. Check in the application whether it was committed, then run one of these. Omit --yes for a preview.`
-      : `It must ${decision}: ${reason}. Omit --yes for a preview.`),
+    ...warnings.map((warning) => element("p", warning)),
+    element("p", `${instruction(decision, outcome, reason)} Omit --yes for a preview.`),
     ...commands.map((command) => element("code", command)));
 }
 
