@@ -57,6 +57,12 @@ test_line() {
     -Dspotless.check.skip -Dmaven.compiler.useIncrementalCompilation=false -Dforks=2 "-Dit.test=$tests" "${@:3}"
 }
 
+# Takes a stage, whose logs replace those of its last run, and options.
+fault_test() {
+  rm -rf "target/fault-test/$1"
+  bin/fault-test --out "target/fault-test/$1" "${@:2}"
+}
+
 # Takes "stop" or "continue" for what follows a failed stage, and the stages to run, by default all of the array
 # "stages". Passes each to the caller's function "stage". Nothing follows a failure of "install" or "build".
 # shellcheck disable=SC2154

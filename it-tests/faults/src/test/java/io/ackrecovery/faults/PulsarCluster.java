@@ -337,8 +337,8 @@ final class PulsarCluster implements AutoCloseable {
                 httpServerHost=%4$s
                 httpServerPort=%7$d
                 statsProviderClass=org.apache.pulsar.broker.stats.prometheus.metrics.PrometheusMetricsProvider
-                journalDirectory=data/journal
-                ledgerDirectories=data/ledgers
+                journalDirectory=%10$s/journal
+                ledgerDirectories=%10$s/ledgers
                 ledgerStorageClass=org.apache.bookkeeper.bookie.storage.ldb.DbLedgerStorage
                 dbStorage_writeCacheMaxSizeMb=16
                 dbStorage_readAheadCacheMaxSizeMb=16
@@ -364,7 +364,8 @@ final class PulsarCluster implements AutoCloseable {
                         webPort(bookie),
                         2 * RESERVE_BYTES,
                         // Without isolation, this is the disk of the machine, which may be quite full.
-                        Hosts.ISOLATED ? "0.70" : "0.90"));
+                        Hosts.ISOLATED ? "0.70" : "0.90",
+                        data(bookie)));
     }
 
     /** Returns the file that takes the space. Only if the hosts are isolated. */
@@ -394,12 +395,13 @@ final class PulsarCluster implements AutoCloseable {
                                 CLIENT_DRIVER,
                                 "org.apache.bookkeeper.bookie.BookieShell",
                                 "-conf",
-                                "bookkeeper.conf"),
+                                "../bookkeeper.conf"),
                         Stream.of(arguments))
                 .toArray(String[]::new);
-        try (JavaProcess shell = JavaProcess.server(folder.resolve(bookie), hosts.prefix(bookie), main)) {
+        Path home = Files.createDirectories(folder.resolve(bookie).resolve("shell"));
+        try (JavaProcess shell = JavaProcess.server(home, hosts.prefix(bookie), main)) {
             assertThat(shell.awaitExit())
-                    .as("%s, see %s", List.of(arguments), log(bookie))
+                    .as("%s, see %s", List.of(arguments), home)
                     .isZero();
         }
     }
