@@ -4,6 +4,7 @@ import static io.ackrecovery.faults.FaultRun.say;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ackrecovery.faults.Event.What;
 import io.ackrecovery.it.support.AuditDocument;
 import io.ackrecovery.it.support.JavaProcess;
