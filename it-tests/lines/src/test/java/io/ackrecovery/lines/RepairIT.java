@@ -317,6 +317,11 @@ class RepairIT {
         new OperatorShell(folder, broker.broker().getWebServiceAddress()).paste(printed);
 
         bookies.repairOf(namespace).repair();
+        // A load that has begun earlier can still time out.
+        Awaitility.await()
+                .atMost(Pause.TIMEOUT)
+                .ignoreExceptions()
+                .until(() -> SnapshotNamespace.load(broker, topic) != null);
         assertThat(bookies.delivered(topic, SUBSCRIPTION)).containsExactly(0);
     }
 }

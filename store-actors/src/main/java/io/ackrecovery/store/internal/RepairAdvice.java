@@ -40,7 +40,8 @@ public final class RepairAdvice {
                         "ALL of them are lost, so first give the namespace a retention and TTL that suit every topic.",
                         REPEAT),
                 // To delete the topic, Pulsar would need the policies.
-                AdminCommands.onTopic("topics truncate", systemTopic));
+                AdminCommands.onTopic("topics truncate", systemTopic) + " && "
+                        + AdminCommands.onTopic("topics unload", systemTopic));
     }
 
     public static Step forCompaction(String topic) {
