@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 final class BufferRecovery implements AbortedTxnProcessor {
     private static final Logger LOG = LoggerFactory.getLogger(BufferRecovery.class);
 
-    /** See {@link SkippedSnapshots}. */
+    /** See {@link io.ackrecovery.pulsar.logs.SkippedSnapshots}. */
     final AtomicBoolean snapshotSkipped = new AtomicBoolean();
 
     private final PersistentTopic topic;

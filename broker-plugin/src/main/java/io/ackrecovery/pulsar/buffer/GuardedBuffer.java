@@ -3,6 +3,7 @@ package io.ackrecovery.pulsar.buffer;
 import io.ackrecovery.pulsar.guard.Guard;
 import io.ackrecovery.pulsar.guard.IgnoredAbort;
 import io.ackrecovery.pulsar.guard.LateMessage;
+import io.ackrecovery.pulsar.logs.SkippedSnapshots;
 import io.netty.buffer.ByteBuf;
 import java.util.Optional;
 import java.util.Set;
@@ -18,9 +19,9 @@ import org.apache.pulsar.client.api.transaction.TxnID;
 import org.jspecify.annotations.Nullable;
 
 /** A supervised transaction buffer with its active guards. */
-final class GuardedBuffer extends SupervisedTransactionBuffer {
+final class GuardedBuffer extends SupervisedTransactionBuffer implements SkippedSnapshots.Buffer {
 
-    final AtomicBoolean snapshotSkipped;
+    private final AtomicBoolean snapshotSkipped;
     private final Optional<IgnoredAbort> ignoredAbort;
     private final Optional<LateMessage> lateMessage;
     private final Leftovers leftovers;
@@ -63,5 +64,10 @@ final class GuardedBuffer extends SupervisedTransactionBuffer {
                 txn,
                 lowWaterMark,
                 () -> ignoredAbort.map(guard -> guard.abort(txn, remembered)).orElseGet(remembered));
+    }
+
+    @Override
+    public AtomicBoolean snapshotSkipped() {
+        return snapshotSkipped;
     }
 }
