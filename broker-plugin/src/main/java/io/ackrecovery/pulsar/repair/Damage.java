@@ -75,7 +75,15 @@ record Damage(
     }
 
     boolean breaksSnapshots() {
-        return kind() == Kind.SNAPSHOTS && (hasDamagedLedgers() || compacted.isPresent());
+        return kind() == Kind.SNAPSHOTS
+                && (hasGoneEntries()
+                        || compacted.isPresent()
+                        || entries.stream().anyMatch(ledger -> ledger.end() == LedgerLoss.End.LOST));
+    }
+
+    /** Only the cursor of the compaction knows whether the compacted ledger is lost too. */
+    boolean mayBreakSnapshots() {
+        return breaksSnapshots() || (kind() == Kind.SNAPSHOTS && !cursors.isEmpty());
     }
 
     /** Pulsar's reader of the policies then waits for ever, and no topic of the namespace loads. */

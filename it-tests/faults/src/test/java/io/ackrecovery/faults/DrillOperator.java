@@ -4,6 +4,7 @@ import static io.ackrecovery.faults.FaultRun.say;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ackrecovery.faults.Event.What;
 import io.ackrecovery.it.support.AuditDocument;
 import io.ackrecovery.it.support.JavaProcess;
@@ -96,7 +97,13 @@ final class DrillOperator {
                         .get(0)
                         .substring(shellCommand.length())
                         .split(" "));
-        say("Repaired, with %d decisions about transactions.", decisions);
+        String diagnosis = shell.paste(TOOL + "diagnose --json");
+        assertThat(new ObjectMapper()
+                        .readTree(diagnosis.substring(diagnosis.indexOf('{')))
+                        .get("findings")
+                        .findValuesAsText("cause"))
+                .isSubsetOf("bookies_down");
+        say("Repaired. Decisions about transactions: %d.", decisions);
     }
 
     private int decide(List<String> ends) throws Exception {
