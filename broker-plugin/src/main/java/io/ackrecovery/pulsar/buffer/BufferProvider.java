@@ -1,9 +1,12 @@
 package io.ackrecovery.pulsar.buffer;
 
 import com.google.common.base.Ticker;
+import com.google.common.cache.CacheBuilder;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.bookkeeper.TopicApprovals;
+import io.ackrecovery.log.internal.loss.Losses;
 import io.ackrecovery.pulsar.runtime.BrokerSupervisions;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -30,10 +33,17 @@ public final class BufferProvider implements TransactionBufferProvider {
 
     private static final Logger LOG = LoggerFactory.getLogger(BufferProvider.class);
 
+    private static final int MAX_RECENT_LOSSES = 100;
+
     private final TransactionBufferProvider stock;
     private final SnapshotReads snapshots = new SnapshotReads();
     private final SnapshotLosses losses = new SnapshotLosses();
     private final TopicReloads reloads = new TopicReloads(Ticker.systemTicker(), new SplittableRandom()::nextDouble);
+    private final Map<String, Losses> recentLosses = CacheBuilder.newBuilder()
+            .maximumSize(MAX_RECENT_LOSSES)
+            .softValues()
+            .<String, Losses>build()
+            .asMap();
     private final AtomicBoolean reported = new AtomicBoolean();
     private final AtomicBoolean requiresApprovals = new AtomicBoolean();
 
@@ -59,8 +69,11 @@ public final class BufferProvider implements TransactionBufferProvider {
         Supplier<AbortedTxnProcessor> processors = () -> segments
                 ? new SnapshotSegmentAbortedTxnProcessorImpl(persistent)
                 : new SingleSnapshotAbortedTxnProcessorImpl(persistent);
-        BufferRecovery recovery =
-                new BufferRecovery(persistent, new BufferSnapshot(persistent, processors, snapshots, losses), reloads);
+        BufferRecovery recovery = new BufferRecovery(
+                persistent,
+                new BufferSnapshot(persistent, processors, snapshots, losses),
+                new TopicLosses(persistent, recentLosses),
+                reloads);
         SupervisedTransactionBuffer buffer = new GuardedBuffer(
                 persistent,
                 recovery,

@@ -50,11 +50,11 @@ final class BufferRecovery implements AbortedTxnProcessor {
     private final AtomicBoolean failed = new AtomicBoolean();
     private volatile BufferLoadRequest load;
 
-    BufferRecovery(PersistentTopic topic, BufferSnapshot snapshot, TopicReloads reloads) {
+    BufferRecovery(PersistentTopic topic, BufferSnapshot snapshot, TopicLosses losses, TopicReloads reloads) {
         this.topic = topic;
         this.snapshot = snapshot;
         this.reloads = reloads;
-        losses = new TopicLosses(topic);
+        this.losses = losses;
     }
 
     TopicLosses losses() {

@@ -14,12 +14,15 @@ import io.ackrecovery.log.internal.loss.StoredLosses;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.bookkeeper.mledger.AsyncCallbacks.DeleteCallback;
 import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.bookkeeper.mledger.ManagedLedger;
+import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
 import org.apache.bookkeeper.mledger.ManagedLedgerException;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
@@ -45,13 +48,22 @@ final class TopicLosses {
     private final PersistentTopic topic;
     private final ManagedLedger ledgers;
     private final StoredLosses stored;
+    private final Map<String, Losses> recent;
     private volatile Losses losses = Losses.NONE;
     private volatile boolean isLoaded;
 
-    TopicLosses(PersistentTopic topic) {
+    /**
+     * Call this in the constructor of the topic.
+     *
+     * @param recent what the latest loads of the broker's damaged topics have read. Pulsar's deduplication can fail the
+     *     load at an entry that is gone before the metadata store has answered, so the next load does not wait for that
+     */
+    TopicLosses(PersistentTopic topic, Map<String, Losses> recent) {
         this.topic = topic;
+        this.recent = recent;
         ledgers = topic.getManagedLedger();
         stored = new StoredLosses(topic.getBrokerService().getPulsar().getLocalMetadataStore());
+        Optional.ofNullable(recent.get(ledgers.getName())).ifPresent(this::acknowledgeGone);
     }
 
     /** Must succeed before the buffer becomes ready. Reads once, so a repair reloads the topic. */
@@ -62,7 +74,8 @@ final class TopicLosses {
                     losses = found;
                     isLoaded = true;
                     if (!found.gone().isEmpty()) {
-                        acknowledgeGone();
+                        recent.put(ledgers.getName(), found);
+                        acknowledgeGone(found);
                     }
                 });
     }
@@ -71,7 +84,8 @@ final class TopicLosses {
      * A cursor reads no acknowledged entry, and would otherwise stand at the first that is gone. Subscriptions of a
      * replicated topic are left alone: Pulsar may pass their position to a Pulsar cluster that still has the messages.
      */
-    private void acknowledgeGone() {
+    private void acknowledgeGone(Losses known) {
+        readNoAcknowledgedEntries();
         String replicators =
                 topic.getBrokerService().getPulsar().getConfiguration().getReplicatorPrefix();
         List<ManagedCursor> cursors = new ArrayList<>();
@@ -84,13 +98,24 @@ final class TopicLosses {
         for (ManagedCursor cursor : cursors) {
             long from = cursor.getMarkDeletedPosition().getLedgerId();
             ledgers.getLedgersInfo().tailMap(from).keySet().stream()
-                    .filter(losses.gone()::containsKey)
+                    .filter(known.gone()::containsKey)
                     .forEach(ledger -> cursor.asyncDelete(
-                            losses.goneEntries(ledger)
+                            known.goneEntries(ledger)
                                     .map(Positions::toManagedLedger)
                                     .toList(),
                             LOG_FAILURE,
                             cursor));
+        }
+    }
+
+    /** With batch reads, Pulsar 5.0.2 also reads short runs of acknowledged entries. Earlier lines lack the setting. */
+    private void readNoAcknowledgedEntries() {
+        try {
+            ManagedLedgerConfig.class
+                    .getMethod("setBatchReadEnabled", boolean.class)
+                    .invoke(ledgers.getConfig(), false);
+        } catch (ReflectiveOperationException absent) {
+            LOG.debug("This version of Pulsar has no batch reads", absent);
         }
     }
 

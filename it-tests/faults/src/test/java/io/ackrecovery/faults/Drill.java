@@ -71,6 +71,9 @@ final class Drill {
             repair(operator);
             goOn(history);
             restartBrokers();
+            if (disaster.hasSegments()) {
+                operator.skipForeignSegments(Application.RESULTS);
+            }
             assertThat(idle.notAccepting(PulsarCluster.RECOVERY))
                     .as("subscriptions that accept no consumer")
                     .isEmpty();

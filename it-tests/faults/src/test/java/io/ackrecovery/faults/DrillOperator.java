@@ -22,6 +22,7 @@ import java.util.concurrent.FutureTask;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.pulsar.client.admin.PulsarAdmin;
 
 /** The operator of a {@link Drill}, who pastes what the tools print, and knows only the application's own record. */
 final class DrillOperator {
@@ -130,6 +131,23 @@ final class DrillOperator {
 
     private boolean has(What what, String transaction) {
         return application.stream().anyMatch(event -> event.what() == what && transaction.equals(event.transaction()));
+    }
+
+    /** Pulsar can fail to read a full segment on another broker than its owner, also if nothing is lost. */
+    void skipForeignSegments(String topic) throws Exception {
+        try (PulsarAdmin admin = cluster.admin()) {
+            PulsarCluster.awaitRecovery().until(() -> {
+                admin.topics().getSubscriptions(topic);
+                if (admin.transactions().getTransactionBufferStats(topic).state.equals("Ready")) {
+                    return true;
+                }
+                String diagnosis = shell.run(TOOL + "diagnose " + topic).output();
+                if (diagnosis.contains("LastConfirmedEntry")) {
+                    shell.run(commands(diagnosis, TOOL + "skip --snapshot ").get(0));
+                }
+                return false;
+            });
+        }
     }
 
     /** The other tool must agree that everything loads. */

@@ -207,7 +207,8 @@ public record Advice(List<Step> steps) {
                         List.of(
                                 "STOP TRANSACTIONAL CLIENTS before a skip: it can leave transactions in doubt or forgotten, and Pulsar can"
                                         + " abort a forgotten one when a later one ends.",
-                                "Every broker must have the plug-in, because a stock broker lets transactions in doubt time out.");
+                                "Every broker must have the plug-in, because a stock broker lets transactions in doubt time out.",
+                                "New ids are then at least 2^32 higher, so no client may fail over to another Pulsar cluster within a transaction.");
                 });
         if (mayReturn && kind == LogKind.TRANSACTION_BUFFER) {
             warnings.add(

@@ -15,7 +15,8 @@ public final class RepairAdvice {
 
     public static final String LOST_TRANSACTIONS =
             "Transactions can be in doubt or forgotten. End them before you start the"
-                    + " clients, because Pulsar aborts a forgotten one when a later one ends. New ids are at least 2^32 higher.";
+                    + " clients, because Pulsar aborts a forgotten one when a later one ends. New ids are at least 2^32 higher,"
+                    + " so no client may fail over to another Pulsar cluster within a transaction.";
 
     public static final String LOST_SNAPSHOTS =
             "The readable snapshots of those namespaces are discarded too. Each of their topics"
