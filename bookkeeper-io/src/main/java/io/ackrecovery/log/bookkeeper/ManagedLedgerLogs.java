@@ -1,6 +1,5 @@
 package io.ackrecovery.log.bookkeeper;
 
-
 import io.ackrecovery.log.ApprovedGaps;
 import io.ackrecovery.log.LogEntry;
 import io.ackrecovery.log.LogException;

@@ -1,6 +1,5 @@
 package io.ackrecovery.benchmark;
 
-
 /** Runs {@link SickLog} with both providers in the same broker, and over the same ledgers. */
 final class BrokerBenchmark {
 
