@@ -33,7 +33,7 @@ class DemoIT {
                     .anyMatch(line -> line.matches("log-0001 +second owner +partial .* yes"))
                     .anyMatch(line -> line.matches("log-0002 +corrupt entry +stopped +50/100 .* yes"))
                     .anyMatch(line -> line.matches("log-0003 +last ledger deleted +stopped +0/100 .* yes"))
-                    .anyMatch(line -> line.matches("log-0005 +none +complete +100/100 .* yes"));
+                    .anyMatch(line -> line.matches("2 logs +none +complete +200/200 .* yes"));
             assertThat(demo.err())
                     .zipSatisfy(
                             List.of("Starting", "Replaying", "All bookies are down", "The outage is over"),

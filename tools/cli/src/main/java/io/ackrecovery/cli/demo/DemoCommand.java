@@ -54,14 +54,14 @@ public final class DemoCommand implements Callable<Integer> {
     @Option(
             names = "--entries",
             paramLabel = "M",
-            defaultValue = "5000",
+            defaultValue = "500",
             description = "Entries in each log, 20 to 5000000.")
     private int entries;
 
     @Option(
             names = "--outage",
             paramLabel = "SECONDS",
-            defaultValue = "10",
+            defaultValue = "3",
             description = "Stop all bookies for this long during the replay, up to 3600; 0 for no outage.")
     private int outage;
 

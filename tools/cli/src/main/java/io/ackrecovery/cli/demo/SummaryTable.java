@@ -5,12 +5,18 @@ import io.ackrecovery.supervisor.status.Gap;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.IntSummaryStatistics;
 import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Prints the result as a table: logs with faults first, then the totals. */
 final class SummaryTable {
 
-    private static final int MAX_UNEVENTFUL = 20;
+    /** With its label, a detail fits 120 columns. A longer word stays whole. */
+    private static final Pattern DETAIL_LINE = Pattern.compile("\\S.{0,101}(?=\\s|$)|\\S+");
+
     private static final String ROW = "%-9s %-19s %-9s %15s %9s  %s%n";
     private static final String DETAIL = "          %-7s %s%n";
     private static final int BYTES_SHOWN = 32;
@@ -28,9 +34,8 @@ final class SummaryTable {
                 result.logs().stream().filter(SummaryTable::isUneventful).toList();
         out.printf(ROW, "LOG", "FAULT", "OUTCOME", "APPLIED", "ATTEMPTS", "AS EXPECTED");
         result.logs().stream().filter(log -> !isUneventful(log)).forEach(this::print);
-        uneventful.stream().limit(MAX_UNEVENTFUL).forEach(this::print);
-        if (uneventful.size() > MAX_UNEVENTFUL) {
-            out.printf("... and %d more complete logs%n", uneventful.size() - MAX_UNEVENTFUL);
+        if (!uneventful.isEmpty()) {
+            printTogether(uneventful);
         }
         out.println();
         out.printf(
@@ -56,19 +61,44 @@ final class SummaryTable {
                 log.attempts(),
                 log.asWanted() ? "yes" : paint.bad("NO"));
         for (Gap gap : log.gaps()) {
-            out.printf(DETAIL, "gap:", inWords(gap));
+            detail("gap:", inWords(gap));
         }
         if (log.cause() != null) {
-            out.printf(DETAIL, "cause:", LogNames.strip(log.cause()));
+            detail("cause:", LogNames.strip(log.cause()));
         }
         if (log.entryBytes() != null) {
-            out.printf(DETAIL, "bytes:", readable(HexFormat.of().parseHex(log.entryBytes())));
+            detail("bytes:", readable(HexFormat.of().parseHex(log.entryBytes())));
         }
         if (log.next() != null) {
-            out.printf(DETAIL, "remedy:", log.next());
+            detail("remedy:", log.next());
         }
         if (!log.asWanted()) {
-            out.printf(DETAIL, "ERROR:", paint.bad(log.complaint()));
+            detail("ERROR:", log.complaint(), paint::bad);
+        }
+    }
+
+    private void printTogether(List<LogResult> logs) {
+        IntSummaryStatistics attempts =
+                logs.stream().mapToInt(LogResult::attempts).summaryStatistics();
+        out.printf(
+                ROW,
+                logs.size() == 1 ? logs.get(0).id() : logs.size() + " logs",
+                InjectedFault.NONE.label(),
+                OutcomeSummary.COMPLETE,
+                logs.stream().mapToLong(LogResult::applied).sum() + "/"
+                        + logs.stream().mapToLong(LogResult::written).sum(),
+                attempts.getMin() + (attempts.getMin() == attempts.getMax() ? "" : "-" + attempts.getMax()),
+                "yes");
+    }
+
+    private void detail(String label, String text) {
+        detail(label, text, UnaryOperator.identity());
+    }
+
+    private void detail(String label, String text, UnaryOperator<String> color) {
+        Matcher line = DETAIL_LINE.matcher(text);
+        for (String lead = label; line.find(); lead = "") {
+            out.printf(DETAIL, lead, color.apply(line.group().strip()));
         }
     }
 

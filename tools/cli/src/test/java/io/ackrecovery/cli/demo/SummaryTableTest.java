@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ackrecovery.cli.Colors;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -29,7 +28,8 @@ class SummaryTableTest {
     @Test
     void truncatesALongEntry() {
         assertThat(lines(Colors.NONE, corrupt("41".repeat(40))))
-                .contains("          bytes:  " + "41".repeat(32) + "...  '" + "A".repeat(32) + "'");
+                .containsSequence(
+                        "          bytes:  " + "41".repeat(32) + "...", " ".repeat(18) + "'" + "A".repeat(32) + "'");
     }
 
     @Test
@@ -57,11 +57,21 @@ class SummaryTableTest {
     }
 
     @Test
-    void limitsTheNumberOfUneventfulLogs() {
-        LogResult[] many =
-                Collections.nCopies(200, DemoResultTest.healthy(2, "")).toArray(LogResult[]::new);
+    void healthyLogsShareOneLine() {
+        assertThat(lines(Colors.NONE, DemoResultTest.healthy(1, ""), DemoResultTest.healthy(3, "")))
+                .filteredOn(line -> line.contains(" none "))
+                .singleElement()
+                .asString()
+                .matches("2 logs +none +complete +200/200 +1-3  yes");
+    }
 
-        assertThat(lines(Colors.NONE, many)).hasSizeLessThan(30).contains("... and 180 more complete logs");
+    @Test
+    void wrapsDetailsAt120Columns() {
+        String complaint = "a b c ".repeat(60) + "end";
+        List<String> lines = lines(Colors.NONE, DemoResultTest.healthy(2, complaint));
+
+        assertThat(lines).allMatch(line -> line.length() <= 120);
+        assertThat(String.join(" ", lines).replaceAll(" +", " ")).contains(complaint);
     }
 
     @Test
