@@ -79,9 +79,10 @@
     <!-- The profiles test-4.0, test-4.2, test-5.0 and test-peer run the ITs of one module in spite of -DskipTests. -->
     <skip.module.its>${skipTests}</skip.module.its>
     <!-- What BookKeeper, Netty and RocksDB need of the JVM. -->
-    <test.jvm.opens>--add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/java.io=ALL-UNNAMED
+    <test.jvm.servers>--add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/java.io=ALL-UNNAMED
       --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED --add-opens=java.base/java.util.zip=ALL-UNNAMED
-      -Dio.netty.tryReflectionSetAccessible=true -Dotel.sdk.disabled=true -Dzookeeper.admin.enableServer=false</test.jvm.opens>
+      -Dio.netty.tryReflectionSetAccessible=true -Dzookeeper.admin.enableServer=false</test.jvm.servers>
+    <test.jvm.opens>${test.jvm.servers} -Dotel.sdk.disabled=true</test.jvm.opens>
     <test.jvm.memory>-Xmx1g -XX:MaxDirectMemorySize=512m</test.jvm.memory>
     <!-- For a fast start: tests end before the optimizing compiler has paid off. Without that compiler, the code cache
       would have 48 MB, which a broker fills. -->
@@ -419,6 +420,8 @@
           <artifactId>maven-jar-plugin</artifactId>
           <version>3.5.1</version>
           <configuration>
+            <!-- Modules depend on test jars even with maven.test.skip. An empty one is enough. -->
+            <skip>false</skip>
             <archive>
               <manifest>
                 <!-- They name Maven's JDK, so that a run with another one would build all modules again. -->
@@ -643,6 +646,14 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- Builds the product without compiling tests or checking the format. -->
+      <id>quick</id>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+        <spotless.check.skip>true</spotless.check.skip>
+      </properties>
+    </profile>
     <profile>
       <!-- For bin/stage. -->
       <id>stage</id>

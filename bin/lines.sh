@@ -1,6 +1,11 @@
 # shellcheck shell=bash
 # Sourced by the scripts that run a program of it-tests on each Pulsar line. Call the functions in the project's root.
 
+# What BookKeeper, Netty and RocksDB need of the JVM.
+server_options=(--add-opens=java.base/{java.nio,java.io,jdk.internal.misc,java.util.zip}=ALL-UNNAMED
+  --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow
+  -Dio.netty.tryReflectionSetAccessible=true -Dotel.sdk.disabled=true -Dzookeeper.admin.enableServer=false)
+
 # Takes the lines.
 check_lines() {
   local line
@@ -38,8 +43,5 @@ choose_java() {
   java+=(-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC
     -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:-UsePerfData
     -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:-PrintWarnings
-    --add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/java.io=ALL-UNNAMED
-    --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED --add-opens=java.base/java.util.zip=ALL-UNNAMED
-    --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow
-    -Dio.netty.tryReflectionSetAccessible=true -Dotel.sdk.disabled=true)
+    "${server_options[@]}")
 }

@@ -24,10 +24,8 @@
 
     <!-- Like in the other modules, plus OpenTelemetry, whose metrics are tested, and access for Mockito, for rewriting classes, and for the
       clean-up between test classes. -->
-    <test.jvm.opens>--add-opens=java.base/java.lang=ALL-UNNAMED --add-opens=java.base/java.nio=ALL-UNNAMED
-      --add-opens=java.base/java.io=ALL-UNNAMED --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED
-      --add-opens=java.base/java.util.zip=ALL-UNNAMED -Dio.netty.tryReflectionSetAccessible=true
-      -Dzookeeper.admin.enableServer=false -XX:+EnableDynamicAgentLoading</test.jvm.opens>
+    <test.jvm.opens>--add-opens=java.base/java.lang=ALL-UNNAMED ${test.jvm.servers}
+      -XX:+EnableDynamicAgentLoading</test.jvm.opens>
 
     <!--
       Excludes two tests that read the broker's state without waiting for it (apache/pulsar 26116, and one that Pulsar keeps in its
