@@ -1,13 +1,18 @@
 package io.ackrecovery.cli;
 
-import io.ackrecovery.log.TopicNames;
 import io.ackrecovery.store.hanging.AdminCommands;
 import io.ackrecovery.store.internal.Advice;
+import io.ackrecovery.store.internal.OfflineAdvice;
 import io.ackrecovery.store.internal.SnapshotAdvice;
 import io.ackrecovery.store.record.TxnId;
 import java.util.Optional;
 
-/** Commands of Pulsar's own command line that the reports suggest, ready to be pasted into a shell. */
+/**
+ * Commands of Pulsar's own command line that the reports suggest, ready to be pasted into a shell.
+ *
+ * @deprecated use {@link AdminCommands}, or the commands in a report
+ */
+@Deprecated
 public final class PulsarAdminCommand {
 
     /** What to check first. */
@@ -57,9 +62,7 @@ public final class PulsarAdminCommand {
 
     /** Deletes a log that nothing uses; empty if Pulsar's tools cannot address it, because it is in no namespace. */
     public static Optional<String> deleteLog(String log) {
-        return TopicNames.topicOf(log)
-                .filter(topic -> !TopicNames.localName(topic).contains("/"))
-                .map(PulsarAdminCommand::delete);
+        return OfflineAdvice.deleteLog(log);
     }
 
     /** Skips the lost data at which the recovery of a subscription stops. */

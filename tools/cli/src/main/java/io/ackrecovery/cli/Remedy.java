@@ -2,11 +2,15 @@ package io.ackrecovery.cli;
 
 import io.ackrecovery.log.LogException;
 import io.ackrecovery.log.LogKind;
-import io.ackrecovery.log.LogLoss;
 import io.ackrecovery.store.internal.Advice;
-import io.ackrecovery.store.internal.Problem;
+import io.ackrecovery.store.internal.OfflineAdvice;
 
-/** The advice for a failure as one text, without commands. */
+/**
+ * The advice for a failure as one text, without commands.
+ *
+ * @deprecated read the field {@code remedy} of a report
+ */
+@Deprecated
 public final class Remedy {
 
     /** For a gap that was skipped. */
@@ -20,11 +24,6 @@ public final class Remedy {
     }
 
     public static String of(Throwable cause, LogKind kind) {
-        Problem problem = Problem.of(cause);
-        Long ledger = cause instanceof LogLoss loss && loss.gap() != null
-                ? (Long) loss.gap().first().ledgerId()
-                : null;
-        return Advice.of(problem, Advice.Log.unnamed(kind), Advice.Known.offline(problem, ledger))
-                .text();
+        return OfflineAdvice.of(cause, kind);
     }
 }

@@ -9,6 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code io.ackrecovery.lines.AuditIT} runs the commands on brokers of each Pulsar line. */
+@SuppressWarnings("deprecation")
 class PulsarAdminCommandTest {
 
     @Test

@@ -10,6 +10,7 @@ import io.ackrecovery.log.LogNaming;
 import io.ackrecovery.log.TopicNames;
 import io.ackrecovery.log.bookkeeper.ManagedLedgerLogs;
 import io.ackrecovery.log.embedded.EmbeddedBookKeeper;
+import io.ackrecovery.store.internal.Advice;
 import io.ackrecovery.store.record.AckedPosition;
 import io.ackrecovery.store.record.PendingAckRecord;
 import io.ackrecovery.store.record.PendingAckRecordFormat;
@@ -196,7 +197,7 @@ class PulsarClusterCommandsTest {
                 .contains(
                         "abort:    pulsar-admin transactions abort-transaction --most-sig-bits 0 --least-sig-bits 1\n")
                 .contains("delete:   pulsar-admin topics delete persistent://t/n/orders-orphan" + SUFFIX + "\n")
-                .contains(PulsarAdminCommand.BEFORE_ABORT, PulsarAdminCommand.BEFORE_DELETE);
+                .contains(Advice.BEFORE_ABORT, Advice.BEFORE_DELETE);
         assertThat(json(run("audit", "--tenant", "t", "--output", "json")).findValuesAsText("deleteCommand"))
                 .containsOnlyOnce("pulsar-admin topics delete persistent://t/n/orders-orphan" + SUFFIX)
                 .filteredOn(command -> !command.equals("null"))
@@ -208,7 +209,7 @@ class PulsarClusterCommandsTest {
         String delete = "pulsar-admin topics delete persistent://t/n/orders-orphan" + SUFFIX;
 
         assertThat(run("inspect", TOPIC + "-orphan" + SUFFIX).out())
-                .contains(delete, PulsarAdminCommand.BEFORE_DELETE)
+                .contains(delete, Advice.BEFORE_DELETE)
                 .contains("pulsar-admin transactions abort-transaction --most-sig-bits 0 --least-sig-bits 1");
         assertThat(run("inspect", LOG).out()).doesNotContain("topics delete");
     }

@@ -1,6 +1,5 @@
 package io.ackrecovery.cli.audit;
 
-import io.ackrecovery.cli.Remedy;
 import io.ackrecovery.log.DigestMismatch;
 import io.ackrecovery.log.EntryLost;
 import io.ackrecovery.log.LedgerLost;
@@ -9,6 +8,7 @@ import io.ackrecovery.log.LogLoss;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.LogRefused;
 import io.ackrecovery.log.MalformedEntry;
+import io.ackrecovery.store.internal.OfflineAdvice;
 import io.ackrecovery.store.internal.Problem;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.util.List;
@@ -54,7 +54,7 @@ record CauseReport(
                 Causes.text(failure),
                 where == null ? null : (Long) where.ledgerId(),
                 where == null || failure instanceof LedgerLost ? null : (Long) where.entryId(),
-                Remedy.of(failure, log));
+                OfflineAdvice.of(failure, log));
     }
 
     static CauseReport withoutKind(String message) {
@@ -77,7 +77,8 @@ record CauseReport(
     /** Whether access was refused. The class of that failure also stands for unknown exceptions. */
     boolean isRefusal() {
         return is(LogRefused.class)
-                && !Remedy.of(LogRefused.unexpected(message, null)).equals(remedy);
+                && !OfflineAdvice.of(LogRefused.unexpected(message, null), LogKind.PENDING_ACKS)
+                        .equals(remedy);
     }
 
     boolean is(Class<? extends Throwable> type) {

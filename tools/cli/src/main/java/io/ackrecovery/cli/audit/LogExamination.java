@@ -2,7 +2,6 @@ package io.ackrecovery.cli.audit;
 
 import io.ackrecovery.cli.Meter;
 import io.ackrecovery.cli.MeteredLogs;
-import io.ackrecovery.cli.PulsarAdminCommand;
 import io.ackrecovery.cli.Replays;
 import io.ackrecovery.cli.TransactionReplay;
 import io.ackrecovery.cli.audit.LogReport.Kind;
@@ -21,6 +20,7 @@ import io.ackrecovery.log.survey.LogSurvey;
 import io.ackrecovery.log.survey.ReadOnlyCluster;
 import io.ackrecovery.store.BufferTransactions;
 import io.ackrecovery.store.PendingAckRecovery;
+import io.ackrecovery.store.internal.OfflineAdvice;
 import io.ackrecovery.store.internal.StockRisk;
 import io.ackrecovery.store.record.CoordinatorRecord.Status;
 import io.ackrecovery.store.record.OpenTransaction;
@@ -302,7 +302,7 @@ final class LogExamination {
                 null,
                 gone.ids(),
                 Kind.of(log) == Kind.orphan
-                        ? PulsarAdminCommand.deleteLog(log.name()).orElse(null)
+                        ? OfflineAdvice.deleteLog(log.name()).orElse(null)
                         : null,
                 survey.dependent(),
                 null,

@@ -1,11 +1,11 @@
 package io.ackrecovery.cli.audit;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
-import io.ackrecovery.cli.PulsarAdminCommand;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.LogNaming;
 import io.ackrecovery.log.survey.FoundLog;
 import io.ackrecovery.store.internal.Advice;
+import io.ackrecovery.store.internal.OfflineAdvice;
 import io.ackrecovery.supervisor.status.Gap;
 import java.util.List;
 import java.util.Optional;
@@ -102,7 +102,7 @@ record LogReport(
                 oldestTransaction,
                 shrinking,
                 goneLedgers,
-                kind == Kind.orphan ? PulsarAdminCommand.deleteLog(log).orElse(null) : deleteCommand,
+                kind == Kind.orphan ? OfflineAdvice.deleteLog(log).orElse(null) : deleteCommand,
                 dependentLedgers,
                 skip().orElse(null),
                 goneNote,

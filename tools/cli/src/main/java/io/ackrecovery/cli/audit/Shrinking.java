@@ -1,7 +1,7 @@
 package io.ackrecovery.cli.audit;
 
-import io.ackrecovery.cli.PulsarAdminCommand;
 import io.ackrecovery.store.checkpoint.Checkpoint;
+import io.ackrecovery.store.hanging.AdminCommands;
 import io.ackrecovery.store.record.AckedPosition;
 import io.ackrecovery.store.record.OpenTransaction;
 import io.ackrecovery.store.record.TopicPosition;
@@ -58,8 +58,7 @@ record Shrinking(
                 text(target.subscription()),
                 hold.map(one -> one.transaction().txnId().toString()).orElse(null),
                 hold.map(one -> one.position().toString()).orElse(null),
-                hold.map(one -> PulsarAdminCommand.abort(one.transaction().txnId()))
-                        .orElse(null),
+                hold.map(one -> AdminCommands.abort(one.transaction().txnId())).orElse(null),
                 target.state().endedRecords(),
                 Checkpoint.entriesLeft(target.state()),
                 why);

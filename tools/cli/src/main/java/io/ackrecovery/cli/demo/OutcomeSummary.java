@@ -1,7 +1,8 @@
 package io.ackrecovery.cli.demo;
 
-import io.ackrecovery.cli.Remedy;
 import io.ackrecovery.log.LogKind;
+import io.ackrecovery.store.internal.Advice;
+import io.ackrecovery.store.internal.OfflineAdvice;
 import io.ackrecovery.supervisor.policy.Causes;
 import io.ackrecovery.supervisor.status.Gap;
 import io.ackrecovery.supervisor.status.Outcome;
@@ -42,9 +43,9 @@ record OutcomeSummary(String verdict, Throwable cause, String why, List<Gap> gap
     /** What an operator can do; null if no action is needed. */
     String remedy() {
         if (cause != null) {
-            return Remedy.of(cause, LogKind.PENDING_ACKS);
+            return OfflineAdvice.of(cause, LogKind.PENDING_ACKS);
         }
-        return gaps.isEmpty() ? null : Remedy.OF_A_GAP;
+        return gaps.isEmpty() ? null : Advice.AFTER_A_GAP;
     }
 
     private static OutcomeSummary withoutCause(String verdict, String why) {

@@ -5,7 +5,6 @@ import io.ackrecovery.cli.Await;
 import io.ackrecovery.cli.CommandFailed;
 import io.ackrecovery.cli.Meter;
 import io.ackrecovery.cli.MeteredLogs;
-import io.ackrecovery.cli.PulsarAdminCommand;
 import io.ackrecovery.cli.PulsarClusterOptions;
 import io.ackrecovery.cli.Replays;
 import io.ackrecovery.cli.TransactionReplay;
@@ -27,6 +26,7 @@ import io.ackrecovery.store.PendingAckFailurePolicy;
 import io.ackrecovery.store.PendingAckRecovery;
 import io.ackrecovery.store.RecoverySettings;
 import io.ackrecovery.store.checkpoint.Checkpoint;
+import io.ackrecovery.store.internal.OfflineAdvice;
 import io.ackrecovery.store.record.OpenTransaction;
 import io.ackrecovery.store.record.PendingAckState;
 import io.ackrecovery.supervisor.policy.Causes;
@@ -194,7 +194,7 @@ record Inspection(ClusterAddress address, LogSelection selection) {
                 log.isForeign(),
                 log.isUsed() || log.isForeign()
                         ? null
-                        : PulsarAdminCommand.deleteLog(log.name()).orElse(null),
+                        : OfflineAdvice.deleteLog(log.name()).orElse(null),
                 text(survey.cursor().markDelete()),
                 text(survey.subscription()),
                 survey.ledgers().stream().map(LedgerReport::of).toList(),

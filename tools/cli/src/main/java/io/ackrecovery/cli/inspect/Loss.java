@@ -1,9 +1,9 @@
 package io.ackrecovery.cli.inspect;
 
-import io.ackrecovery.cli.Remedy;
 import io.ackrecovery.log.LogException;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.MalformedEntry;
+import io.ackrecovery.store.internal.OfflineAdvice;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.util.HexFormat;
 
@@ -25,7 +25,7 @@ record Loss(String kind, String first, String resumeAt, long entries, String mes
                 loss.gap().resumeAt().toString(),
                 loss.gap().entries(),
                 Causes.text(loss),
-                Remedy.of(loss, kind),
+                OfflineAdvice.of(loss, kind),
                 loss instanceof MalformedEntry malformed
                         ? HexFormat.of().formatHex(malformed.entry().payload())
                         : null);

@@ -1,6 +1,6 @@
 package io.ackrecovery.cli.inspect;
 
-import io.ackrecovery.cli.PulsarAdminCommand;
+import io.ackrecovery.store.hanging.AdminCommands;
 import io.ackrecovery.store.record.AckedPosition;
 import io.ackrecovery.store.record.OpenTransaction;
 import java.util.List;
@@ -33,6 +33,6 @@ record OpenTransactionReport(
                 open.last().toString(),
                 open.individual().stream().map(AckedPosition::toString).toList(),
                 open.cumulative().map(AckedPosition::toString).orElse(null),
-                PulsarAdminCommand.abort(open.txnId()));
+                AdminCommands.abort(open.txnId()));
     }
 }

@@ -1,0 +1,30 @@
+package io.ackrecovery.store.internal;
+
+import io.ackrecovery.log.LogKind;
+import io.ackrecovery.log.LogLoss;
+import io.ackrecovery.log.TopicNames;
+import io.ackrecovery.store.hanging.AdminCommands;
+import java.util.Optional;
+
+/** Advice in reports that are made without a broker. */
+public final class OfflineAdvice {
+
+    private OfflineAdvice() {}
+
+    /** The advice for a failure as one text, without commands. */
+    public static String of(Throwable cause, LogKind kind) {
+        Problem problem = Problem.of(cause);
+        Long ledger = cause instanceof LogLoss loss && loss.gap() != null
+                ? (Long) loss.gap().first().ledgerId()
+                : null;
+        return Advice.of(problem, Advice.Log.unnamed(kind), Advice.Known.offline(problem, ledger))
+                .text();
+    }
+
+    /** Deletes a log that nothing uses; empty if Pulsar's tools cannot address it, because it is in no namespace. */
+    public static Optional<String> deleteLog(String log) {
+        return TopicNames.topicOf(log)
+                .filter(topic -> !TopicNames.localName(topic).contains("/"))
+                .map(topic -> AdminCommands.onTopic("topics delete", topic));
+    }
+}
