@@ -1,6 +1,7 @@
 package io.ackrecovery.log.bookkeeper;
 
 import com.google.common.collect.MapMaker;
+import io.ackrecovery.log.internal.bookie.BookieSource;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

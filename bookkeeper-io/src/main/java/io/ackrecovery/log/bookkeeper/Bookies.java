@@ -1,7 +1,7 @@
 package io.ackrecovery.log.bookkeeper;
 
 import io.ackrecovery.log.LogPosition;
-import io.ackrecovery.log.internal.Reply;
+import io.ackrecovery.log.internal.bookie.ReadCodes;
 import io.ackrecovery.log.internal.loss.LedgerCopies;
 import java.util.HashSet;
 import java.util.List;
@@ -22,10 +22,6 @@ import org.apache.bookkeeper.proto.BookkeeperInternalCallbacks.ReadEntryCallback
 final class Bookies {
 
     private static final int MAX_PARALLEL = 16;
-    private static final Set<Integer> NO_RESPONSE = Set.of(
-            BKException.Code.BookieHandleNotAvailableException,
-            BKException.Code.TimeoutException,
-            BKException.Code.ClientClosedException);
 
     /** Whether a bookie has an entry. */
     enum Copy {
@@ -104,25 +100,7 @@ final class Bookies {
                 .thenComposeAsync(entry -> read(client, bookie, entry), client.getMainWorkerPool())
                 .handle((bytes, failure) -> failure == null
                         || FailureClassifier.unwrap(failure) instanceof BKException error
-                                && !isNoResponse(error.getCode()));
-    }
-
-    /** Whether this code comes from the client, and not from a bookie. */
-    static boolean isNoResponse(int code) {
-        return NO_RESPONSE.contains(code);
-    }
-
-    /** What the code of a read says about one copy of the entry. */
-    static Reply replyOf(int code) {
-        return switch (code) {
-            case BKException.Code.OK -> Reply.INTACT;
-            case BKException.Code.NoSuchLedgerExistsException -> Reply.NO_LEDGER;
-            case BKException.Code.NoSuchEntryException -> Reply.NO_ENTRY;
-            case BKException.Code.DigestMatchException -> Reply.WRONG_DIGEST;
-            case BKException.Code.BookieHandleNotAvailableException -> Reply.DISCONNECTED;
-            case BKException.Code.ReadException -> Reply.READ_ERROR;
-            default -> Reply.NONE;
-        };
+                                && !ReadCodes.isNoResponse(error.getCode()));
     }
 
     /** The running bookies, writable or read-only. */

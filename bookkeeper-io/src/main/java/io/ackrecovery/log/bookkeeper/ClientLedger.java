@@ -1,5 +1,6 @@
 package io.ackrecovery.log.bookkeeper;
 
+import io.ackrecovery.log.internal.bookie.BookieLedger;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +30,7 @@ record ClientLedger(
         BatchReads batches,
         CompletableFuture<Optional<BookKeeper>> batchClient,
         AtomicLong lastHole)
-        implements BookieLedger {
+        implements BookieLedger.OfClient {
 
     @Override
     public void read(BookieId bookie, long[] entryIds, EntryCallback callback) {
@@ -47,8 +48,8 @@ record ClientLedger(
         }
     }
 
-    /** Finds out in the background whether the bookie supports batch reads. */
-    void probe(BookieId bookie) {
+    @Override
+    public void probe(BookieId bookie) {
         batchClient.getNow(Optional.empty()).ifPresent(own -> batches.probe(own, bookie));
     }
 

@@ -6,6 +6,8 @@ import io.ackrecovery.log.internal.Priority;
 import io.ackrecovery.log.internal.Read;
 import io.ackrecovery.log.internal.ReadWindows;
 import io.ackrecovery.log.internal.Ticket;
+import io.ackrecovery.log.internal.bookie.EntrySource;
+import io.ackrecovery.log.internal.bookie.FailedRange;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

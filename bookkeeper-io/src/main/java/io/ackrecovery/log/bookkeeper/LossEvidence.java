@@ -4,6 +4,8 @@ import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.internal.LossCheck;
 import io.ackrecovery.log.internal.Reply;
+import io.ackrecovery.log.internal.bookie.Digests;
+import io.ackrecovery.log.internal.bookie.ReadCodes;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Ledger;
 import io.netty.buffer.Unpooled;
 import java.util.List;
@@ -125,7 +127,7 @@ record LossEvidence(
         return Stages.call(() -> Bookies.read(client, bookie, entry))
                 .thenApply(stored -> verify(digests, entry, stored))
                 .exceptionally(failure -> FailureClassifier.unwrap(failure) instanceof BKException failed
-                        ? Bookies.replyOf(failed.getCode())
+                        ? ReadCodes.replyOf(failed.getCode())
                         : Reply.NONE);
     }
 

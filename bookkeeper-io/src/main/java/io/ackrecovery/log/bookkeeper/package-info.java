@@ -16,8 +16,8 @@
  *   <li>{@code ReadPipeline} requests entries in advance, within the node's {@code ReadBudget}.
  *   <li>{@code LedgerReader} sizes each {@code LedgerRead}, and submits it to the windows of
  *       {@code io.ackrecovery.log.internal}, which limit the load on each bookie and choose the copy.
- *   <li>An {@code EntrySource} makes the requests. {@code BookieSource} collects a {@code BookieRange} from single
- *       bookies through a {@code BookieLedger} ({@code ClientLedger}), and checks entries with {@code Digests}.
+ *   <li>An {@code EntrySource} makes the requests. That of {@code io.ackrecovery.log.internal.bookie} reads from
+ *       single bookies through a {@code ClientLedger}.
  *       {@code HandleSource} reads through any other handle, such as one of tiered storage.
  * </ol>
  *

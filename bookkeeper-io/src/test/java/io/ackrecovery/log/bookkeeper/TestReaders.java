@@ -3,6 +3,7 @@ package io.ackrecovery.log.bookkeeper;
 import io.ackrecovery.log.bookkeeper.LedgerReader.Lane;
 import io.ackrecovery.log.internal.ReadWindows;
 import io.ackrecovery.log.internal.VirtualTiming;
+import io.ackrecovery.log.internal.bookie.EntrySource;
 import io.netty.buffer.ByteBuf;
 import java.time.Duration;
 import org.apache.bookkeeper.client.api.ReadHandle;

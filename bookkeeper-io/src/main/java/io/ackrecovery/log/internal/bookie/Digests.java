@@ -1,4 +1,4 @@
-package io.ackrecovery.log.bookkeeper;
+package io.ackrecovery.log.internal.bookie;
 
 import io.netty.buffer.ByteBufAllocator;
 import java.lang.reflect.Method;
@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Creates BookKeeper's own check of an entry: its digest, its ledger id and its entry id. */
-final class Digests {
+public final class Digests {
     private static final Logger LOG = LoggerFactory.getLogger(Digests.class);
 
     private static final Optional<Api> API = findApi();
@@ -23,7 +23,7 @@ final class Digests {
     private Digests() {}
 
     /** For a ledger that was opened with this configuration. Empty if this version of BookKeeper has another API. */
-    static Optional<DigestManager> of(long ledger, LedgerMetadata metadata, ManagedLedgerConfig config) {
+    public static Optional<DigestManager> of(long ledger, LedgerMetadata metadata, ManagedLedgerConfig config) {
         if (API.isEmpty()) {
             return Optional.empty();
         }

@@ -1,4 +1,4 @@
-package io.ackrecovery.log.bookkeeper;
+package io.ackrecovery.log.internal.bookie;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

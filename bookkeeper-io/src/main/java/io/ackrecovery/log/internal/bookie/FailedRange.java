@@ -1,4 +1,4 @@
-package io.ackrecovery.log.bookkeeper;
+package io.ackrecovery.log.internal.bookie;
 
 import io.ackrecovery.log.EntryLost;
 import io.ackrecovery.log.LedgerLost;
@@ -16,14 +16,14 @@ import org.jspecify.annotations.Nullable;
  * @param ledger null if the ledger is not open, or is not read from bookies
  * @param lastHole the highest entry that a bookie with this ledger has failed to return
  */
-record FailedRange(LogGap rest, @Nullable LedgerMetadata ledger, LongSupplier lastHole) {
+public record FailedRange(LogGap rest, @Nullable LedgerMetadata ledger, LongSupplier lastHole) {
 
-    static FailedRange whole(LogGap rest) {
+    public static FailedRange whole(LogGap rest) {
         return new FailedRange(rest, null, () -> -1);
     }
 
     /** See {@link io.ackrecovery.log.PendingAckLog#unavailableFrom}. */
-    LogGap unavailable() {
+    public LogGap unavailable() {
         if (ledger == null) {
             return rest;
         }
@@ -34,7 +34,7 @@ record FailedRange(LogGap rest, @Nullable LedgerMetadata ledger, LongSupplier la
     }
 
     /** Narrows the answer of some bookies that they do not have the ledger. */
-    LogLoss narrow(LedgerLost lost, int requested) {
+    public LogLoss narrow(LedgerLost lost, int requested) {
         if (ledger == null) {
             return lost;
         }

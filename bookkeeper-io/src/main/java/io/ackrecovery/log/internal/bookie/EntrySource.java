@@ -1,4 +1,4 @@
-package io.ackrecovery.log.bookkeeper;
+package io.ackrecovery.log.internal.bookie;
 
 import io.ackrecovery.log.LogEntry;
 import io.ackrecovery.log.internal.Read;
@@ -8,7 +8,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.LongSupplier;
 
 /** Turns ranges of one ledger into reads for the {@link ReadWindows}. Thread-safe. */
-sealed interface EntrySource permits BookieSource, HandleSource {
+public interface EntrySource {
     /** Only a batch read has a limit in bytes. Other reads request no more entries than Pulsar's own replays do. */
     int MAX_SINGLE_READS = ReadWindows.STOCK_ENTRIES_PER_THREAD;
 

@@ -1,12 +1,18 @@
-package io.ackrecovery.log.bookkeeper;
+package io.ackrecovery.log.internal.bookie;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ackrecovery.log.LogEntry;
+import io.ackrecovery.log.LogGap;
+import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.LogUnavailable;
+import io.ackrecovery.log.bookkeeper.FailureClassifier;
+import io.ackrecovery.log.bookkeeper.FailureContext;
 import io.ackrecovery.log.internal.Read;
 import io.ackrecovery.log.internal.Read.Result;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,6 +32,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class BookieRangeTest {
     private static final BookieId A = BookieId.parse("a");
     private static final BookieId B = BookieId.parse("b");
+
+    private static final LogGap GAP = new LogGap(new LogPosition(1, 0), new LogPosition(1, 1), 1);
 
     private final FakeBookies bookies = new FakeBookies();
     private boolean hasMoved;
@@ -88,7 +96,7 @@ class BookieRangeTest {
     }
 
     private BookieRange range(int count) {
-        BookieRange range = new BookieRange(bookies, TestReaders::copy, 0, count, 1 << 20, Long.BYTES);
+        BookieRange range = new BookieRange(bookies, ByteBufUtil::getBytes, 0, count, 1 << 20, Long.BYTES);
         range.addPart(0, 1, List.of(A, B), served -> {}, () -> hasMoved);
         return range;
     }
@@ -160,7 +168,8 @@ class BookieRangeTest {
         hasMoved = true;
 
         assertThatThrownBy(() -> read(5))
-                .matches(failure -> FailureClassifier.kindOf(failure) == FailureKind.UNAVAILABLE);
+                .matches(failure -> FailureClassifier.classify(failure, FailureContext.reading("log", GAP, GAP))
+                        instanceof LogUnavailable);
     }
 
     @Test

@@ -1,6 +1,6 @@
-package io.ackrecovery.log.bookkeeper;
+package io.ackrecovery.log.internal.bookie;
 
-import static io.ackrecovery.log.bookkeeper.EntrySource.MAX_SINGLE_READS;
+import static io.ackrecovery.log.internal.bookie.EntrySource.MAX_SINGLE_READS;
 
 import com.google.common.collect.Lists;
 import io.ackrecovery.log.LogEntry;
@@ -167,7 +167,7 @@ final class BookieRange implements EntrySource.Range {
 
     /** Unlike in BookKeeper's client, a wrong digest does not hide that another copy has given no answer. */
     private synchronized void addFailure(int offset, int code) {
-        if (codes[offset] == Code.OK || Bookies.replyOf(code).outweighs(Bookies.replyOf(codes[offset]))) {
+        if (codes[offset] == Code.OK || ReadCodes.replyOf(code).outweighs(ReadCodes.replyOf(codes[offset]))) {
             codes[offset] = code;
         }
         failedCopies[offset]++;
@@ -180,7 +180,7 @@ final class BookieRange implements EntrySource.Range {
         if (code == Code.TooManyRequestsException) {
             return Read.Result.REFUSED;
         }
-        return Bookies.isNoResponse(code) ? Read.Result.UNREACHABLE : Read.Result.INCOMPLETE;
+        return ReadCodes.isNoResponse(code) ? Read.Result.UNREACHABLE : Read.Result.INCOMPLETE;
     }
 
     private final class Part implements Read.OfLedger {
@@ -298,7 +298,7 @@ final class BookieRange implements EntrySource.Range {
             ledger.read(bookie, entryIds, (response, entryId, entry) -> {
                 int offset = (int) (entryId - first);
                 int code = receive(offset, response, entry);
-                if (!Bookies.isNoResponse(code)) {
+                if (!ReadCodes.isNoResponse(code)) {
                     onResponse.run();
                 }
                 if (code != Code.OK) {

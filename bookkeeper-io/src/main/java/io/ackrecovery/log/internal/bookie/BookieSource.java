@@ -1,4 +1,4 @@
-package io.ackrecovery.log.bookkeeper;
+package io.ackrecovery.log.internal.bookie;
 
 import io.ackrecovery.log.internal.ReadWindows;
 import io.netty.buffer.ByteBuf;
@@ -20,7 +20,7 @@ import org.apache.bookkeeper.net.BookieId;
  * Reads a ledger from single bookies, so that the windows know which one has each request, and can choose the copy. The
  * handle provides only the current metadata.
  */
-final class BookieSource implements EntrySource {
+public final class BookieSource implements EntrySource {
     /** The windows know the health of the bookies. The placement policy adds their regions and registrations. */
     private static final BookiesHealthInfo NO_HISTORY = new BookiesHealthInfo() {
         @Override
@@ -38,7 +38,7 @@ final class BookieSource implements EntrySource {
     private record Stripe(List<BookieId> ensemble, int index) {}
 
     private final ReadHandle handle;
-    private final ClientLedger ledger;
+    private final BookieLedger.OfClient ledger;
     private final Function<ByteBuf, byte[]> copy;
 
     /** The bookie that has answered last comes first: it has read ahead, and it has the entries. */
@@ -51,14 +51,14 @@ final class BookieSource implements EntrySource {
     private volatile boolean hasHoles;
 
     /** @param copy returns the needed bytes of a payload */
-    BookieSource(ReadHandle handle, ClientLedger ledger, Function<ByteBuf, byte[]> copy) {
+    public BookieSource(ReadHandle handle, BookieLedger.OfClient ledger, Function<ByteBuf, byte[]> copy) {
         this.handle = handle;
         this.ledger = ledger;
         this.copy = copy;
     }
 
     /** No bookie of a striped ledger has consecutive entries, so it has no batches. */
-    static boolean isStriped(LedgerMetadata metadata) {
+    public static boolean isStriped(LedgerMetadata metadata) {
         return metadata.getEnsembleSize() != metadata.getWriteQuorumSize();
     }
 
