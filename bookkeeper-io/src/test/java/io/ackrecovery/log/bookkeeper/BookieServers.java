@@ -2,14 +2,9 @@ package io.ackrecovery.log.bookkeeper;
 
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.embedded.EmbeddedBookKeeper;
-import java.io.IOException;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import org.apache.bookkeeper.bookie.Bookie;
 import org.apache.bookkeeper.common.component.LifecycleComponentStack;
 import org.apache.bookkeeper.proto.BookieServer;
 import org.apache.bookkeeper.server.service.BookieService;
@@ -33,32 +28,14 @@ public final class BookieServers {
         return servers;
     }
 
-    /** Each bookie answers with an I/O error for this entry, until it restarts or another entry is chosen. */
+    /** Each bookie answers with an I/O error for this entry, until it restarts. */
     static void makeUnreadable(EmbeddedBookKeeper bookKeeper, LogPosition entry) {
         try {
             for (BookieServer server : running(bookKeeper)) {
-                Object damaged = Proxy.newProxyInstance(
-                        Bookie.class.getClassLoader(),
-                        new Class<?>[] {Bookie.class},
-                        failingAt(entry, server.getBookie()));
-                FieldUtils.writeField(server.getBookieRequestProcessor(), "bookie", damaged, true);
+                new BookieDisk(server).makeUnreadable(entry.ledgerId(), entry.entryId());
             }
-        } catch (IllegalAccessException failed) {
+        } catch (ReflectiveOperationException failed) {
             throw new IllegalStateException(failed);
         }
-    }
-
-    private static InvocationHandler failingAt(LogPosition entry, Bookie bookie) {
-        return (proxy, method, arguments) -> {
-            if (method.getName().equals("readEntry")
-                    && entry.equals(new LogPosition((Long) arguments[0], (Long) arguments[1]))) {
-                throw new IOException("bad sector at " + entry);
-            }
-            try {
-                return method.invoke(bookie, arguments);
-            } catch (InvocationTargetException thrown) {
-                throw thrown.getCause();
-            }
-        };
     }
 }

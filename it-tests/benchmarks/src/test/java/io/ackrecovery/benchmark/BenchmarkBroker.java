@@ -41,9 +41,7 @@ final class BenchmarkBroker implements AutoCloseable {
         int copies = Math.min(maxCopies, bookies);
         cluster = new BrokerCluster(bookies);
         broker = cluster.start(BrokerCluster.STOCK, conf -> {
-            conf.setManagedLedgerDefaultEnsembleSize(copies);
-            conf.setManagedLedgerDefaultWriteQuorum(copies);
-            conf.setManagedLedgerDefaultAckQuorum(copies);
+            BrokerCluster.setCopies(conf, copies);
             conf.setManagedLedgerMaxEntriesPerLedger(new ServiceConfiguration().getManagedLedgerMaxEntriesPerLedger());
             BrokerCluster.keepMessages(conf);
             // Every round must replay the same log.

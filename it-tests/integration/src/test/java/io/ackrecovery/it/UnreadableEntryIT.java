@@ -2,7 +2,6 @@ package io.ackrecovery.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ackrecovery.it.support.BookieDisk;
 import io.ackrecovery.it.support.Bookies;
 import io.ackrecovery.it.support.Expect;
 import io.ackrecovery.it.support.Pause;
@@ -14,6 +13,7 @@ import io.ackrecovery.it.support.WrittenEntries;
 import io.ackrecovery.log.EntryLost;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.LogUnavailable;
+import io.ackrecovery.log.bookkeeper.BookieDisk;
 import io.ackrecovery.log.memory.Call;
 import io.ackrecovery.log.memory.Fault;
 import io.ackrecovery.supervisor.status.Gap;

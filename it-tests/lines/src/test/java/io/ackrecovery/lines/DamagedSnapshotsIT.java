@@ -24,8 +24,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
-import org.apache.pulsar.broker.transaction.buffer.TransactionBufferProvider;
-import org.apache.pulsar.broker.transaction.buffer.impl.TopicTransactionBufferProvider;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.Message;
 import org.apache.pulsar.client.api.SubscriptionType;
@@ -79,7 +77,8 @@ class DamagedSnapshotsIT {
         }
         try (RunningBroker ours = cluster.run(BrokerCluster.OURS, SnapshotNamespace::configure)) {
             SnapshotReaders readers = new SnapshotReaders(ours.broker());
-            assertStockCannotLoad(ours, cases.get(0).on(ours).topic("busy"));
+            ours.withStockBuffers(
+                    () -> assertCannotLoad(ours, cases.get(0).on(ours).topic("busy")));
             for (Case each : cases) {
                 assertOnlyTheFirstLoadWaits(ours, readers, each);
             }
@@ -108,16 +107,12 @@ class DamagedSnapshotsIT {
         losses.put(each, namespace.suffer(each.fate()).orElseThrow());
     }
 
-    private static void assertStockCannotLoad(RunningBroker broker, String topic) throws Exception {
-        TransactionBufferProvider ours = broker.broker().getTransactionBufferProvider();
-        broker.broker().setTransactionBufferProvider(new TopicTransactionBufferProvider());
+    private static void assertCannotLoad(RunningBroker broker, String topic) throws Exception {
         assertThat(SnapshotNamespace.load(broker, topic).getTransactionBuffer().checkIfTBRecoverCompletely())
                 .failsWithin(Pause.TIMEOUT)
                 .withThrowableOfType(ExecutionException.class);
         Pause.until(() ->
                 broker.broker().getBrokerService().getTopicReference(topic).isEmpty());
-
-        broker.broker().setTransactionBufferProvider(ours);
     }
 
     private void assertOnlyTheFirstLoadWaits(RunningBroker broker, SnapshotReaders readers, Case each)

@@ -2,12 +2,12 @@ package io.ackrecovery.lines;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ackrecovery.it.support.BookieDisk;
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RepairResource;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.TransactionClient;
+import io.ackrecovery.log.bookkeeper.BookieDisk;
 import io.ackrecovery.log.bookkeeper.LedgerDamage;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -24,7 +24,6 @@ import java.util.stream.Collectors;
 import org.apache.bookkeeper.bookie.StateManager;
 import org.apache.bookkeeper.client.BKException;
 import org.apache.bookkeeper.client.BookKeeper;
-import org.apache.bookkeeper.proto.BookieServer;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.Message;
@@ -44,21 +43,16 @@ final class DoomedBookies implements AutoCloseable {
     private final BrokerCluster cluster = new BrokerCluster(ALL.size());
     private final RunningBroker broker;
     private final Set<Integer> stopped = new TreeSet<>();
-    private final List<String> ids = new ArrayList<>();
+    private final List<String> ids = cluster.bookieIds();
 
     DoomedBookies() throws Exception {
-        for (BookieServer bookie : cluster.bookies()) {
-            ids.add(bookie.getBookieId().getId());
-        }
         setWritable(SAFE);
         broker = cluster.run(BrokerCluster.OURS, conf -> {
             BrokerCluster.useDefaults(conf);
             BrokerCluster.serveApi(conf);
             BrokerCluster.keepMessages(conf);
             SnapshotNamespace.configure(conf);
-            conf.setManagedLedgerDefaultEnsembleSize(2);
-            conf.setManagedLedgerDefaultWriteQuorum(2);
-            conf.setManagedLedgerDefaultAckQuorum(2);
+            BrokerCluster.setCopies(conf, 2);
             conf.setManagedLedgerCacheSizeMB(0);
             conf.setBookkeeperClientHealthCheckEnabled(false);
             conf.setDispatcherReadFailureBackoffInitialTimeInMs(100);

@@ -8,7 +8,6 @@ import io.ackrecovery.it.support.RunningBroker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -16,13 +15,12 @@ import org.apache.bookkeeper.client.LedgerMetadataBuilder;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.bookkeeper.meta.LedgerManager;
 import org.apache.bookkeeper.net.BookieId;
-import org.apache.bookkeeper.proto.BookieServer;
 import org.apache.commons.io.FileUtils;
 
 /** A broker on bookies that can lose their disks. Each ledger is written to all that run. Blocking. */
 final class FragileCluster implements AutoCloseable {
     final BrokerCluster storage;
-    final List<String> ids = new ArrayList<>();
+    final List<String> ids;
     final RunningBroker broker;
     final DiagnosisResource diagnosis;
 
@@ -32,9 +30,7 @@ final class FragileCluster implements AutoCloseable {
     FragileCluster(Path folder, int running, int ackQuorum) throws Exception {
         this.folder = folder;
         storage = new BrokerCluster(running + 1, folder.resolve("data"));
-        for (BookieServer bookie : storage.bookies()) {
-            ids.add(bookie.getBookieId().getId());
-        }
+        ids = storage.bookieIds();
         storage.stopBookie(running);
         broker = storage.run(BrokerCluster.OURS, conf -> {
             BrokerCluster.serveApi(conf);
@@ -42,8 +38,7 @@ final class FragileCluster implements AutoCloseable {
             SnapshotNamespace.configure(conf);
             conf.setBrokerDeleteInactiveTopicsEnabled(false);
             conf.setManagedLedgerCacheSizeMB(0);
-            conf.setManagedLedgerDefaultEnsembleSize(running);
-            conf.setManagedLedgerDefaultWriteQuorum(running);
+            BrokerCluster.setCopies(conf, running);
             conf.setManagedLedgerDefaultAckQuorum(ackQuorum);
         });
         destroyDisk(running);

@@ -14,9 +14,6 @@ import io.ackrecovery.log.bookkeeper.LedgerDamage;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.apache.bookkeeper.proto.BookieServer;
-import org.apache.pulsar.broker.transaction.buffer.TransactionBufferProvider;
-import org.apache.pulsar.broker.transaction.buffer.impl.TopicTransactionBufferProvider;
 import org.apache.pulsar.broker.transaction.buffer.metadata.TransactionBufferSnapshot;
 import org.apache.pulsar.client.admin.PulsarAdmin;
 import org.apache.pulsar.client.api.Consumer;
@@ -52,7 +49,8 @@ class GoneSnapshotsIT {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void theRepairDeliversNoAbortedMessage(boolean crashed, @TempDir Path folder) throws Exception {
-        writeWithStockBuffer();
+        // Pulsar's own buffer does not set the property that protects a topic without a snapshot.
+        broker.withStockBuffers(this::write);
         List<Long> ledgers = broker.ledgersOf(SNAPSHOTS);
         assertThat(ledgers).hasSize(1);
         assertThat(cluster.bookiesOf(ledgers.get(0))).hasSameElementsAs(GONE);
@@ -71,10 +69,10 @@ class GoneSnapshotsIT {
         Pause.until(() ->
                 broker.broker().getBrokerService().getTopicReference(TOPIC).isEmpty());
 
-        List<BookieServer> bookies = cluster.storage().bookies();
+        List<String> bookies = cluster.storage().bookieIds();
         new OperatorShell(folder, cluster.webUrl())
-                .paste("pulsar-admin ack-recovery repair --namespace public/gone --yes --bookies "
-                        + bookies.get(0).getBookieId() + "," + bookies.get(1).getBookieId());
+                .paste("pulsar-admin ack-recovery repair --namespace public/gone --yes --bookies " + bookies.get(0)
+                        + "," + bookies.get(1));
 
         try (Consumer<Integer> consumer = broker.client().subscribe(TOPIC)) {
             abortOneAndCommit(1);
@@ -83,10 +81,7 @@ class GoneSnapshotsIT {
         SnapshotNamespace.takeSnapshot(broker, TOPIC);
     }
 
-    /** Pulsar's own buffer does not set the property that protects a topic without a snapshot. */
-    private void writeWithStockBuffer() throws Exception {
-        TransactionBufferProvider ours = broker.broker().getTransactionBufferProvider();
-        broker.broker().setTransactionBufferProvider(new TopicTransactionBufferProvider());
+    private void write() throws Exception {
         PulsarAdmin admin = broker.broker().getAdminClient();
         cluster.writeOn(LEFT, () -> {
             cluster.createNamespace(broker, "gone", Quorums.MIRRORED);
@@ -106,7 +101,6 @@ class GoneSnapshotsIT {
         });
         abortOneAndCommit(0);
         SnapshotNamespace.takeSnapshot(broker, TOPIC);
-        broker.broker().setTransactionBufferProvider(ours);
     }
 
     private void abortOneAndCommit(int value) throws Exception {

@@ -72,9 +72,7 @@ class HealthIT {
         brokers = new SecuredBrokers(folder, 3, conf -> {
             HangingResource.configure(conf);
             conf.getProperties().setProperty("ackRecoveryDiagnoseHeldBackAfter", "5s");
-            conf.setManagedLedgerDefaultEnsembleSize(2);
-            conf.setManagedLedgerDefaultWriteQuorum(2);
-            conf.setManagedLedgerDefaultAckQuorum(2);
+            BrokerCluster.setCopies(conf, 2);
         });
         shell = new OperatorShell(folder, brokers.clientConf(Roles.ADMIN));
         // Its client closes this consumer.

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ackrecovery.it.support.Acks;
-import io.ackrecovery.it.support.BookieDisk;
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RecoveryResource;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.SubscriptionLogs;
+import io.ackrecovery.log.bookkeeper.BookieDisk;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
@@ -17,11 +17,11 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 import org.apache.bookkeeper.mledger.ManagedLedgerException;
-import org.apache.pulsar.broker.ServiceConfiguration;
 import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl;
 import org.apache.pulsar.common.api.proto.CommandSubscribe.InitialPosition;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,7 +34,9 @@ class IntactDataIT {
     private static final String TOPIC = "persistent://public/default/intact";
     private static final int RECORDS = 400;
 
+    @AutoClose
     private static BrokerCluster cluster;
+
     private static RunningBroker broker;
     private static int subscriptions;
 
@@ -63,11 +65,7 @@ class IntactDataIT {
 
     @AfterAll
     static void stop() throws Exception {
-        try {
-            broker.close();
-        } finally {
-            cluster.close();
-        }
+        broker.close();
     }
 
     @Test
@@ -118,7 +116,7 @@ class IntactDataIT {
 
     private static Log writeToBothBookies() throws Exception {
         cluster.startBookie(1);
-        setCopies(2);
+        BrokerCluster.setCopies(broker.broker().getConfiguration(), 2);
         try {
             return Awaitility.await()
                     .atMost(Pause.TIMEOUT)
@@ -126,16 +124,9 @@ class IntactDataIT {
                     .ignoreExceptionsInstanceOf(ManagedLedgerException.class)
                     .until(() -> write(RECORDS), written -> true);
         } finally {
-            setCopies(1);
+            BrokerCluster.setCopies(broker.broker().getConfiguration(), 1);
             cluster.stopBookie(1);
         }
-    }
-
-    private static void setCopies(int copies) {
-        ServiceConfiguration conf = broker.broker().getConfiguration();
-        conf.setManagedLedgerDefaultEnsembleSize(copies);
-        conf.setManagedLedgerDefaultWriteQuorum(copies);
-        conf.setManagedLedgerDefaultAckQuorum(copies);
     }
 
     /** Writes logs until so many have a suitable ledger. */

@@ -5,7 +5,6 @@ import static io.ackrecovery.lines.DoomedBookies.DOOMED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.ackrecovery.it.support.BookieDisk;
 import io.ackrecovery.it.support.Coordinators;
 import io.ackrecovery.it.support.OperatorShell;
 import io.ackrecovery.it.support.Pause;
@@ -13,6 +12,7 @@ import io.ackrecovery.it.support.RecoveryResource;
 import io.ackrecovery.it.support.RepairResource;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.TransactionClient;
+import io.ackrecovery.log.bookkeeper.BookieDisk;
 import io.ackrecovery.log.bookkeeper.LedgerDamage;
 import java.nio.file.Path;
 import java.util.Collections;

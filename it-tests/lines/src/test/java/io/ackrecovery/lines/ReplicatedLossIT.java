@@ -4,12 +4,12 @@ import static io.ackrecovery.lines.DiagnosisResource.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.ackrecovery.it.support.BookieDisk;
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.OperatorShell;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RepairResource;
 import io.ackrecovery.it.support.RunningBroker;
+import io.ackrecovery.log.bookkeeper.BookieDisk;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -3,7 +3,6 @@ package io.ackrecovery.lines;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.Coordinators;
-import io.ackrecovery.it.support.HangingCases;
 import io.ackrecovery.it.support.HangingResource;
 import io.ackrecovery.it.support.OperatorShell;
 import io.ackrecovery.it.support.RecoveryResource;
@@ -35,11 +34,8 @@ record TwoBrokers(BrokerCluster cluster, RunningBroker near, RunningBroker far, 
     /** With these settings of the plug-in. */
     static TwoBrokers start(Path folder, Map<String, String> settings) throws Exception {
         BrokerCluster cluster = new BrokerCluster();
-        RunningBroker near = cluster.run(BrokerCluster.OURS, conf -> configure(conf, settings));
-        HangingCases.own(near.broker(), "public/default");
-        RunningBroker far = cluster.run(BrokerCluster.OURS, conf -> configure(conf, settings));
-        far.broker().getAdminClient().namespaces().createNamespace("public/far");
-        HangingCases.own(far.broker(), "public/far");
+        RunningBroker near = cluster.runOwnerOf("public/default", conf -> configure(conf, settings));
+        RunningBroker far = cluster.runOwnerOf("public/far", conf -> configure(conf, settings));
         return new TwoBrokers(
                 cluster, near, far, new OperatorShell(folder, near.broker().getWebServiceAddress()), folder);
     }

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.ackrecovery.it.support.BookieDisk;
 import io.ackrecovery.it.support.OperatorShell;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.SnapshotReaders;
+import io.ackrecovery.log.bookkeeper.BookieDisk;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Set;

@@ -2,8 +2,10 @@ package io.ackrecovery.it.support;
 
 import io.opentelemetry.sdk.autoconfigure.AutoConfiguredOpenTelemetrySdkBuilder;
 import io.opentelemetry.sdk.metrics.export.MetricReader;
+import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -142,6 +144,13 @@ public final class BrokerCluster implements AutoCloseable {
         conf.setAcknowledgmentAtBatchIndexLevelEnabled(defaults.isAcknowledgmentAtBatchIndexLevelEnabled());
     }
 
+    /** Sets the ensemble and both quorums of new ledgers. */
+    public static void setCopies(ServiceConfiguration conf, int copies) {
+        conf.setManagedLedgerDefaultEnsembleSize(copies);
+        conf.setManagedLedgerDefaultWriteQuorum(copies);
+        conf.setManagedLedgerDefaultAckQuorum(copies);
+    }
+
     public static void keepIdleLogsClosed(ServiceConfiguration conf) {
         conf.getProperties().setProperty("ackRecoveryBrokerKeepIdleLogsClosed", "true");
     }
@@ -172,6 +181,17 @@ public final class BrokerCluster implements AutoCloseable {
 
     public RunningBroker run(String provider) throws Exception {
         return run(provider, conf -> {});
+    }
+
+    /** Runs a broker with the plug-in that owns this namespace. Creates it, unless it is the default one. */
+    public RunningBroker runOwnerOf(String namespace, Consumer<ServiceConfiguration> change) throws Exception {
+        RunningBroker broker = run(OURS, change);
+        if (namespace.equals(NAMESPACE)) {
+            HangingCases.own(broker.broker(), namespace);
+        } else {
+            broker.own(namespace);
+        }
+        return broker;
     }
 
     /** Runs a broker with the plug-in on a metadata store and bookies that the caller has started. */
@@ -211,6 +231,14 @@ public final class BrokerCluster implements AutoCloseable {
     /** The running bookies. */
     public List<BookieServer> bookies() {
         return List.of(ensemble.getBookies());
+    }
+
+    public List<String> bookieIds() throws UnknownHostException {
+        List<String> ids = new ArrayList<>();
+        for (BookieServer bookie : bookies()) {
+            ids.add(bookie.getBookieId().getId());
+        }
+        return ids;
     }
 
     /** Sets the provider that new handles of this broker use. */
@@ -265,9 +293,7 @@ public final class BrokerCluster implements AutoCloseable {
         conf.setWebServicePort(Optional.of(0));
         conf.setLoadBalancerEnabled(false);
         conf.setBrokerShutdownTimeoutMs(0);
-        conf.setManagedLedgerDefaultEnsembleSize(1);
-        conf.setManagedLedgerDefaultWriteQuorum(1);
-        conf.setManagedLedgerDefaultAckQuorum(1);
+        setCopies(conf, 1);
         conf.setManagedLedgerMaxEntriesPerLedger(ENTRIES_PER_LEDGER);
         conf.setManagedLedgerMinLedgerRolloverTimeMinutes(0);
         conf.setManagedLedgerCacheSizeMB(8);

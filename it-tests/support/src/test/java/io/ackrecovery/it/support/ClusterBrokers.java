@@ -47,9 +47,8 @@ public final class ClusterBrokers implements AutoCloseable {
 
     /** Starts a broker with its own namespace and a subscription in it, so that the plug-in is active. */
     public RunningBroker start(Map<String, String> settings) throws Exception {
-        RunningBroker broker = cluster.run(BrokerCluster.OURS, conf -> apply(conf, settings));
+        RunningBroker broker = cluster.runOwnerOf("public/own-" + brokers.size(), conf -> apply(conf, settings));
         brokers.add(broker);
-        broker.own("public/own-" + (brokers.size() - 1));
         broker.client().subscribe(topic(brokers.size() - 1, "first")).close();
         return broker;
     }

@@ -1,19 +1,16 @@
 package io.ackrecovery.it.support;
 
 import com.google.common.cache.Cache;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
@@ -103,8 +100,8 @@ public final class ProductionCluster implements AutoCloseable {
             for (int i = 0; i < count; i++) {
                 addBroker();
             }
-            service = relay(PulsarService::getBrokerListenPort);
-            web = relay(PulsarService::getListenPortHTTP);
+            service = keep(TcpRelay.balancing(brokers, PulsarService::getBrokerListenPort));
+            web = keep(TcpRelay.balancing(brokers, PulsarService::getListenPortHTTP));
         } catch (Exception failed) {
             close();
             throw failed;
@@ -114,14 +111,6 @@ public final class ProductionCluster implements AutoCloseable {
     private <T extends AutoCloseable> T keep(T part) {
         parts.push(part);
         return part;
-    }
-
-    private TcpRelay relay(Function<PulsarService, Optional<Integer>> port) throws IOException {
-        return keep(new TcpRelay(
-                brokers.stream()
-                        .map(running -> port.apply(running.broker()).orElseThrow())
-                        .toList(),
-                Duration.ZERO));
     }
 
     /** Clients reach a later broker only through lookups. */
@@ -144,9 +133,7 @@ public final class ProductionCluster implements AutoCloseable {
     public static void configure(ServiceConfiguration conf, String metadataUrl) {
         conf.setMetadataStoreUrl(metadataUrl);
         conf.setConfigurationMetadataStoreUrl(conf.getMetadataStoreUrl());
-        conf.setManagedLedgerDefaultEnsembleSize(Quorums.MIRRORED.ensemble);
-        conf.setManagedLedgerDefaultWriteQuorum(COPIES);
-        conf.setManagedLedgerDefaultAckQuorum(COPIES);
+        BrokerCluster.setCopies(conf, COPIES);
         conf.setManagedLedgerMaxEntriesPerLedger(new ServiceConfiguration().getManagedLedgerMaxEntriesPerLedger());
         conf.setNumTransactionReplayThreadPoolSize(8);
     }
@@ -198,16 +185,15 @@ public final class ProductionCluster implements AutoCloseable {
 
     /** The numbers of the bookies in the ledger's first ensemble. */
     public List<Integer> bookiesOf(long ledger) throws Exception {
-        List<BookieId> all = new ArrayList<>();
-        for (BookieServer bookie : cluster.bookies()) {
-            all.add(bookie.getBookieId());
-        }
         LedgerMetadata stored = brokers.get(0)
                 .broker()
                 .getBookKeeperClient()
                 .getLedgerMetadata(ledger)
                 .get(30, TimeUnit.SECONDS);
-        return stored.getEnsembleAt(0).stream().map(all::indexOf).toList();
+        return stored.getEnsembleAt(0).stream()
+                .map(BookieId::getId)
+                .map(cluster.bookieIds()::indexOf)
+                .toList();
     }
 
     /** From this entry of the ledger on, each entry is missing on one bookie of the ensemble, in turn. */

@@ -12,6 +12,8 @@ import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.namespace.NamespaceService;
 import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
+import org.apache.pulsar.broker.transaction.buffer.TransactionBufferProvider;
+import org.apache.pulsar.broker.transaction.buffer.impl.TopicTransactionBufferProvider;
 import org.apache.pulsar.broker.transaction.pendingack.TransactionPendingAckStoreProvider;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.PulsarClientException;
@@ -22,6 +24,10 @@ import org.apache.pulsar.common.policies.data.ManagedLedgerInternalStats.LedgerI
 
 /** A running broker with a client, and with intercepted BookKeeper requests. Blocking; every call has a timeout. */
 public final class RunningBroker implements AutoCloseable {
+
+    public interface Steps {
+        void run() throws Exception;
+    }
 
     private final PulsarService broker;
     private final TransactionClient client;
@@ -81,6 +87,17 @@ public final class RunningBroker implements AutoCloseable {
             return steps.call();
         } finally {
             BrokerCluster.use(broker, configured);
+        }
+    }
+
+    /** Topics that are loaded during these steps use Pulsar's own transaction buffer. */
+    public void withStockBuffers(Steps steps) throws Exception {
+        TransactionBufferProvider configured = broker.getTransactionBufferProvider();
+        broker.setTransactionBufferProvider(new TopicTransactionBufferProvider());
+        try {
+            steps.run();
+        } finally {
+            broker.setTransactionBufferProvider(configured);
         }
     }
 

@@ -14,8 +14,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
@@ -37,6 +35,7 @@ public final class SecuredBrokers implements AutoCloseable {
     public static final String BROKER_ROLE = "broker";
 
     private static final String PATH = "/admin/v3/ack-recovery";
+    private static final String API = PATH + "/api/v1/";
 
     private final Path certificate;
     private final Path key;
@@ -59,12 +58,10 @@ public final class SecuredBrokers implements AutoCloseable {
                 .build();
         cluster = new BrokerCluster(bookies);
         Consumer<ServiceConfiguration> secured = this::configure;
-        first = cluster.run(BrokerCluster.OURS, secured.andThen(change));
-        HangingCases.own(first.broker(), "public/default");
-        second = cluster.run(BrokerCluster.OURS, secured.andThen(change));
-        second.own("public/second");
-        balancer = balance(PulsarService::getListenPortHTTPS);
-        plainBalancer = balance(PulsarService::getListenPortHTTP);
+        first = cluster.runOwnerOf("public/default", secured.andThen(change));
+        second = cluster.runOwnerOf("public/second", secured.andThen(change));
+        balancer = TcpRelay.balancing(List.of(first, second), PulsarService::getListenPortHTTPS);
+        plainBalancer = TcpRelay.balancing(List.of(first, second), PulsarService::getListenPortHTTP);
     }
 
     private SSLContext makeKeys(Path file) throws Exception {
@@ -123,14 +120,6 @@ public final class SecuredBrokers implements AutoCloseable {
         conf.setNumHttpServerThreads(Math.max(16, conf.getNumHttpServerThreads()));
     }
 
-    private TcpRelay balance(Function<PulsarService, Optional<Integer>> port) throws IOException {
-        return new TcpRelay(
-                Stream.of(first, second)
-                        .map(running -> port.apply(running.broker()).orElseThrow())
-                        .toList(),
-                Duration.ZERO);
-    }
-
     /** With the same certificate. */
     public SimulatedBrokers simulated() {
         return new SimulatedBrokers(first.broker(), Optional.of(tls));
@@ -164,16 +153,14 @@ public final class SecuredBrokers implements AutoCloseable {
 
     /** Reads a path below {@code /api/v1/} over TLS. */
     public HttpResponse<String> get(PulsarService asked, String role, String path) throws Exception {
-        return http.send(request(asked, role, path).build(), HttpResponse.BodyHandlers.ofString());
+        return http.send(request(asked, role, API + path).build(), HttpResponse.BodyHandlers.ofString());
     }
 
     /** Sends a request without a body to any path of the web port: directly, or as Pulsar's proxy passes it on. */
     public HttpResponse<String> send(PulsarService asked, String role, boolean isProxied, String method, String path)
             throws Exception {
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(asked.getWebServiceAddressTls() + path))
-                .timeout(Duration.ofMinutes(2))
-                .method(method, HttpRequest.BodyPublishers.noBody())
-                .header("Authorization", "Bearer " + Roles.token(isProxied ? Roles.PROXY : role));
+        HttpRequest.Builder request = request(asked, isProxied ? Roles.PROXY : role, path)
+                .method(method, HttpRequest.BodyPublishers.noBody());
         if (isProxied) {
             request.header("X-Original-Principal", role);
         }
@@ -183,14 +170,14 @@ public final class SecuredBrokers implements AutoCloseable {
     /** Like {@link #get}, for a command. The headers are names and values in turn. */
     public HttpResponse<String> post(PulsarService asked, String role, String path, String body, String... headers)
             throws Exception {
-        HttpRequest.Builder request = request(asked, role, path).POST(HttpRequest.BodyPublishers.ofString(body));
+        HttpRequest.Builder request = request(asked, role, API + path).POST(HttpRequest.BodyPublishers.ofString(body));
         return http.send(
                 (headers.length == 0 ? request : request.headers(headers)).build(),
                 HttpResponse.BodyHandlers.ofString());
     }
 
     private static HttpRequest.Builder request(PulsarService asked, String role, String path) {
-        return HttpRequest.newBuilder(URI.create(asked.getWebServiceAddressTls() + PATH + "/api/v1/" + path))
+        return HttpRequest.newBuilder(URI.create(asked.getWebServiceAddressTls() + path))
                 .timeout(Duration.ofMinutes(2))
                 .header("Authorization", "Bearer " + Roles.token(role));
     }

@@ -10,12 +10,15 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.apache.pulsar.broker.PulsarService;
 
 /** A port on the loopback address that passes each connection to the next of some other local ports. */
 final class TcpRelay implements AutoCloseable {
@@ -32,6 +35,15 @@ final class TcpRelay implements AutoCloseable {
         this.targets = targets;
         this.latency = latency;
         threads.newThread(this::accept).start();
+    }
+
+    static TcpRelay balancing(List<RunningBroker> brokers, Function<PulsarService, Optional<Integer>> port)
+            throws IOException {
+        return new TcpRelay(
+                brokers.stream()
+                        .map(running -> port.apply(running.broker()).orElseThrow())
+                        .toList(),
+                Duration.ZERO);
     }
 
     String address() {

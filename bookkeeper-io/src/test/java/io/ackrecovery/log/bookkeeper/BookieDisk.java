@@ -1,17 +1,19 @@
-package io.ackrecovery.it.support;
+package io.ackrecovery.log.bookkeeper;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import org.apache.bookkeeper.bookie.Bookie;
 import org.apache.bookkeeper.common.util.OrderedExecutor;
-import org.apache.bookkeeper.proto.BookieRequestProcessor;
 import org.apache.bookkeeper.proto.BookieServer;
+import org.apache.commons.lang3.reflect.FieldUtils;
 
 /** Faults in the storage of one bookie in this JVM. They end at {@link #close}, or when it restarts. Thread-safe. */
 public final class BookieDisk implements AutoCloseable {
@@ -25,8 +27,17 @@ public final class BookieDisk implements AutoCloseable {
 
     public BookieDisk(BookieServer bookie) throws ReflectiveOperationException {
         Object processor = bookie.getBookieRequestProcessor();
-        readThreads = (OrderedExecutor) Interception.field(BookieRequestProcessor.class, "readThreadPool", processor);
-        Interception.wrapField(BookieRequestProcessor.class, "bookie", processor, this::onCall);
+        readThreads = (OrderedExecutor) FieldUtils.readField(processor, "readThreadPool", true);
+        Object real = FieldUtils.readField(processor, "bookie", true);
+        Object faulty = Proxy.newProxyInstance(
+                Bookie.class.getClassLoader(), new Class<?>[] {Bookie.class}, (proxy, method, arguments) -> {
+                    try {
+                        return onCall(real, method, arguments);
+                    } catch (InvocationTargetException thrown) {
+                        throw thrown.getCause();
+                    }
+                });
+        FieldUtils.writeField(processor, "bookie", faulty, true);
     }
 
     /** This copy of the entry no longer matches its digest. */
@@ -55,7 +66,7 @@ public final class BookieDisk implements AutoCloseable {
 
     private Object onCall(Object real, Method method, Object[] arguments) throws Throwable {
         if (healed.isDone() || !method.getName().equals("readEntry")) {
-            return Interception.proceed(real, method, arguments);
+            return method.invoke(real, arguments);
         }
         Entry entry = new Entry((Long) arguments[0], (Long) arguments[1]);
         if (forgotten.contains(entry.ledger())) {
@@ -64,7 +75,7 @@ public final class BookieDisk implements AutoCloseable {
         if (unreadable.contains(entry)) {
             throw new IOException("bad sector at " + entry);
         }
-        ByteBuf stored = (ByteBuf) Interception.proceed(real, method, arguments);
+        ByteBuf stored = (ByteBuf) method.invoke(real, arguments);
         return corrupt.contains(entry) ? withLastByteFlipped(stored) : stored;
     }
 
