@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  */
 final class Checker {
 
-    /** What an application can rely on. The documentation says where Pulsar promises it. */
+    /** What an application can rely on. */
     enum Rule {
         /** A message is delivered again although a committed transaction has acknowledged it. */
         DELIVERED_AGAIN,

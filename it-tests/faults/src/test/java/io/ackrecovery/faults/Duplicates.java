@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Attributes each further result of an input to its cause. The documentation explains the causes. */
+/** Attributes each further result of an input to its cause. */
 final class Duplicates {
 
     /** A stock broker has all of them but the last. */

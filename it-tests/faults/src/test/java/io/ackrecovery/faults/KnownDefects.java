@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Attributes violations to defects of Pulsar. The documentation explains them. */
+/** Attributes violations to defects of Pulsar. */
 final class KnownDefects {
 
     /** The plug-in avoids the first three, so they explain only what a stock broker has done. */

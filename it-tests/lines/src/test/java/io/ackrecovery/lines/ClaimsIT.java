@@ -26,6 +26,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.StreamSupport;
 import org.apache.bookkeeper.mledger.ManagedLedger;
 import org.apache.bookkeeper.mledger.Position;
+import org.apache.commons.lang3.reflect.MethodUtils;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.api.proto.TxnAction;
@@ -174,7 +175,7 @@ class ClaimsIT {
         TxnID aborted = cases.send(FAR + "aborted", HOUR).getTxnID();
         TxnID empty = brokers.coordinators().begin(0);
         Position last = brokers.coordinators().managedLedger(0).getLastConfirmedEntry();
-        giveUp(Coordinators.log(0), Map.of(), Map.of(last.getLedgerId(), last.getEntryId() + 1));
+        giveUp(Coordinators.log(0), "withEnd", last.getLedgerId(), last.getEntryId() + 1);
         brokers.endLedgerOfCoordinator();
 
         JsonNode all = findHanging();
@@ -201,7 +202,7 @@ class ClaimsIT {
         brokers.coordinators().unload(0);
         BitSet gone = new BitSet();
         gone.set((int) first, (int) last.getEntryId() + 1);
-        giveUp(log.getName(), Map.of(last.getLedgerId(), gone), Map.of());
+        giveUp(log.getName(), "withGone", last.getLedgerId(), gone);
 
         JsonNode audited = new AuditedHanging(brokers.cluster(), brokers.folder()).run(Set.of(0, 2), "audit");
         brokers.coordinators().loadEventually(0);
@@ -227,7 +228,7 @@ class ClaimsIT {
         BitSet gone = new BitSet();
         gone.set((int) last.getEntryId() - 2);
         gone.set((int) last.getEntryId());
-        giveUp(log.getName(), Map.of(last.getLedgerId(), gone), Map.of());
+        giveUp(log.getName(), "withGone", last.getLedgerId(), gone);
         near.unload(topic);
         client.subscribe(topic).close();
         brokers.far()
@@ -238,17 +239,20 @@ class ClaimsIT {
     }
 
     /** Stores what a repair would, for exactly these entries. Only the plug-in's class loader has the classes. */
-    private void giveUp(String log, Map<Long, BitSet> gone, Map<Long, Long> ends) throws Exception {
+    private void giveUp(String log, String change, long ledger, Object entries) throws Exception {
         ClassLoader plugin = near.pluginLoader();
-        Object losses = plugin.loadClass("io.ackrecovery.log.internal.loss.Losses")
-                .getConstructor(Map.class, Map.class, Map.class, boolean.class)
-                .newInstance(gone, ends, Map.of(), false);
         Class<?> type = plugin.loadClass("io.ackrecovery.log.internal.loss.StoredLosses");
         Object stored = type.getConstructor(MetadataStore.class)
                 .newInstance(near.broker().getLocalMetadataStore());
-        UnaryOperator<Object> replace = earlier -> losses;
+        UnaryOperator<Object> add = earlier -> {
+            try {
+                return MethodUtils.invokeMethod(earlier, change, ledger, entries);
+            } catch (ReflectiveOperationException failed) {
+                throw new IllegalStateException(failed);
+            }
+        };
         ((CompletableFuture<?>) type.getMethod("update", String.class, UnaryOperator.class)
-                        .invoke(stored, log, replace))
+                        .invoke(stored, log, add))
                 .get();
         Pause.until(() -> brokers.far()
                 .broker()

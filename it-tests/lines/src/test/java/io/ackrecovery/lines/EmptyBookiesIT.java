@@ -49,14 +49,6 @@ class EmptyBookiesIT {
                             repair(cluster.ids.subList(0, 2)));
             cluster.diagnosis.assertHealthy();
 
-            cluster.replaceDisk(2);
-            assertThat(commands(cluster.diagnosis.ofCluster("ledgers_unreadable", third + " (empty)")))
-                    .as("before any load")
-                    .containsExactly(repair);
-            assertThat(cluster.audit(2, "--tenant", "public"))
-                    .contains("LedgerLost", repair)
-                    .doesNotContain("ack-recovery skip");
-
             Coordinators coordinators = Coordinators.of(broker.broker());
             LedgerMetadata open = cluster.metadata(Collections.max(coordinators.ledgers(0)));
             coordinators.unload(0);
@@ -65,7 +57,20 @@ class EmptyBookiesIT {
             coordinators.connect(0);
             assertThat(commands(cluster.diagnosis.ofCluster("coordinator_recovering", "(empty)")))
                     .as("after a crash")
+                    .containsExactly(repair(cluster.ids.subList(0, 2)));
+
+            cluster.replaceDisk(2);
+            assertThat(commands(cluster.diagnosis.ofCluster("ledgers_unreadable", third + " (empty)")))
+                    .as("before any load")
                     .containsExactly(repair);
+            assertThat(cluster.audit(2, "--tenant", "public"))
+                    .contains("LedgerLost", repair)
+                    .doesNotContain("ack-recovery skip");
+
+            // No copy is left to wait for.
+            coordinators.loadEventually(0);
+            assertThat(coordinators.begin(0).getLeastSigBits())
+                    .isGreaterThan(transaction.getTxnID().getLeastSigBits());
 
             broker.unload(TOPIC);
             SnapshotNamespace.load(broker, TOPIC);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Pulsar reads a snapshot segment through the entry cache of its system topic, which only that topic's owner has. */
+/** Before 5.0.2, Pulsar can read a snapshot segment only through the entry cache of its system topic's owner. */
 @Tag("long")
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 class ForeignSegmentIT {
@@ -34,16 +34,23 @@ class ForeignSegmentIT {
         try (BrokerCluster cluster = new BrokerCluster()) {
             try (RunningBroker stock = cluster.run(BrokerCluster.STOCK, ForeignSegmentIT::configure)) {
                 fillASegment(stock);
-                assertThatThrownBy(() -> await(loadWithoutTheCache(stock))).hasStackTraceContaining(DEFECT);
+                if (Release.isAtLeast("5.0.2")) {
+                    await(loadWithoutTheCache(stock));
+                } else {
+                    assertThatThrownBy(() -> await(loadWithoutTheCache(stock))).hasStackTraceContaining(DEFECT);
+                }
             }
             try (RunningBroker broker = cluster.run(BrokerCluster.OURS, ForeignSegmentIT::configure);
                     LogLines lines = new LogLines()) {
                 CompletableFuture<Void> loaded = loadWithoutTheCache(broker);
-                Pause.until(() -> lines.all().stream().anyMatch(line -> line.contains(DEFECT)));
+                if (!Release.isAtLeast("5.0.2")) {
+                    Pause.until(() -> lines.all().stream().anyMatch(line -> line.contains(DEFECT)));
 
-                new RecoveryResource(
-                                broker, TopicName.get(TOPIC).getPersistenceNamingEncoding() + "__transaction_buffer")
-                        .skip();
+                    new RecoveryResource(
+                                    broker,
+                                    TopicName.get(TOPIC).getPersistenceNamingEncoding() + "__transaction_buffer")
+                            .skip();
+                }
 
                 await(loaded);
                 assertThat(broker.client().deliveredBeforeNext(broker.client().subscribe(TOPIC)))
