@@ -2,7 +2,7 @@
 # Sourced by the scripts that run a program of it-tests on each Pulsar line. Call the functions in the project's root.
 
 # What BookKeeper, Netty and RocksDB need of the JVM.
-server_options=(--add-opens=java.base/{java.nio,java.io,jdk.internal.misc,java.util.zip}=ALL-UNNAMED
+server_options=(--add-opens=java.base/{java.nio,java.io,jdk.internal.misc,java.util.zip}"=ALL-UNNAMED"
   --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow
   -Dio.netty.tryReflectionSetAccessible=true -Dotel.sdk.disabled=true -Dzookeeper.admin.enableServer=false)
 

@@ -164,7 +164,7 @@ class RepairIT {
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void aCoordinatorDoesNotBelieveBookiesThatHaveComeBackEmpty(int empty) throws Exception {
-        long id = 20 + empty;
+        long id = 20L + empty;
         Coordinators coordinators = Coordinators.of(broker.broker());
         long ledger = bookies.placeOn(DOOMED, () -> {
             coordinators.load(id);
