@@ -50,6 +50,7 @@ final class BenchmarkBroker implements AutoCloseable {
                 conf.getProperties().setProperty(setting.split("=")[0], setting.split("=")[1]);
             }
         });
+        broker.getAdminClient().lookups().lookupTopic(TOPIC);
         topic = (PersistentTopic)
                 broker.getBrokerService().getOrCreateTopic(TOPIC).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }

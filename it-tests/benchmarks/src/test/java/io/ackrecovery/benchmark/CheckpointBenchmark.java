@@ -121,6 +121,7 @@ final class CheckpointBenchmark {
     }
 
     static PersistentSubscription create(RunningBroker broker, String name, int messages) throws Exception {
+        broker.broker().getAdminClient().lookups().lookupTopic(topic(name));
         PersistentTopic topic = (PersistentTopic)
                 broker.broker().getBrokerService().getOrCreateTopic(topic(name)).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         PersistentSubscription subscription = (PersistentSubscription)
@@ -161,6 +162,7 @@ final class CheckpointBenchmark {
     /** Returns the seconds until the subscription accepts a consumer. */
     private static double subscribe(RunningBroker broker, String name) throws Exception {
         long began = System.nanoTime();
+        broker.broker().getAdminClient().lookups().lookupTopic(topic(name));
         broker.broker()
                 .getBrokerService()
                 .getOrCreateTopic(topic(name))

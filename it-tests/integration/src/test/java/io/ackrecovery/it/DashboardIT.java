@@ -80,7 +80,6 @@ class DashboardIT {
         assertThat(browser.text(".row[data-phase=backing_off]:not([hidden]) .cause"))
                 .contains("LogUnavailable");
         assertAccessible(browser);
-        browser.screenshot(PICTURES.resolve("outage.png"));
     }
 
     /** Checks the light and the dark theme. */

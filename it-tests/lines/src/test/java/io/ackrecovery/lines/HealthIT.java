@@ -240,6 +240,12 @@ class HealthIT {
         shell.paste(command(stopped, " skip "));
         coordinators.loadEventually(0);
         coordinators.commit(coordinators.begin(0));
+        // The skipped ledger may have ended the transactions that began before it.
+        String inDoubt = shell.paste("pulsar-admin ack-recovery find-hanging");
+        for (String abort :
+                inDoubt.lines().filter(line -> line.contains(" --abort ")).toList()) {
+            shell.paste(abort);
+        }
     }
 
     @Test

@@ -71,6 +71,7 @@ class PlainReplayIT {
                     // When Pulsar 5.0 stores a commit, it changes the handle later and on another thread.
                     conf.setManagedLedgerDefaultMarkDeleteRateLimit(1e-6);
                 })) {
+            broker.getAdminClient().lookups().lookupTopic(TOPIC);
             PersistentTopic topic = (PersistentTopic)
                     broker.getBrokerService().getOrCreateTopic(TOPIC).get(1, TimeUnit.MINUTES);
             List<Position> all = SubscriptionLogs.addAll(

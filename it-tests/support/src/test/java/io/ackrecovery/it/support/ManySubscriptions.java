@@ -108,6 +108,9 @@ public final class ManySubscriptions {
     }
 
     private PersistentTopic topic() throws Exception {
+        // Since Pulsar 5.0.2, only a lookup acquires the bundle.
+        broker.broker().getAdminClient().lookups().lookupTopic(topic);
+
         return (PersistentTopic)
                 broker.broker().getBrokerService().getOrCreateTopic(topic).get(30, TimeUnit.SECONDS);
     }
