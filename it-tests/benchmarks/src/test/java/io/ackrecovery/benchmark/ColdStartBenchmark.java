@@ -151,7 +151,6 @@ final class ColdStartBenchmark {
     /** Each transaction acknowledges one message. The last ones stay open. */
     private static void use(PulsarService broker, String name, int subscriptions, int transactions, int open)
             throws Exception {
-        broker.getAdminClient().lookups().lookupTopic(name);
         PersistentTopic topic = (PersistentTopic)
                 broker.getBrokerService().getOrCreateTopic(name).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         for (int i = 0; i < subscriptions; i++) {

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -85,7 +86,7 @@ class PlainReplayIT {
 
                 PersistentSubscription plain = subscribe(topic, "plain", seed, entries);
                 PendingAckHandleImpl expected = (PendingAckHandleImpl) plain.getPendingAckHandle();
-                log.forEach(new MLPendingAckReplyCallBack(expected)::handleMetadataEntry);
+                replayPlainly(log, expected);
 
                 PersistentSubscription ours = subscribe(topic, "ours", seed, entries);
                 SubscriptionLogs.write(
@@ -101,6 +102,16 @@ class PlainReplayIT {
                         .isEqualTo(state(plain, entries));
             }
         }
+    }
+
+    /** One task per record, as for live requests: Pulsar 5.0.2 forgets a committed transaction in a later task. */
+    private static void replayPlainly(List<PendingAckMetadataEntry> log, PendingAckHandleImpl handle) throws Exception {
+        ExecutorService thread = handle.getInternalPinnedExecutor();
+        for (PendingAckMetadataEntry record : log) {
+            thread.submit(() -> new MLPendingAckReplyCallBack(handle).handleMetadataEntry(record))
+                    .get();
+        }
+        thread.submit(() -> {}).get();
     }
 
     /** The cursor has some of the entries already, as after a crash or a seek. */
