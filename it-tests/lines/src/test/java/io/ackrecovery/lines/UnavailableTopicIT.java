@@ -1,6 +1,7 @@
 package io.ackrecovery.lines;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.Interception;
@@ -111,6 +112,7 @@ class UnavailableTopicIT {
         Namespaces namespaces = owner.broker().getAdminClient().namespaces();
         namespaces.createNamespace(namespace);
         assertCommitIsSentOnce(owner, topic);
+        assumeFalse(Release.isAtLeast("5.0.2"), "Pulsar skips no request, as GuardsIT shows on a stock broker");
 
         Transaction transaction = client.begin();
         client.produce(topic, transaction, 1, 2);
@@ -148,7 +150,8 @@ class UnavailableTopicIT {
             Transaction transaction = broker.client().begin();
             broker.client().produce(topic, transaction, 0, 1);
             broker.broker().getAdminClient().topics().delete(topic, true);
-            broker.setBundleActive(topic, false);
+            // Since 5.0.2, Pulsar itself waits for the bundle.
+            broker.setBundleActive(topic, Release.isAtLeast("5.0.2"));
 
             assertThat(transaction.commit()).succeedsWithin(Duration.ofSeconds(15));
             broker.setBundleActive(topic, true);
