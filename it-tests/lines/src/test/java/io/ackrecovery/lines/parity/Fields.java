@@ -25,6 +25,7 @@ import org.apache.bookkeeper.mledger.Position;
 import org.apache.bookkeeper.mledger.impl.AckSetStateUtil;
 import org.apache.commons.lang3.reflect.FieldUtils;
 import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.transaction.coordinator.impl.MLTransactionSequenceIdGenerator;
 
 /**
  * Reads by reflection every field that Pulsar declares in an object, and in the objects that it refers to. The result
@@ -98,7 +99,8 @@ final class Fields {
     private Optional<String> simpleText(Object value) {
         return scalar(value).or(() -> container(value)).or(() -> {
             Class<?> type = value.getClass();
-            boolean isRead = isPulsars(type)
+            // The plug-in extends the counter of a coordinator.
+            boolean isRead = (isPulsars(type) || value instanceof MLTransactionSequenceIdGenerator)
                     && !parents.contains(value)
                     && !REFERENCES.matcher(type.getName()).matches();
             return isRead ? Optional.empty() : Optional.of("present");
