@@ -72,7 +72,8 @@ record LocalFacts(
         State unloaded = load == null || load.isDone() ? State.NOT_LOADED : State.LOADING;
         if (!(broker.getBrokerService().getTopicReference(name).orElse(null) instanceof PersistentTopic topic)) {
             return recoveries(listed, maxChecks, log -> Optional.empty())
-                    .thenApply(found -> new TopicFacts(name, self, unloaded, found, List.of(), List.of(), List.of()));
+                    .thenApply(found ->
+                            new TopicFacts(name, self, unloaded, found, List.of(), List.of(), List.of(), List.of()));
         }
         LoadedTopic loaded = new LoadedTopic(topic);
         State state = topic.isClosingOrDeleting() ? State.CLOSING : loaded.isRecovered() ? State.LOADED : State.LOADING;

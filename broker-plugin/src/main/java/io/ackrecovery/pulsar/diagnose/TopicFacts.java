@@ -25,17 +25,6 @@ record TopicFacts(
         List<String> omitted,
         @Nullable List<StorageFacts.StuckCursor> replicators) {
 
-    TopicFacts(
-            String topic,
-            Owner owner,
-            State state,
-            List<RecoveryFacts> recoveries,
-            List<Hold> holds,
-            List<Subscription> subscriptions,
-            List<String> omitted) {
-        this(topic, owner, state, recoveries, holds, subscriptions, omitted, List.of());
-    }
-
     enum State {
         LOADED,
         LOADING,
@@ -114,6 +103,6 @@ record TopicFacts(
             @Nullable CopyFacts copies) {}
 
     static TopicFacts notLoaded(String topic, Owner owner) {
-        return new TopicFacts(topic, owner, State.NOT_LOADED, List.of(), List.of(), List.of(), List.of());
+        return new TopicFacts(topic, owner, State.NOT_LOADED, List.of(), List.of(), List.of(), List.of(), List.of());
     }
 }

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The superuser who has started a repair. The request has ended, and its rights were checked then. */
+/** The superuser who started a repair. Authorization is checked once, for the HTTP request that starts it. */
 record Operator(String name) implements Caller {
 
     @Override

@@ -430,7 +430,7 @@ class ExplainerTest {
     @CsvSource({"LOADED,no_subscription,0", "LOADING,loading,1", "CLOSING,closing,1", "NOT_LOADED,not_loaded,1"})
     void unreadSnapshotsMatterOnlyUntilTheTopicIsLoaded(State state, String cause, int incomplete) {
         cluster.snapshots = CompletableFuture.failedFuture(new TimeoutException());
-        cluster.put(new TopicFacts(TOPIC, OWNER, state, List.of(), List.of(), List.of(), List.of()));
+        cluster.put(new TopicFacts(TOPIC, OWNER, state, List.of(), List.of(), List.of(), List.of(), List.of()));
         only(cause);
         assertThat(cluster.diagnose().incomplete()).hasSize(incomplete);
     }
@@ -504,7 +504,7 @@ class ExplainerTest {
 
     private void loaded(String topic, Subscription subscription, Hold... holds) {
         cluster.put(new TopicFacts(
-                topic, OWNER, State.LOADED, List.of(), List.of(holds), List.of(subscription), List.of()));
+                topic, OWNER, State.LOADED, List.of(), List.of(holds), List.of(subscription), List.of(), List.of()));
     }
 
     private void recovering(RecoveryFacts recovery) {
@@ -515,6 +515,7 @@ class ExplainerTest {
                 List.of(recovery),
                 List.of(),
                 List.of(waiting(NONE, "")),
+                List.of(),
                 List.of()));
     }
 

@@ -56,7 +56,8 @@ public record CopyChecks(BookKeeper client, MetadataStore store, Duration timeou
     }
 
     /**
-     * The first entry from here on that has no copy, or else the first. Asks for one entry of each stripe.
+     * Checks one entry of each stripe, starting at the given entry. Returns the result for the first entry without a
+     * copy, or for the given entry if all have one.
      *
      * @param confirmed an entry that is known to exist, in case the ledger is open
      */
