@@ -72,8 +72,9 @@
     <!-- False in the modules whose class path is ours. The others have that of a broker or of pulsar-admin. -->
     <mixed.versions.allowed>true</mixed.versions.allowed>
 
-    <!-- Tests with the tag "long" only run in the profile long-tests, which also tries more seeds. -->
-    <excluded.tests>long</excluded.tests>
+    <!-- .ci/run has the tests tagged "slow", and .ci/long those tagged "long". The profile long-tests runs both, and
+      tries more seeds. -->
+    <excluded.tests>slow,long</excluded.tests>
     <long.tests>false</long.tests>
     <skipTests>false</skipTests>
     <!-- The profiles test-4.0, test-4.2, test-5.0 and test-peer run the ITs of one module in spite of -DskipTests. -->
@@ -81,8 +82,10 @@
     <!-- What BookKeeper, Netty and RocksDB need of the JVM. -->
     <test.jvm.servers>--add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/java.io=ALL-UNNAMED
       --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED --add-opens=java.base/java.util.zip=ALL-UNNAMED
+      --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow
       -Dio.netty.tryReflectionSetAccessible=true -Dzookeeper.admin.enableServer=false</test.jvm.servers>
     <test.jvm.opens>${test.jvm.servers} -Dotel.sdk.disabled=true</test.jvm.opens>
+    <test.jvm.logging>"-Djava.util.logging.config.file=${maven.multiModuleProjectDirectory}/.mvn/test-logging.properties"</test.jvm.logging>
     <test.jvm.memory>-Xmx1g -XX:MaxDirectMemorySize=512m</test.jvm.memory>
     <!-- For a fast start: tests end before the optimizing compiler has paid off. Without that compiler, the code cache
       would have 48 MB, which a broker fills. -->
@@ -387,7 +390,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.6</version>
           <configuration>
-            <argLine>${test.jvm.memory} ${test.jvm.compiler} ${test.jvm.opens}</argLine>
+            <argLine>${test.jvm.memory} ${test.jvm.compiler} ${test.jvm.opens} ${test.jvm.logging}</argLine>
             <trimStackTrace>true</trimStackTrace>
             <excludedGroups>${excluded.tests}</excludedGroups>
             <systemPropertyVariables>
@@ -400,7 +403,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.5.6</version>
           <configuration>
-            <argLine>${test.jvm.memory} ${test.jvm.compiler} ${test.jvm.opens}</argLine>
+            <argLine>${test.jvm.memory} ${test.jvm.compiler} ${test.jvm.opens} ${test.jvm.logging}</argLine>
             <excludedGroups>${excluded.tests}</excludedGroups>
             <skipTests>${skip.module.its}</skipTests>
             <!-- Tests share clusters. The default order is that of the file system, which differs between machines. -->

@@ -5,8 +5,9 @@
 # shellcheck disable=SC2034
 releases=(89fa5b84 f582c965 efd829a0 d5b4ac4c)
 
-# The tests of it-tests/lines that .ci/run has. .ci/long has all others.
+# The tests of it-tests/lines that .ci/run has on Pulsar 4.0 and 5.0, and those on 4.2. .ci/long has all others.
 short_set=AcknowledgementsIT,AutoSkipIT,CompatibilityTableIT,FixturesLinkIT,LostLedgerIT,OutageIT,ParityIT,WebPortIT
+slow_set=StandaloneIT,TakeoverIT,TenantsIT,UnassignedIdsIT,UnloadIT
 
 maven() {
   mvn -B --no-transfer-progress "$@"
@@ -40,12 +41,17 @@ tools() {
   cat .ci/tools/target/class-path
 }
 
+# Takes a list of classes. Prints the list of all other integration tests.
+all_but() {
+  echo "*IT,!${1//,/,!}"
+}
+
 # Takes a Pulsar line, then "short", "rest", "all" or a list of classes, and more options for Maven.
 test_line() {
   local tests=$2
   case $2 in
     short) tests=$short_set ;;
-    rest) tests="*IT,!${short_set//,/,!}" ;;
+    rest) tests=$(all_but "$short_set") ;;
     all) tests="*IT" ;;
   esac
   if [ "$1" = 5.0 ]; then

@@ -9,10 +9,12 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code bin/release} in a small repository, with a replacement for Maven. */
+@Tag("slow")
 class ReleaseScriptIT {
 
     private static final Path ROOT = Path.of("").toAbsolutePath().getParent();

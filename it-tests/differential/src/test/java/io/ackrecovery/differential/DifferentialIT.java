@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Fixed seeds of the differential test. {@code bin/differential-test} runs others, and on each Pulsar line. */
+@Tag("slow")
 class DifferentialIT {
 
     @Test

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 
 /** Checks with Netty's leak detector that read buffers are released on every code path. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("slow")
 class BuffersIT {
 
     private static final int LOGS = 6;

@@ -51,12 +51,14 @@ import org.apache.pulsar.common.api.proto.CommandSubscribe.InitialPosition;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.LoggerFactory;
 
 /** Pulsar's own replay gets the same state from a checkpoint as from the log that it replaces, with any cursor. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("slow")
 class CheckpointEquivalenceIT {
     private static final String TOPIC = "persistent://public/default/checkpoints";
     private static final int LOGS = Integer.getInteger("ackrecovery.it.logs", 60);

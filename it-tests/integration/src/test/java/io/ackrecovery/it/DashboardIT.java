@@ -15,6 +15,7 @@ import io.ackrecovery.log.bookkeeper.ReadSettings;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Timeout;
  * chromium and chromium-driver are not installed. {@code -Dscreenshots=docs/images} updates the screenshots of the documentation.
  */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
+@Tag("slow")
 class DashboardIT {
 
     private static final String TOKEN = "a-token-of-the-test";

@@ -14,10 +14,12 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the node as a process: normal operation, shutdown, and errors at start. */
+@Tag("slow")
 class NodeProcessIT {
 
     private static final Pattern TOKEN = Pattern.compile("The token for commands is ([0-9a-f]{32})");

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Bookies that stop and start again. */
+@Tag("slow")
 class OutageIT {
 
     private static final String SMALL_BATCHES = "ack-recovery.store.max-batch-entries = 20";

@@ -73,7 +73,6 @@ class TakeoverIT {
     }
 
     @Test
-    @Tag("long")
     void moreLogsThanPermitsNeedOneAttemptEach() throws Exception {
         Takeover takeover = new Takeover(cluster, "many", 1, Quorums.MIRRORED).withSubscriptions(30, 10, 400);
 
@@ -86,7 +85,6 @@ class TakeoverIT {
     }
 
     @Test
-    @Tag("long")
     void twoBrokersShareTheBookiesOfStripedLedgers() throws Exception {
         Takeover takeover = new Takeover(cluster, "striped", 2, Quorums.STRIPED)
                 .withSubscriptions(10, 10, 300)
@@ -96,7 +94,6 @@ class TakeoverIT {
     }
 
     @Test
-    @Tag("long")
     void aHangingBookieGetsOneWindowOfReads() throws Exception {
         Takeover takeover = new Takeover(cluster, "hanging", 1, Quorums.MIRRORED).withSubscriptions(20, 10, 100);
         takeover.unload();
@@ -110,7 +107,6 @@ class TakeoverIT {
     }
 
     @Test
-    @Tag("long")
     void theStatusAndTheMetricsNameTheBookieThatARecoveryWaitsFor() throws Exception {
         Takeover takeover = new Takeover(cluster, "waiting", 1, Quorums.MIRRORED).withSubscriptions(4, 10, 100);
         Takeover.Log log = takeover.logs().get(0);
@@ -140,7 +136,6 @@ class TakeoverIT {
     }
 
     @Test
-    @Tag("long")
     void copiesWithManyHolesAreNotReadInBatches() throws Exception {
         Takeover takeover = new Takeover(cluster, "holes", 1, Quorums.TRIPLED).withSubscriptions(1, 1, 2_000);
         Takeover.Log log = takeover.logs().get(0);

@@ -40,7 +40,6 @@ import org.apache.pulsar.transaction.coordinator.proto.TransactionMetadataEntry;
 import org.apache.pulsar.transaction.coordinator.proto.TransactionMetadataEntry.TransactionMetadataOp;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -52,7 +51,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  * result. An operator pastes printed commands, and the application goes on through a restart. Takes the seed of {@link
  * PrintedCommandsIT}.
  */
-@Tag("long")
 @Timeout(value = 8, unit = TimeUnit.MINUTES)
 class UnassignedIdsIT {
 

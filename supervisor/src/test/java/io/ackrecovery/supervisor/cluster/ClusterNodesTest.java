@@ -14,9 +14,11 @@ import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three nodes in one JVM with real remoting. */
+@Tag("slow")
 class ClusterNodesTest {
     private static final int CAP = 12;
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

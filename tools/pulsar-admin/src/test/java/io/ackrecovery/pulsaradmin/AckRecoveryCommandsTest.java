@@ -17,7 +17,8 @@ import java.util.Properties;
 import org.apache.pulsar.admin.cli.extensions.CommandExecutionContext;
 import org.apache.pulsar.client.admin.PulsarAdmin;
 import org.apache.pulsar.client.admin.PulsarAdminException;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -27,20 +28,25 @@ class AckRecoveryCommandsTest {
     private static final String TWO_BROKERS = "{\"brokers\": [\"a\", \"b\"]}";
     private static final String TOPIC = "persistent://t/n/orders";
 
-    private ScriptedBroker broker;
-    private PulsarAdmin admin;
+    private static ScriptedBroker broker;
+    private static PulsarAdmin admin;
 
     private record Context(PulsarAdmin getPulsarAdmin, Properties getConfiguration)
             implements CommandExecutionContext {}
 
-    @BeforeEach
-    void start() throws IOException {
-        broker = new ScriptedBroker().on("GET cluster", 200, "{\"state\":\"none\"}");
+    @BeforeAll
+    static void start() throws IOException {
+        broker = new ScriptedBroker();
         admin = PulsarAdmin.builder().serviceHttpUrl(broker.url()).build();
     }
 
-    @AfterEach
-    void stop() {
+    @BeforeEach
+    void reset() {
+        broker.reset().on("GET cluster", 200, "{\"state\":\"none\"}");
+    }
+
+    @AfterAll
+    static void stop() {
         admin.close();
         broker.close();
     }

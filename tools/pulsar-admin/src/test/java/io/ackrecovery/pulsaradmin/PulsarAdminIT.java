@@ -15,12 +15,14 @@ import org.apache.pulsar.admin.cli.PulsarAdminTool;
 import org.apache.pulsar.client.impl.auth.AuthenticationToken;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code pulsar-admin} with the archive in its folder for extensions. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("slow")
 class PulsarAdminIT {
 
     @TempDir

@@ -46,6 +46,14 @@ final class ScriptedBroker implements AutoCloseable {
         return this;
     }
 
+    /** Forgets all answers and requests. */
+    ScriptedBroker reset() {
+        answers.clear();
+        firstAnswers.clear();
+        requests.clear();
+        return this;
+    }
+
     String url() {
         return "http://127.0.0.1:" + server.getAddress().getPort();
     }

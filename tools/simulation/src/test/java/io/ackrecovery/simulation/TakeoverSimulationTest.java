@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Brokers load many healthy logs at once from bookies that are too slow for all of them. */
 @Tag("I13")
+@Tag("slow")
 public class TakeoverSimulationTest {
     private static final Duration LONG = Duration.ofMinutes(2);
     private static final String BROKER = "ack-recovery.supervisor.max-permits = 128";
