@@ -77,6 +77,8 @@
     <excluded.tests>slow,long</excluded.tests>
     <long.tests>false</long.tests>
     <skipTests>false</skipTests>
+    <!-- Tests cause failures on purpose. What is logged about them goes to target/*-reports/CLASS-output.txt. -->
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <!-- The profiles test-4.0, test-4.2, test-5.0 and test-peer run the ITs of one module in spite of -DskipTests. -->
     <skip.module.its>${skipTests}</skip.module.its>
     <!-- What BookKeeper, Netty and RocksDB need of the JVM. -->
@@ -85,7 +87,6 @@
       --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow
       -Dio.netty.tryReflectionSetAccessible=true -Dzookeeper.admin.enableServer=false</test.jvm.servers>
     <test.jvm.opens>${test.jvm.servers} -Dotel.sdk.disabled=true</test.jvm.opens>
-    <test.jvm.logging>"-Djava.util.logging.config.file=${maven.multiModuleProjectDirectory}/.mvn/test-logging.properties"</test.jvm.logging>
     <test.jvm.memory>-Xmx1g -XX:MaxDirectMemorySize=512m</test.jvm.memory>
     <!-- For a fast start: tests end before the optimizing compiler has paid off. Without that compiler, the code cache
       would have 48 MB, which a broker fills. -->
@@ -390,7 +391,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.6</version>
           <configuration>
-            <argLine>${test.jvm.memory} ${test.jvm.compiler} ${test.jvm.opens} ${test.jvm.logging}</argLine>
+            <argLine>${test.jvm.memory} ${test.jvm.compiler} ${test.jvm.opens}</argLine>
             <trimStackTrace>true</trimStackTrace>
             <excludedGroups>${excluded.tests}</excludedGroups>
             <systemPropertyVariables>
@@ -403,7 +404,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.5.6</version>
           <configuration>
-            <argLine>${test.jvm.memory} ${test.jvm.compiler} ${test.jvm.opens} ${test.jvm.logging}</argLine>
+            <argLine>${test.jvm.memory} ${test.jvm.compiler} ${test.jvm.opens}</argLine>
             <excludedGroups>${excluded.tests}</excludedGroups>
             <skipTests>${skip.module.its}</skipTests>
             <!-- Tests share clusters. The default order is that of the file system, which differs between machines. -->

@@ -213,7 +213,6 @@
             <!-- A test that only passes when it is repeated counts as failed. -->
             <testRetryCount>0</testRetryCount>
           </systemPropertyVariables>
-          <redirectTestOutputToFile>true</redirectTestOutputToFile>
         </configuration>
       </plugin>
     </plugins>
