@@ -526,14 +526,6 @@
               <endWithNewline/>
             </java>
           </configuration>
-          <executions>
-            <execution>
-              <phase>process-sources</phase>
-              <goals>
-                <goal>check</goal>
-              </goals>
-            </execution>
-          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -651,11 +643,33 @@
 
   <profiles>
     <profile>
-      <!-- Builds the product without compiling tests or checking the format. -->
+      <!-- Builds the product without compiling tests. -->
       <id>quick</id>
       <properties>
         <maven.test.skip>true</maven.test.skip>
-        <spotless.check.skip>true</spotless.check.skip>
+      </properties>
+    </profile>
+    <!-- A test that is selected by its name runs even if it is slow. -->
+    <profile>
+      <id>named-test</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <excluded.tests>long</excluded.tests>
+      </properties>
+    </profile>
+    <profile>
+      <id>named-it</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <excluded.tests>long</excluded.tests>
       </properties>
     </profile>
     <profile>

@@ -60,7 +60,7 @@ test_line() {
     export JAVA_HOME
   fi
   maven verify -P "long-tests,pulsar-5.0,test-$1" -pl "it-tests/lines/pulsar-$1" -am -DskipTests \
-    -Dspotless.check.skip -Dmaven.compiler.useIncrementalCompilation=false -Dforks=2 "-Dit.test=$tests" "${@:3}"
+    -Dmaven.compiler.useIncrementalCompilation=false -Dforks=2 "-Dit.test=$tests" "${@:3}"
 }
 
 # Takes a stage, whose logs replace those of its last run, and options.

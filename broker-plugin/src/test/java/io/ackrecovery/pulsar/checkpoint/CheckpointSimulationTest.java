@@ -12,6 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Transactions, checkpoints, trims and seeks in random order, and crashes at any point: see {@link SimulatedBroker}. */
+@Tag("slow")
 class CheckpointSimulationTest {
     private static final int SEEDS =
             Integer.getInteger("simulation.seeds", Boolean.getBoolean("long.tests") ? 10_000 : 500);

@@ -20,9 +20,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Pulsar's own handle replays the repair of a seek, alone and behind the entries that it replaces. */
+@Tag("slow")
 class SeekRepairSimulationTest {
     @Test
     void aRepairKeepsWhatTheHandleHadAndDoesNoHarmBeforeItsTrim() throws Exception {

@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * healthy log must be recovered as fast as without the others.
  */
 @Tag("I11")
+@Tag("slow")
 class ClusterIsolationTest {
     private static final int NODES = 10;
     private static final int HEALTHY = 40;

@@ -3,10 +3,12 @@ package io.ackrecovery.supervisor.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Measures the processor time and messages of a governor under full load, and prints them. The limits are generous, for busy machines. */
+@Tag("slow")
 class GovernorCostTest {
 
     @ParameterizedTest

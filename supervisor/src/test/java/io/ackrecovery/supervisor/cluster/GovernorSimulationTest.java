@@ -7,11 +7,13 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Concurrent attempts never exceed the cap, even if messages are lost or late, or nodes are cut off, killed or frozen. */
+@Tag("slow")
 class GovernorSimulationTest {
     private static final int CAP = 50;
     private static final long SEEDS = Long.getLong("simulation.seeds", Boolean.getBoolean("long.tests") ? 200 : 20);

@@ -32,12 +32,14 @@ import org.apache.pulsar.common.protocol.Commands;
 import org.apache.pulsar.common.protocol.Commands.ChecksumType;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs {@code audit} and {@code inspect} on embedded bookies with metadata in RocksDB, like a standalone Pulsar. */
+@Tag("slow")
 class PulsarClusterCommandsTest {
 
     private static final String TOPIC = "t/n/persistent/orders";

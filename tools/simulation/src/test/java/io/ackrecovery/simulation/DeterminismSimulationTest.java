@@ -6,9 +6,11 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Equal seeds produce identical traces, including timestamps. */
+@Tag("slow")
 class DeterminismSimulationTest {
 
     private static final int SEEDS = Boolean.getBoolean("long.tests") ? 150 : 50;

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Some logs of a node hang during the whole run, and every 30 seconds the node loads a healthy log. */
 @Tag("I11")
+@Tag("slow")
 class IsolationSimulationTest {
 
     private static final int HEALTHY = 40;

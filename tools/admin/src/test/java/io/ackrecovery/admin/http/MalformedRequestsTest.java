@@ -13,9 +13,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Sends randomly corrupted requests. The server must refuse them or close the connection, execute no command and stay available. */
+@Tag("slow")
 class MalformedRequestsTest {
     private static final int REQUESTS = Integer.getInteger("ack-recovery.malformed-requests", 3_000);
     private static final long SEED = Long.getLong("ack-recovery.seed", 7);
