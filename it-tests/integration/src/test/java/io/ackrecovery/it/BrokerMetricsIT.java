@@ -16,11 +16,13 @@ import org.apache.pulsar.client.api.Message;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.assertj.core.api.ThrowingConsumer;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The plug-in's metrics on the broker's own port. OpenTelemetry is disabled in this JVM, as it is in a broker by default. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("slow")
 class BrokerMetricsIT {
 
     static final String BUILD = "ack_recovery_build{ack_recovery_commit=\"%s\",ack_recovery_version=\"%s\"}"
