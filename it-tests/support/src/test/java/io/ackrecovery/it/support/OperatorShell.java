@@ -35,9 +35,12 @@ public final class OperatorShell {
                 folder.resolve("client.conf"),
                 Stream.concat(clientConf.stream(), Stream.of("customCommandFactories=ack-recovery"))
                         .toList());
+        // The -XX options favour a fast start. PulsarAdminIT has the JVM verify the extension.
         Path script = Files.writeString(folder.resolve("pulsar-admin"), """
                 #!/bin/sh
-                exec "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 --add-opens=java.base/java.lang=ALL-UNNAMED \\
+                exec "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m \\
+                  -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:-PrintWarnings \\
+                  --add-opens=java.base/java.lang=ALL-UNNAMED \\
                   -Djava.io.tmpdir="$PWD" org.apache.pulsar.admin.cli.PulsarAdminTool client.conf "$@"
                 """);
         assertThat(script.toFile().setExecutable(true)).isTrue();
