@@ -17,6 +17,8 @@
     <!-- The plug-in's classes and dependencies are packed here, as jars inside the plug-in's jar. -->
     <nested.directory>${project.build.outputDirectory}/META-INF/ack-recovery</nested.directory>
     <legal.directory>${project.build.outputDirectory}/META-INF</legal.directory>
+    <!-- The last two options keep the JVM from warning of Mockito's agent. -->
+    <test.jvm.opens>${test.jvm.servers} -Dotel.sdk.disabled=true -Xshare:off -XX:+EnableDynamicAgentLoading</test.jvm.opens>
   </properties>
 
   <dependencies>

@@ -24,9 +24,11 @@ import org.apache.bookkeeper.mledger.impl.ManagedLedgerFactoryImpl;
 import org.apache.pulsar.common.api.proto.CommandSubscribe.InitialPosition;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The only bookie of a middle ledger is gone for good while the others run. BookKeeper never reports the ledger as lost. */
+@Tag("slow")
 class AbandonedLedgerIT {
 
     private static final String LOG = "it/ns/persistent/abandoned__transaction_pending_ack";

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Closes a recovery in each of its phases, on real bookies. */
+@Tag("slow")
 class CloseIT {
 
     private static final String SMALL_BATCHES = "ack-recovery.store.max-batch-entries = 20";

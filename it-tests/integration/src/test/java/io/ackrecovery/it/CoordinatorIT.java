@@ -128,6 +128,7 @@ class CoordinatorIT {
     }
 
     @Test
+    @Tag("slow")
     void aNodeFindsADamagedCoordinatorBeforeABrokerLoadsIt(BrokerCluster cluster, @TempDir Path folder)
             throws Exception {
         long healthy = ++lastId;
@@ -217,6 +218,7 @@ class CoordinatorIT {
 
     /** With auto-skip, Pulsar's own provider opens a committed transaction again, and aborts it when it times out. */
     @Test
+    @Tag("slow")
     void aLostDecisionKeepsTheTransactionForTheOperator() throws Exception {
         long theirs = ++lastId;
         long id = ++lastId;
@@ -302,6 +304,7 @@ class CoordinatorIT {
     }
 
     @Test
+    @Tag("slow")
     void aClientIsToldWhatItsCoordinatorHasLost() throws Exception {
         try (BrokerCluster cluster = new BrokerCluster();
                 RunningBroker damaged = cluster.run(BrokerCluster.OURS)) {
@@ -316,6 +319,7 @@ class CoordinatorIT {
 
     /** The broker forgets a timeout if it cannot write the abort to the log, for example without enough bookies. */
     @Test
+    @Tag("slow")
     void aTransactionIsAbortedAlthoughTheBrokerHasForgottenItsTimeoutUnlessItIsInDoubt() throws Exception {
         try (BrokerCluster cluster = new BrokerCluster();
                 RunningBroker running = runWithFastHousekeeping(cluster)) {
@@ -350,6 +354,7 @@ class CoordinatorIT {
 
     /** As after a failure that it does not retry, for example if a topic needs too long to load. */
     @Test
+    @Tag("slow")
     void aTransactionIsCommittedAlthoughTheBrokerHasGivenUp() throws Exception {
         String topic = "persistent://public/default/given-up";
         try (BrokerCluster cluster = new BrokerCluster();

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Calls to the log that throw, fail or never complete, on real bookies. */
+@Tag("slow")
 class LogFaultsIT {
 
     private static final String SMALL_BATCHES = "ack-recovery.store.max-batch-entries = 20";

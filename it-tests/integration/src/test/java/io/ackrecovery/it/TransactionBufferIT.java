@@ -43,6 +43,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -336,6 +337,7 @@ class TransactionBufferIT {
     /** With Pulsar's own provider, all topics of the namespace close and load again every 30 seconds. */
     @Test
     @Timeout(value = 8, unit = TimeUnit.MINUTES)
+    @Tag("slow")
     void anUnreadableSnapshotIsReplacedByTheWholeTopic() throws Exception {
         String namespace = "public/unreadable-snapshots";
         broker.broker().getAdminClient().namespaces().createNamespace(namespace);
@@ -372,6 +374,7 @@ class TransactionBufferIT {
 
     /** Pulsar's own provider aborts the transaction as soon as its coordinator has ended it, although it was committed. */
     @Test
+    @Tag("slow")
     void aLostCommitNeverHidesCommittedMessages() throws Exception {
         String theirs = "persistent://public/default/buffer-theirs-lost-commit";
         String topic = "persistent://public/default/buffer-lost-commit";
@@ -421,6 +424,7 @@ class TransactionBufferIT {
 
     /** Pulsar 4 reads the snapshots of a namespace on several threads, and can then take one topic's snapshot for another's. */
     @Test
+    @Tag("slow")
     void manyTopicsOfOneNamespaceLoadAtTheSameTime() throws Exception {
         List<String> topics = IntStream.range(0, 100)
                 .mapToObj(i -> "persistent://public/default/buffer-many-" + i)

@@ -27,6 +27,8 @@ final class ScriptedBroker implements AutoCloseable {
     private final List<String> requests = new CopyOnWriteArrayList<>();
 
     ScriptedBroker() throws IOException {
+        // Otherwise each answer waits for a delayed TCP acknowledgement.
+        System.setProperty("sun.net.httpserver.nodelay", "true");
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", this::handle);
         server.start();
