@@ -12,9 +12,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Pulsar's own handle replays logs with many conflicts, and their checkpoints. */
+@Tag("slow")
 class LogSummarySimulationTest {
     private static final long SEEDS =
             Long.getLong("simulation.seeds", Boolean.getBoolean("long.tests") ? 100_000 : 10_000);

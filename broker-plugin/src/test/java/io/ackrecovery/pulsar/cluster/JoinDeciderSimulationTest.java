@@ -9,9 +9,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Simulates brokers that start, are killed and lose the metadata store. Each seed is one run. */
+@Tag("slow")
 class JoinDeciderSimulationTest {
     private static final long SEEDS = Long.getLong("discovery.seeds", 400);
     private static final long SECOND = 1_000;

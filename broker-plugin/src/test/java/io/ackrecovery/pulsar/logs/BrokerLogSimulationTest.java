@@ -14,12 +14,14 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Simulates two brokers whose subscriptions are unloaded, moved, deleted and re-created, while calls to their logs are slow, fail or hang.
  * Run a single seed with {@code -Dsimulation.seed=N}, or more seeds with {@code -Dsimulation.seeds=10000}.
  */
+@Tag("slow")
 class BrokerLogSimulationTest {
 
     private static final int SEEDS =

@@ -45,6 +45,7 @@ import org.apache.pulsar.common.protocol.Markers;
 import org.apache.pulsar.transaction.coordinator.proto.TransactionMetadataEntry;
 import org.apache.pulsar.transaction.coordinator.proto.TransactionMetadataEntry.TransactionMetadataOp;
 import org.apache.pulsar.transaction.coordinator.proto.TxnStatus;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -52,6 +53,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Recovers coordinators and transaction buffers while calls fail, and after a ledger was lost and skipped. Compares the result with what the
  * transactions have really done.
  */
+@Tag("slow")
 class TransactionRecoverySimulationTest {
 
     private static final int SEEDS =

@@ -26,6 +26,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -115,6 +116,7 @@ class BrokerPluginIT {
 
     /** A trim index without the replayed entries would trim the old entry together with newer ones that have lower positions. */
     @Test
+    @Tag("slow")
     void trimmingKeepsEntriesOfOpenTransactions() throws Exception {
         String topic = "persistent://public/default/kept";
         try (Consumer<Integer> consumer = client.subscribe(topic)) {

@@ -173,6 +173,7 @@ class TransactionBufferIT {
 
     /** Consumers read each ledger to its end, also past the entries that the topic has counted. */
     @Test
+    @Tag("slow")
     void anUncountedMessageOfAnOpenTransactionIsHeldBack() throws Exception {
         String topic = "persistent://public/default/buffer-uncounted";
         broker.client().subscribe(topic).close();
@@ -216,6 +217,7 @@ class TransactionBufferIT {
 
     /** Pulsar's own provider takes a topic without a snapshot for one that never had a transaction. */
     @Test
+    @Tag("slow")
     void aLostSnapshotIsReplacedByTheWholeTopic() throws Exception {
         String namespace = "public/lost-snapshots";
         broker.broker().getAdminClient().namespaces().createNamespace(namespace);
@@ -245,6 +247,7 @@ class TransactionBufferIT {
 
     /** Most topics are like this one, and they can be very large. */
     @Test
+    @Tag("slow")
     void aTopicWithoutTransactionsIsNotReadAfterAShortOutageOfTheSnapshots() throws Exception {
         String topic = "persistent://public/default/buffer-unused";
         List<Integer> sent = writeWithoutTransactions(topic);
@@ -268,6 +271,7 @@ class TransactionBufferIT {
 
     /** A marked topic needs a snapshot. The outage can prevent one, and each load would then read the whole topic again. */
     @Test
+    @Tag("slow")
     void aTopicWithoutTransactionsIsNotMarkedAfterALongOutageOfTheSnapshots() throws Exception {
         String topic = "persistent://public/default/buffer-read-in-vain";
         List<Integer> sent = writeWithoutTransactions(topic);

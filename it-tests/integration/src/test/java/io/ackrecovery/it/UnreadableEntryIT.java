@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** All reads of one entry fail. It counts as lost if its bookies work, and is retried while one of them is down. */
+@Tag("slow")
 class UnreadableEntryIT {
 
     private static final String[] FAST_RETRIES = {
