@@ -41,17 +41,11 @@ tools() {
   cat .ci/tools/target/class-path
 }
 
-# Takes a list of classes. Prints the list of all other integration tests.
-all_but() {
-  echo "*IT,!${1//,/,!}"
-}
-
-# Takes a Pulsar line, then "short", "rest", "all" or a list of classes, and more options for Maven.
+# Takes a Pulsar line, then "short", "all" or a list of classes, and more options for Maven.
 test_line() {
   local tests=$2
   case $2 in
     short) tests=$short_set ;;
-    rest) tests=$(all_but "$short_set") ;;
     all) tests="*IT" ;;
   esac
   if [ "$1" = 5.0 ]; then
@@ -60,7 +54,7 @@ test_line() {
     export JAVA_HOME
   fi
   maven verify -P "long-tests,pulsar-5.0,test-$1" -pl "it-tests/lines/pulsar-$1" -am -DskipTests \
-    -Dmaven.compiler.useIncrementalCompilation=false -Dforks=2 "-Dit.test=$tests" "${@:3}"
+    -Dmaven.compiler.useIncrementalCompilation=false -DforkCount=2 "-Dit.test=$tests" "${@:3}"
 }
 
 # Takes a stage, whose logs replace those of its last run, and options.

@@ -15,6 +15,8 @@
 
   <properties>
     <mixed.versions.allowed>false</mixed.versions.allowed>
+    <!-- For tests: the remaining modules wait for this one. -->
+    <forkCount>2</forkCount>
   </properties>
 
   <dependencyManagement>
@@ -140,14 +142,6 @@
   </dependencies>
   <build>
     <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- The remaining modules wait for this one. -->
-          <forkCount>2</forkCount>
-        </configuration>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>

@@ -19,6 +19,8 @@
     <legal.directory>${project.build.outputDirectory}/META-INF</legal.directory>
     <!-- The last two options keep the JVM from warning of Mockito's agent. -->
     <test.jvm.opens>${test.jvm.servers} -Dotel.sdk.disabled=true -Xshare:off -XX:+EnableDynamicAgentLoading</test.jvm.opens>
+    <!-- For tests: the remaining modules wait for this one. -->
+    <forkCount>2</forkCount>
   </properties>
 
   <dependencies>
@@ -170,14 +172,6 @@
       </resource>
     </resources>
     <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- The remaining modules wait for this one. -->
-          <forkCount>2</forkCount>
-        </configuration>
-      </plugin>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>license-maven-plugin</artifactId>

@@ -15,6 +15,8 @@
 
   <properties>
     <mixed.versions.allowed>false</mixed.versions.allowed>
+    <!-- For tests: all other modules wait for this one. -->
+    <forkCount>2</forkCount>
   </properties>
 
   <dependencies>
@@ -66,14 +68,6 @@
 
   <build>
     <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- All other modules wait for this one. -->
-          <forkCount>2</forkCount>
-        </configuration>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>

@@ -16,6 +16,8 @@
   <properties>
     <!-- The last minor version whose bookies cannot decode batch reads. -->
     <old.bookkeeper.version>4.16.6</old.bookkeeper.version>
+    <!-- By now, all other modules have ended, and the ITs wait for brokers and bookies half of the time. -->
+    <forkCount>2</forkCount>
   </properties>
 
   <dependencies>
@@ -46,19 +48,9 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- By now, all other modules have ended. -->
-          <forkCount>2</forkCount>
-        </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <!-- The tests wait for brokers and bookies half of the time. -->
-          <forkCount>2</forkCount>
-          <!-- All ITs share these two processes. With more brokers at once, tests time out on two cores. -->
+          <!-- All ITs share two processes. With more brokers at once, tests time out on two cores. -->
           <dependenciesToScan>
             <dependency>io.ackrecovery:ack-recovery-it-support</dependency>
             <dependency>io.ackrecovery:ack-recovery-it-faults</dependency>

@@ -22,7 +22,7 @@
 
   <properties>
     <!-- The tests wait for brokers and bookies half of the time. -->
-    <forks>2</forks>
+    <forkCount>2</forkCount>
     <!-- The version whose data the upgrade test continues with. -->
     <upgrade.from>none</upgrade.from>
     <!-- The JVM verifies here that the plug-in's classes fit those of the line. -->
@@ -250,7 +250,6 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <forkCount>${forks}</forkCount>
           <systemPropertyVariables>
             <ackrecovery.cli.lib>${it-tests}/../tools/cli/target/lib</ackrecovery.cli.lib>
             <ackrecovery.pulsar>${pulsar.version}</ackrecovery.pulsar>

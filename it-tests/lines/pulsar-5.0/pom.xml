@@ -19,7 +19,7 @@
     <protobuf.version>4.36.2</protobuf.version>
     <jackson.version>2.21.9</jackson.version>
     <!-- With more than one process, Maven itself loads the tests, whose classes need a later Java. -->
-    <forks>1</forks>
+    <forkCount>1</forkCount>
     <upgrade.from>4.2.4</upgrade.from>
     <maven.compiler.release>21</maven.compiler.release>
   </properties>
