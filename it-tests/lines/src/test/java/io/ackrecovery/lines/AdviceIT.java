@@ -27,13 +27,11 @@ import org.apache.pulsar.common.api.proto.TxnAction;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the tools advise has its warning, and leads somewhere. Each test damages its own Pulsar cluster. */
-@Tag("long")
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 class AdviceIT {
 

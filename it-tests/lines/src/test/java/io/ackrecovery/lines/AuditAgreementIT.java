@@ -33,7 +33,6 @@ import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.common.naming.TopicName;
 import org.apache.pulsar.common.policies.data.PersistencePolicies;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,7 +43,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * verdicts must match. Any eight consecutive seeds cover each combination of snapshot format, writing broker and
  * stopped bookie.
  */
-@Tag("long")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class AuditAgreementIT {
 

@@ -25,7 +25,6 @@ import java.util.stream.IntStream;
 import org.apache.pulsar.client.admin.PulsarAdmin;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.transaction.TxnID;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -107,7 +106,6 @@ class AuditIT {
     }
 
     @Test
-    @Tag("long")
     void theTableExplainsMissingLedgersOfACoordinatorAndOfSnapshots() throws Exception {
         try (BrokerCluster cluster = new BrokerCluster();
                 RunningBroker broker = cluster.run(BrokerCluster.OURS, SnapshotNamespace::configure)) {

@@ -13,13 +13,11 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.transaction.Transaction;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Transactions that begin and end while {@code audit} reads, or that run for long, do not hang. */
-@Tag("long")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 class AuditUnderTrafficIT {
 

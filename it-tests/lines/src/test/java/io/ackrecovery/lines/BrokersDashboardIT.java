@@ -14,13 +14,11 @@ import io.ackrecovery.it.support.SecuredBrokers;
 import io.ackrecovery.it.support.SimulatedBrokers;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The dashboard of two brokers behind a balancer, in a real browser. */
-@Tag("long")
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
 class BrokersDashboardIT {
 

@@ -13,11 +13,9 @@ import java.util.concurrent.TimeUnit;
 import org.apache.pulsar.broker.TransactionMetadataStoreService;
 import org.apache.pulsar.common.api.proto.CommandSubscribe.InitialPosition;
 import org.apache.pulsar.transaction.coordinator.TransactionCoordinatorID;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The broker's only permit is held by a log that needs minutes on its slow bookie. */
-@Tag("long")
 class CoordinatorFirstIT {
     private static final String TOPIC = "persistent://public/default/slow";
     private static final int RECORDS = 8_000;

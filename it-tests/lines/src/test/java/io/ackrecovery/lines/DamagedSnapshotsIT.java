@@ -28,13 +28,11 @@ import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.Message;
 import org.apache.pulsar.client.api.SubscriptionType;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A stock broker writes snapshots, and a ledger of them is lost. The commands that the audit prints repair that. */
-@Tag("long")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class DamagedSnapshotsIT {
 

@@ -56,7 +56,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
@@ -66,7 +65,6 @@ import org.junit.jupiter.api.io.TempDir;
  * For each cause, both brokers give the same advice, and its command releases the right messages through a balancer.
  * The first broker has the coordinator. The second has most topics, and runs with replay only.
  */
-@Tag("long")
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class DiagnoseIT {

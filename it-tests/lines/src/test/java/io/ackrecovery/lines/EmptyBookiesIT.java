@@ -15,13 +15,11 @@ import java.util.concurrent.TimeUnit;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.transaction.Transaction;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** With the quorums 3/3/2, one bookie after another comes back empty under its old id. */
-@Tag("long")
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 class EmptyBookiesIT {
     private static final String TOPIC = "persistent://public/default/orders";

@@ -17,12 +17,10 @@ import org.apache.pulsar.broker.service.BrokerService;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.common.naming.SystemTopicNames;
 import org.apache.pulsar.common.naming.TopicName;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Before 5.0.2, Pulsar can read a snapshot segment only through the entry cache of its system topic's owner. */
-@Tag("long")
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 class ForeignSegmentIT {
 

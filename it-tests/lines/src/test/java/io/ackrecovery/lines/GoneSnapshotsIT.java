@@ -21,14 +21,12 @@ import org.apache.pulsar.client.api.Schema;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.common.naming.SystemTopicNames;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs {@code repair} after the loss of the bookies with a snapshot topic's last ledger and schema. */
-@Tag("long")
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 class GoneSnapshotsIT {
     private static final List<Integer> GONE = List.of(0, 1);

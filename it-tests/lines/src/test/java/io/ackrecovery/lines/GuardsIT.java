@@ -24,7 +24,6 @@ import org.apache.pulsar.client.api.transaction.TxnID;
 import org.assertj.core.api.AutoCloseableSoftAssertions;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -108,14 +107,12 @@ class GuardsIT {
     }
 
     @Test
-    @Tag("long")
     void replayOnlyCorrectsNone() throws Exception {
         assertDefects("replay-", BrokerCluster.OURS, Map.of("ackRecoveryBrokerReplayOnly", "true"), guards);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @Tag("long")
     void guardsAreTurnedOffByName(boolean half) throws Exception {
         Set<String> some = Set.of("repeated-end", "late-ack", "ended-holder", "ignored-abort", "skipped-topic");
         List<String> off =

@@ -33,13 +33,11 @@ import org.apache.pulsar.common.api.proto.TxnAction;
 import org.apache.pulsar.transaction.coordinator.TxnMeta;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two brokers find hanging transactions, and the printed commands end them. The near one has the coordinator. */
-@Tag("long")
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
 class HangingIT {
 

@@ -24,13 +24,11 @@ import org.apache.pulsar.client.api.Schema;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.client.impl.auth.AuthenticationToken;
 import org.apache.pulsar.common.util.FieldParser;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** After a restart, no client uses transactions. The two new brokers authenticate their clients, and each other. */
-@Tag("long")
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
 class HangingRestartIT {
 

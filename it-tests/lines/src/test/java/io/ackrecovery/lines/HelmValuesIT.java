@@ -19,14 +19,12 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.Yaml;
 
 /** Installs from the release's Helm values, with folders as pods. Neither Helm nor Kubernetes runs. */
-@Tag("long")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class HelmValuesIT {
 

@@ -20,13 +20,11 @@ import org.apache.pulsar.client.api.PulsarClient;
 import org.apache.pulsar.client.api.PulsarClientException;
 import org.apache.pulsar.client.api.Schema;
 import org.apache.pulsar.client.api.transaction.Transaction;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The plug-in's main job, on a broker with the README's installation and the logs of a stock broker. */
-@Tag("long")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class InstalledRepairIT {
 

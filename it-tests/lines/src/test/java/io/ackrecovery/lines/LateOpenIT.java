@@ -15,13 +15,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** An attempt to open a log times out, others follow, and then the first goes on. */
-@Tag("long")
 @ExtendWith(SharedCluster.class)
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 class LateOpenIT {

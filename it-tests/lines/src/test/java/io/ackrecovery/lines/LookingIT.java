@@ -23,13 +23,11 @@ import org.apache.pulsar.client.api.PulsarClientException;
 import org.apache.pulsar.client.api.SubscriptionType;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.client.api.transaction.TxnID;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Looking for hanging transactions changes nothing, and gives neither a false alarm nor a false all-clear. */
-@Tag("long")
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
 class LookingIT {
 

@@ -27,7 +27,6 @@ import org.apache.pulsar.broker.transaction.pendingack.proto.PendingAckMetadataE
 import org.apache.pulsar.broker.transaction.pendingack.proto.PendingAckOp;
 import org.apache.pulsar.common.api.proto.CommandAck.AckType;
 import org.apache.pulsar.common.api.proto.CommandSubscribe.InitialPosition;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -35,7 +34,6 @@ import org.junit.jupiter.api.Timeout;
  * The plug-in keeps ended transactions from the handle. On random logs, handle and cursor must end up as if the handle
  * had received every record.
  */
-@Tag("long")
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class PlainReplayIT {
 

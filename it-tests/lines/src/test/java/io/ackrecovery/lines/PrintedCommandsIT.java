@@ -24,7 +24,6 @@ import org.apache.pulsar.transaction.coordinator.proto.TxnStatus;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,7 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
  * An application copies inputs to results, and its transactions hang in every known way. An operator pastes what the
  * tools print. {@code -Dackrecovery.it.ending.seed=N} chooses the names, the order, and the tool for each transaction.
  */
-@Tag("long")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 class PrintedCommandsIT {
 

@@ -9,14 +9,12 @@ import io.ackrecovery.lines.PulsarHost.User;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A broker with the README's installation under a service user, and two other users of {@code pulsar-admin}. */
-@Tag("long")
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @EnabledIfSystemProperty(named = "user.name", matches = "root")
 class ServiceUserIT {

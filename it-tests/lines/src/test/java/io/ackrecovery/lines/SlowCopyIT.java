@@ -20,14 +20,12 @@ import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** One bookie hangs and stays registered. Every entry has another copy, so the first attempt must succeed. */
-@Tag("long")
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 class SlowCopyIT {
     @AutoClose

@@ -41,7 +41,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Backoffs and probe intervals are an hour long, so only evidence that the storage is back can cause a retry. */
-@Tag("long")
 @Tag("I1")
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 class StorageReturnIT {

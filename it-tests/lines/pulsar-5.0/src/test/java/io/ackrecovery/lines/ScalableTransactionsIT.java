@@ -30,7 +30,6 @@ import org.apache.pulsar.client.api.v5.config.SubscriptionInitialPosition;
 import org.apache.pulsar.client.api.v5.config.TransactionPolicy;
 import org.apache.pulsar.client.api.v5.schema.Schema;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,7 +38,6 @@ import org.junit.jupiter.api.io.TempDir;
  * The client of Pulsar 5 uses regular topics in its transactions, where their coordinators never end them. Each test
  * has its own Pulsar cluster, because it depends on the counters of both kinds of coordinator.
  */
-@Tag("long")
 @Timeout(value = 8, unit = TimeUnit.MINUTES)
 class ScalableTransactionsIT {
 
