@@ -1,6 +1,8 @@
 package io.ackrecovery.benchmark;
 
 import java.util.Arrays;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 
 /** Runs a benchmark program by name. Benchmarks are started by hand and only print results. */
 public final class Benchmarks {
@@ -8,6 +10,8 @@ public final class Benchmarks {
     private Benchmarks() {}
 
     public static void main(String[] args) throws Exception {
+        // Jersey and OpenTelemetry would print their notices between the results.
+        Logger.getLogger("").setLevel(Level.SEVERE);
         String name = args.length == 0 ? "" : args[0];
         Options options = new Options(Arrays.asList(args));
         try {

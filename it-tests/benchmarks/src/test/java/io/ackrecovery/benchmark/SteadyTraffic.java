@@ -25,6 +25,7 @@ final class SteadyTraffic implements AutoCloseable {
 
     private final SteadyBroker broker;
     private final PersistentTopic input;
+    private final PersistentTopic output;
     private final Consumer<byte[]> consumer;
     private final Producer<byte[]> producer;
 
@@ -37,6 +38,7 @@ final class SteadyTraffic implements AutoCloseable {
     SteadyTraffic(SteadyBroker broker, int history, boolean isStuck, int transactions) throws Exception {
         this.broker = broker;
         input = broker.newTopic();
+        output = broker.newTopic();
         String subscription =
                 broker.subscribe(input, 1, history, isStuck).get(0).getName();
         Messages.publish(input, transactions * SteadyBroker.ACKS_PER_TRANSACTION);
@@ -49,7 +51,7 @@ final class SteadyTraffic implements AutoCloseable {
                 .subscribe();
         producer = broker.client()
                 .newProducer()
-                .topic(broker.newTopic().getName())
+                .topic(output.getName())
                 .enableBatching(false)
                 .create();
         if (isStuck) {
@@ -117,11 +119,12 @@ final class SteadyTraffic implements AutoCloseable {
         return figures;
     }
 
-    /** Unloads the topic, so that its checkpoint does not disturb the next case. */
+    /** Unloads the topics. A checkpoint or the deletion of an idle topic would change the bytes of the next case. */
     @Override
     public void close() throws PulsarClientException {
         consumer.close();
         producer.close();
         input.close(false).orTimeout(1, TimeUnit.MINUTES).join();
+        output.close(false).orTimeout(1, TimeUnit.MINUTES).join();
     }
 }
