@@ -30,6 +30,8 @@ record Disaster(Fate fate, boolean brokerCrashes, boolean hasSegments, boolean r
                 "defaultRetentionTimeInMinutes=60",
                 "defaultRetentionSizeInMB=100",
                 "transactionBufferSegmentedSnapshotEnabled=" + hasSegments,
+                // A compaction lets Pulsar delete segments that are in use, which the final audit would report.
+                "brokerServiceCompactionMonitorIntervalInSeconds=" + (hasSegments ? 0 : 60),
                 // Two aborts fill a segment.
                 "transactionBufferSnapshotSegmentSize=" + (8 + Application.RESULTS.length() + 2 * 3));
     }

@@ -33,6 +33,7 @@ final class Drill {
     private static final List<String> DOOMED = PulsarCluster.BOOKIES.subList(0, 2);
     private static final String SURVIVOR = PulsarCluster.BOOKIES.get(2);
     private static final int COMMITS_PER_PHASE = 20;
+    private static final int MESSAGES_WITHOUT_COMMITS = 200;
 
     private final PulsarCluster cluster;
     private final Options options;
@@ -115,8 +116,7 @@ final class Drill {
         if (disaster.brokerCrashes()) {
             start(List.of(crashed));
         } else {
-            // The open ledgers continue on the other bookies.
-            awaitCommits(before, commits(before) + COMMITS_PER_PHASE / 2);
+            awaitTrafficOnOtherBookies();
         }
         BookKeeper bookKeeper = cluster.bookKeeper();
         PulsarCluster.awaitRecovery()
@@ -130,6 +130,14 @@ final class Drill {
                         == 2);
         bookKeeper.close();
         cluster.kill(PulsarCluster.APPLICATION);
+    }
+
+    /** Commits can cease: a subscription delivers nothing more once it needs a lost message or schema. */
+    private void awaitTrafficOnOtherBookies() throws IOException {
+        long commits = count(before, What.COMMITTED) + COMMITS_PER_PHASE / 2;
+        long messages = count(before, What.SENT) + MESSAGES_WITHOUT_COMMITS;
+        PulsarCluster.awaitRecovery()
+                .until(() -> count(before, What.COMMITTED) >= commits || count(before, What.SENT) >= messages);
     }
 
     /** From the metadata alone, and so independent of the repair. */
@@ -220,13 +228,13 @@ final class Drill {
                 "false");
     }
 
-    private static void awaitCommits(Path history, long count) {
-        PulsarCluster.awaitRecovery().until(() -> commits(history) >= count);
+    private static void awaitCommits(Path history, long commits) {
+        PulsarCluster.awaitRecovery().until(() -> count(history, What.COMMITTED) >= commits);
     }
 
-    private static long commits(Path history) throws IOException {
+    private static long count(Path history, What what) throws IOException {
         return History.read(history).stream()
-                .filter(event -> event.what() == What.COMMITTED)
+                .filter(event -> event.what() == what)
                 .count();
     }
 }
