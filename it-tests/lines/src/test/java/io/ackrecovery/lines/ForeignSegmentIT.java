@@ -20,13 +20,16 @@ import org.apache.pulsar.common.naming.TopicName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Before 5.0.2, Pulsar can read a snapshot segment only through the entry cache of its system topic's owner. */
+/** Full snapshot segments that Pulsar cannot read although no bookie has failed. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 class ForeignSegmentIT {
 
     private static final String TOPIC = "persistent://public/default/segmented";
+    private static final String SEGMENTS =
+            "persistent://public/default/" + SystemTopicNames.TRANSACTION_BUFFER_SNAPSHOT_SEGMENTS;
     private static final String DEFECT = "LastConfirmedEntry is null";
 
+    /** Before 5.0.2, Pulsar can read a segment only through the entry cache of its system topic's owner. */
     @Test
     void stockCannotLoadTheTopicAndThePluginCanSkipItsSnapshot() throws Exception {
         try (BrokerCluster cluster = new BrokerCluster()) {
@@ -57,6 +60,31 @@ class ForeignSegmentIT {
         }
     }
 
+    @Test
+    void aCompactionOnStockDeletesASegmentAndThePluginReadsTheTopicWhole() throws Exception {
+        try (BrokerCluster cluster = new BrokerCluster()) {
+            try (RunningBroker stock = cluster.run(BrokerCluster.STOCK, ForeignSegmentIT::configure)) {
+                fillASegment(stock);
+                long ledger = stock.ledgersOf(SEGMENTS).get(0);
+                stock.unload(SEGMENTS);
+                SnapshotNamespace.load(stock, SEGMENTS);
+
+                new SnapshotNamespace(stock, "public/default").compact(SEGMENTS);
+
+                Pause.until(() -> {
+                    stock.broker().getAdminClient().topics().trimTopic(SEGMENTS);
+                    return !stock.ledgersOf(SEGMENTS).contains(ledger);
+                });
+                assertThatThrownBy(() -> await(load(stock))).hasStackTraceContaining("ManagedLedgerException");
+            }
+            try (RunningBroker broker = cluster.run(BrokerCluster.OURS, ForeignSegmentIT::configure)) {
+                await(load(broker));
+                assertThat(broker.client().deliveredBeforeNext(broker.client().subscribe(TOPIC)))
+                        .containsExactly(0);
+            }
+        }
+    }
+
     private static void configure(ServiceConfiguration conf) {
         BrokerCluster.serveApi(conf);
         conf.setTransactionBufferSegmentedSnapshotEnabled(true);
@@ -78,16 +106,19 @@ class ForeignSegmentIT {
         broker.unload(TOPIC);
     }
 
-    /** Completes when the buffer has recovered. */
     private static CompletableFuture<Void> loadWithoutTheCache(RunningBroker broker) throws Exception {
-        TopicName segments = TopicName.get(SystemTopicNames.TRANSACTION_BUFFER_SNAPSHOT_SEGMENTS);
-        BrokerService topics = broker.broker().getBrokerService();
-        broker.broker().getAdminClient().lookups().lookupTopic(TOPIC);
-        await(topics.getOrCreateTopic(segments.toString()));
+        SnapshotNamespace.load(broker, SEGMENTS);
         broker.broker()
                 .getDefaultManagedLedgerFactory()
                 .getEntryCacheManager()
-                .removeEntryCache(segments.getPersistenceNamingEncoding());
+                .removeEntryCache(TopicName.get(SEGMENTS).getPersistenceNamingEncoding());
+        return load(broker);
+    }
+
+    /** Completes when the buffer has recovered. */
+    private static CompletableFuture<Void> load(RunningBroker broker) throws Exception {
+        BrokerService topics = broker.broker().getBrokerService();
+        broker.broker().getAdminClient().lookups().lookupTopic(TOPIC);
         return topics.getOrCreateTopic(TOPIC).thenCompose(topic -> topic.checkIfTransactionBufferRecoverCompletely());
     }
 }
