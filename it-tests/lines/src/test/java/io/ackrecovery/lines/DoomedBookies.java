@@ -3,6 +3,7 @@ package io.ackrecovery.lines;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ackrecovery.it.support.BrokerCluster;
+import io.ackrecovery.it.support.Interception;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RepairResource;
 import io.ackrecovery.it.support.RunningBroker;
@@ -20,7 +21,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
+import org.apache.bookkeeper.bookie.BookieStateManager;
 import org.apache.bookkeeper.bookie.StateManager;
 import org.apache.bookkeeper.client.BKException;
 import org.apache.bookkeeper.client.BookKeeper;
@@ -126,7 +129,10 @@ final class DoomedBookies implements AutoCloseable {
     private void setWritable(List<Integer> bookies) throws Exception {
         for (int bookie : ALL) {
             StateManager state = cluster.bookies().get(bookie).getBookie().getStateManager();
-            (bookies.contains(bookie) ? state.transitionToWritableMode() : state.transitionToReadOnlyMode()).get();
+            boolean isWritable = bookies.contains(bookie);
+            // Otherwise a bookie's first disk check, ten seconds after its start, makes it writable again.
+            ((AtomicBoolean) Interception.field(BookieStateManager.class, "forceReadOnly", state)).set(!isWritable);
+            (isWritable ? state.transitionToWritableMode() : state.transitionToReadOnlyMode()).get();
         }
     }
 

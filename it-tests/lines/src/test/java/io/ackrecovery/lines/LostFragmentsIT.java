@@ -4,10 +4,12 @@ import static io.ackrecovery.it.support.TransactionClient.SUBSCRIPTION;
 import static io.ackrecovery.lines.DoomedBookies.DOOMED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.ackrecovery.it.support.Coordinators;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RecoveryResource;
 import io.ackrecovery.it.support.RunningBroker;
+import io.ackrecovery.log.bookkeeper.LedgerDamage;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -48,6 +50,9 @@ class LostFragmentsIT {
         String topic = bookies.newTopic("public/fragment-" + backEmpty);
         long ledger = bookies.newLedgerOn(DOOMED, topic);
         bookies.commit(topic, 0);
+        assertThat(LedgerDamage.copiesOf(
+                        bookies.bookKeeper().getLedgerMetadata(ledger).get(), 1))
+                .containsExactlyInAnyOrder(bookies.ids(DOOMED).split(","));
         bookies.stop(DOOMED);
         bookies.abort(topic);
         bookies.commit(topic, 1);
@@ -95,6 +100,8 @@ class LostFragmentsIT {
         AtomicInteger entries = new AtomicInteger();
         // A skip is accepted only between two attempts.
         Awaitility.await().atMost(Pause.TIMEOUT).untilAsserted(() -> {
+            JsonNode status = recovery.get();
+            assertThat(status.path("skippable").asBoolean()).as("%s", status).isTrue();
             entries.set(recovery.preview().at("/gap/entries").asInt());
             assertThat(entries).hasPositiveValue();
             recovery.skip();
