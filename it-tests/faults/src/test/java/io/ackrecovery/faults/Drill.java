@@ -162,6 +162,7 @@ final class Drill {
     private void repair(DrillOperator operator) throws Exception {
         String printed = operator.diagnose();
         if (disaster.fate() == Fate.BACK_EMPTY) {
+            operator.disableAutorecovery(SURVIVOR);
             for (String bookie : DOOMED) {
                 cluster.format(bookie);
             }
@@ -172,7 +173,9 @@ final class Drill {
             operator.repairUntilKilled(printed);
         }
         operator.repair(printed, SURVIVOR);
-        if (disaster.fate() == Fate.BACK_WITH_DATA) {
+        if (disaster.fate() == Fate.BACK_EMPTY) {
+            cluster.bookKeeperShell(SURVIVOR, "autorecovery", "--enable");
+        } else if (disaster.fate() == Fate.BACK_WITH_DATA) {
             start(DOOMED);
         }
     }

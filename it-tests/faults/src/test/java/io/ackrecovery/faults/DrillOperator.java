@@ -23,11 +23,15 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pulsar.client.admin.PulsarAdmin;
+import org.apache.pulsar.metadata.api.MetadataStore;
+import org.apache.pulsar.metadata.api.MetadataStoreConfig;
+import org.apache.pulsar.metadata.api.MetadataStoreFactory;
 
 /** The operator of a {@link Drill}, who pastes what the tools print, and knows only the application's own record. */
 final class DrillOperator {
 
     private static final String TOOL = "pulsar-admin ack-recovery ";
+    private static final String REPLICATION_LOCKS = "/ledgers/underreplication/locks";
     private static final Pattern TRANSACTION = Pattern.compile("\\(\\d+,\\d+\\)");
 
     /** The end of one transaction can show another. */
@@ -59,6 +63,19 @@ final class DrillOperator {
         List<String> repairs = commands(shell.run(TOOL + "diagnose").output(), TOOL + "repair ");
         assertThat(repairs).as("printed repairs").isNotEmpty();
         return repairs.get(0);
+    }
+
+    /** A replication worker that has locked an open ledger still closes it after a grace period, so this waits. */
+    void disableAutorecovery(String bookie) throws Exception {
+        cluster.bookKeeperShell(bookie, "autorecovery", "--disable");
+        MetadataStore store = MetadataStoreFactory.create(
+                cluster.metadataUrl(), MetadataStoreConfig.builder().build());
+        try {
+            PulsarCluster.awaitRecovery()
+                    .until(() -> store.getChildren(REPLICATION_LOCKS).get().isEmpty());
+        } finally {
+            store.close();
+        }
     }
 
     void preview(String repair) {
