@@ -8,6 +8,7 @@ import io.ackrecovery.it.support.TransactionClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -78,7 +79,8 @@ class UpgradeIT {
             Transaction committed = broker.client().begin();
             TransactionClient.ack(consumer, committed, MESSAGES / 3);
             committed.commit().get(15, TimeUnit.SECONDS);
-            TransactionClient.ack(consumer, broker.client().begin(), MESSAGES / 3);
+            // The tests of the later lines, which can run much later, expect it to be open.
+            TransactionClient.ack(consumer, broker.client().begin(Duration.ofDays(365)), MESSAGES / 3);
         }
     }
 }
