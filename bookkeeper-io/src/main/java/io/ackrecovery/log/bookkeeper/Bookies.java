@@ -1,12 +1,11 @@
 package io.ackrecovery.log.bookkeeper;
 
 import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.internal.Reply;
 import io.ackrecovery.log.internal.bookie.ReadCodes;
 import io.ackrecovery.log.internal.loss.LedgerCopies;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -23,14 +22,6 @@ final class Bookies {
 
     private static final int MAX_PARALLEL = 16;
 
-    /** Whether a bookie has an entry. */
-    enum Copy {
-        EXISTS,
-        MISSING,
-        /** The bookie is not running or did not answer. */
-        UNKNOWN
-    }
-
     private Bookies() {}
 
     static RegistrationClient registrations(BookKeeper client) {
@@ -43,17 +34,17 @@ final class Bookies {
     }
 
     /** Checks which bookies of the Pulsar cluster have the entry. Used for a ledger without metadata, whose ensemble is unknown. */
-    static CompletableFuture<Map<BookieId, Copy>> copies(BookKeeper client, LogPosition entry) {
+    static CompletableFuture<Map<BookieId, Reply>> copies(BookKeeper client, LogPosition entry) {
         return registrations(client)
                 .getAllBookies()
-                .thenCombine(registered(client), (all, registered) -> {
-                    Map<BookieId, Copy> copies = new ConcurrentHashMap<>();
+                .thenCombine(LedgerCopies.registered(client), (all, registered) -> {
+                    Map<BookieId, Reply> copies = new ConcurrentHashMap<>();
                     return Stages.forEach(
                                     List.copyOf(all.getValue()),
                                     MAX_PARALLEL,
                                     bookie -> (registered.contains(bookie)
                                                     ? copy(client, bookie, entry)
-                                                    : CompletableFuture.completedFuture(Copy.UNKNOWN))
+                                                    : CompletableFuture.completedFuture(Reply.NONE))
                                             .thenAccept(copy -> copies.put(bookie, copy)))
                             .thenApply(done -> copies);
                 })
@@ -74,9 +65,9 @@ final class Bookies {
                                 bookies,
                                 bookies.size(),
                                 bookie -> copy(client, bookie, entry).thenAccept(copy -> {
-                                    if (copy == Copy.EXISTS) {
+                                    if (copy == Reply.INTACT) {
                                         answer.complete(false);
-                                    } else if (copy == Copy.MISSING && needed.decrementAndGet() == 0) {
+                                    } else if (copy.isDenial() && needed.decrementAndGet() == 0) {
                                         answer.complete(true);
                                     }
                                 })),
@@ -85,10 +76,15 @@ final class Bookies {
         return answer;
     }
 
-    private static CompletableFuture<Copy> copy(BookKeeper client, BookieId bookie, LogPosition entry) {
-        return read(client, bookie, entry)
-                .thenApply(bytes -> Copy.EXISTS)
-                .exceptionally(failure -> FailureClassifier.isLoss(failure) ? Copy.MISSING : Copy.UNKNOWN);
+    private static CompletableFuture<Reply> copy(BookKeeper client, BookieId bookie, LogPosition entry) {
+        return read(client, bookie, entry).thenApply(bytes -> Reply.INTACT).exceptionally(Bookies::replyOf);
+    }
+
+    /** What a failure of {@link #read} says about the copy. */
+    static Reply replyOf(Throwable failure) {
+        return FailureClassifier.unwrap(failure) instanceof BKException failed
+                ? ReadCodes.replyOf(failed.getCode())
+                : Reply.NONE;
     }
 
     /**
@@ -101,18 +97,6 @@ final class Bookies {
                 .handle((bytes, failure) -> failure == null
                         || FailureClassifier.unwrap(failure) instanceof BKException error
                                 && !ReadCodes.isNoResponse(error.getCode()));
-    }
-
-    /** The running bookies, writable or read-only. */
-    static CompletableFuture<Set<BookieId>> registered(BookKeeper client) {
-        RegistrationClient registrations = registrations(client);
-        return registrations
-                .getWritableBookies()
-                .thenCombine(registrations.getReadOnlyBookies(), (writable, readOnly) -> {
-                    Set<BookieId> registered = new HashSet<>(writable.getValue());
-                    registered.addAll(readOnly.getValue());
-                    return registered;
-                });
     }
 
     /**

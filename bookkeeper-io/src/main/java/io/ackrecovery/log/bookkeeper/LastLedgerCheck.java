@@ -5,7 +5,7 @@ import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.LogRefused;
 import io.ackrecovery.log.LogUnavailable;
-import io.ackrecovery.log.bookkeeper.Bookies.Copy;
+import io.ackrecovery.log.internal.Reply;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Ledger;
 import java.util.Arrays;
 import java.util.List;
@@ -98,17 +98,18 @@ record LastLedgerCheck(
             return CompletableFuture.completedFuture(null);
         }
         return Bookies.copies(bookKeeper, new LogPosition(ledger.id(), 0)).thenCompose(copies -> {
-            if (copies.containsValue(Copy.EXISTS)) {
+            if (copies.containsValue(Reply.INTACT)) {
                 return CompletableFuture.failedFuture(lost);
             }
-            copies.values().removeIf(copy -> copy != Copy.UNKNOWN);
+            copies.values().removeIf(Reply::isDenial);
             // The ack quorum of an entry may consist of bookies that did not answer.
             if (copies.size() >= stored.config().getAckQuorumSize()) {
                 return CompletableFuture.failedFuture(new LogUnavailable(
                         "log " + log + ": cannot open ledger " + ledger.id() + ": it has no metadata, and bookies "
                                 + copies.keySet()
-                                + " did not answer whether they have entries of it; start these bookies or, if they are gone"
-                                + " for good, delete their cookies with bookkeeper shell cookie_delete, or in the"
+                                + " did not answer whether they have entries of it; start these bookies, with their cookies"
+                                + " and the data integrity check if a disk is empty. If their ids will never be used"
+                                + " again, delete their cookies with bookkeeper shell cookie_delete, or in the"
                                 + " metadata store if an id is not HOST:PORT",
                         lost.getCause()));
             }

@@ -5,7 +5,7 @@ import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.internal.LossCheck;
 import io.ackrecovery.log.internal.Reply;
 import io.ackrecovery.log.internal.bookie.Digests;
-import io.ackrecovery.log.internal.bookie.ReadCodes;
+import io.ackrecovery.log.internal.loss.LedgerCopies;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Ledger;
 import io.netty.buffer.Unpooled;
 import java.util.List;
@@ -38,11 +38,10 @@ record LossEvidence(
          * @param metadata of a closed ledger that contains the entry
          */
         static Optional<Neighbour> of(LedgerMetadata metadata, long entry) {
-            int ensemble = metadata.getEnsembleSize();
             long firstOfEnsemble = metadata.getAllEnsembles().floorKey(entry);
             Long nextEnsemble = metadata.getAllEnsembles().higherKey(entry);
             long end = nextEnsemble == null ? metadata.getLastEntryId() : nextEnsemble - 1;
-            long step = metadata.getWriteQuorumSize() == ensemble ? 1 : ensemble;
+            long step = LedgerCopies.stripes(metadata);
             long first = entry - (entry - firstOfEnsemble) / step * step;
             long last = entry + (end - entry) / step * step;
             long farthest = entry - first > last - entry ? first : last;
@@ -100,7 +99,7 @@ record LossEvidence(
             BookKeeper client, LedgerMetadata metadata, LogPosition position) {
         Optional<Neighbour> neighbour =
                 metadata.isClosed() ? Neighbour.of(metadata, position.entryId()) : Optional.empty();
-        return Bookies.registered(client)
+        return LedgerCopies.registered(client)
                 .thenApply(registered -> neighbour.filter(found -> registered.containsAll(found.bookies())));
     }
 
@@ -126,9 +125,7 @@ record LossEvidence(
             BookKeeper client, DigestManager digests, BookieId bookie, LogPosition entry) {
         return Stages.call(() -> Bookies.read(client, bookie, entry))
                 .thenApply(stored -> verify(digests, entry, stored))
-                .exceptionally(failure -> FailureClassifier.unwrap(failure) instanceof BKException failed
-                        ? ReadCodes.replyOf(failed.getCode())
-                        : Reply.NONE);
+                .exceptionally(Bookies::replyOf);
     }
 
     private static Reply verify(DigestManager digests, LogPosition entry, byte[] stored) {

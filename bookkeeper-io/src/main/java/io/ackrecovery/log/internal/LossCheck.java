@@ -41,7 +41,7 @@ public record LossCheck<B>(
     private CompletableFuture<Finding> ofCopy(B bookie) {
         return askForEntry.apply(bookie).thenCompose(reply -> switch (reply) {
             case INTACT -> completedFuture(Finding.READABLE);
-            case NONE -> completedFuture(Finding.UNKNOWN);
+            case NONE, UNKNOWN -> completedFuture(Finding.UNKNOWN);
             case NO_LEDGER, NO_ENTRY, WRONG_DIGEST, DISCONNECTED, READ_ERROR ->
                 returnsNeighbour(bookie).thenApply(works -> works ? Finding.LOST : Finding.UNKNOWN);
         });

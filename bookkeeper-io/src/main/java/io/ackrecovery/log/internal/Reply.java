@@ -9,9 +9,19 @@ public enum Reply {
     DISCONNECTED,
     /** The bookie has tried to read the entry, and has failed. */
     READ_ERROR,
+    /**
+     * The bookie has lost a disk while the ledger was open, and its data integrity check forbids it to deny an entry.
+     * BookKeeper calls this state limbo. It lasts until the ledger is closed.
+     */
+    UNKNOWN,
     /** A timeout, a full queue, or any other failure that says nothing about the entry. */
     NONE,
     INTACT;
+
+    /** Whether BookKeeper takes this reply as proof that the bookie has never stored the entry. */
+    public boolean isDenial() {
+        return this == NO_LEDGER || this == NO_ENTRY;
+    }
 
     /** Whether this reply, and not that of the other copy, decides what is reported about the entry. */
     public boolean outweighs(Reply other) {

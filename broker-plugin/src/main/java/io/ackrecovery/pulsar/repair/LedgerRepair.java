@@ -1,8 +1,8 @@
 package io.ackrecovery.pulsar.repair;
 
 import io.ackrecovery.log.bookkeeper.StoredMetadata;
+import io.ackrecovery.log.internal.loss.Copy;
 import io.ackrecovery.log.internal.loss.LedgerCopies;
-import io.ackrecovery.log.internal.loss.LedgerCopies.Copy;
 import io.ackrecovery.log.internal.loss.Losses;
 import io.ackrecovery.log.internal.loss.StoredLosses;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Ledger;

@@ -1,8 +1,8 @@
 package io.ackrecovery.pulsar.repair;
 
 import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.internal.loss.Copy;
 import io.ackrecovery.log.internal.loss.LedgerCopies;
-import io.ackrecovery.log.internal.loss.LedgerCopies.Copy;
 import io.ackrecovery.log.internal.loss.Losses;
 import io.ackrecovery.pulsar.repair.LedgerLoss.End;
 import java.util.BitSet;

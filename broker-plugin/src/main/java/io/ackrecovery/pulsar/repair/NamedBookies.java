@@ -1,7 +1,8 @@
 package io.ackrecovery.pulsar.repair;
 
 import io.ackrecovery.log.bookkeeper.Stages;
-import io.ackrecovery.log.internal.loss.LedgerCopies.Copy;
+import io.ackrecovery.log.internal.Reply;
+import io.ackrecovery.log.internal.loss.Copy;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -11,7 +12,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import org.apache.bookkeeper.client.BKException;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.bookkeeper.discover.RegistrationClient;
 import org.apache.bookkeeper.net.BookieId;
@@ -19,7 +19,7 @@ import org.apache.bookkeeper.net.BookieId;
 /** The bookies whose data the operator calls gone, and whether their answers agree with that. Thread-safe. */
 final class NamedBookies {
 
-    private static final Copy SILENCE = new Copy(BKException.Code.BookieHandleNotAvailableException, -1, -1, -1);
+    private static final Copy SILENCE = Copy.none(Reply.DISCONNECTED);
 
     private final RegistrationClient registry;
     private final Set<BookieId> named;
@@ -78,7 +78,7 @@ final class NamedBookies {
     }
 
     private void onFailure(BookieId bookie, long ledger, Copy copy) {
-        String failure = " for ledger " + ledger + ": " + BKException.getMessage(copy.code()) + ". ";
+        String failure = " for ledger " + ledger + ": " + (copy.isReadError() ? "read error" : "no answer") + ". ";
         if (!named.contains(bookie)) {
             throw new RepairStopped(
                     "Bookie " + bookie + " is not named, and fails" + failure + "Repair it, or name it too.");

@@ -14,6 +14,10 @@ public final class BookieAdvice {
             "If bookies have lost their data for good, name all of them to the command repair, as --bookies ID1,ID2."
                     + " Without --yes, it changes nothing.");
 
+    /** Follows each request to start bookies. An empty bookie that denies entries makes BookKeeper cut open ledgers. */
+    public static final String EMPTY_DISK = "A bookie with an empty disk must keep its cookie and start with"
+            + " dataIntegrityChecking=true and dataIntegrityStampMissingCookies=true, or take a new id.";
+
     /** What is known about the bookies of unreadable data. */
     public enum Disks {
         /** The data is in tiered storage, its ledger was deleted, or the failure names none. */
@@ -58,9 +62,11 @@ public final class BookieAdvice {
         return Step.of(
                 switch (disks) {
                     case UNKNOWN, KNOWN ->
-                        "Start the bookies, or restore the way to them and to the metadata store. No retry or restart is needed.";
+                        "Start the bookies, or restore the way to them and to the metadata store. No retry or restart is needed. "
+                                + EMPTY_DISK;
                     case EMPTY ->
-                        "Bookies run without their data. If the disks with a copy still exist, bring those back.";
+                        "A bookie runs with an empty disk. Start any other bookie of this data that is down. "
+                                + EMPTY_DISK;
                     case FAULTY ->
                         "A running bookie cannot read its copy. Check its log and its disks, and bring back any other copy.";
                 });
@@ -73,15 +79,17 @@ public final class BookieAdvice {
 
     public static Advice forBookiesDown() {
         return Advice.inOrder(
-                Step.of("Start them. Recoveries and consumers then continue by themselves."),
+                Step.of("Start them. Recoveries and consumers then continue by themselves. " + EMPTY_DISK),
                 REPAIR,
                 Step.of(
-                        "A retired bookie counts as down while it has a cookie. Delete that only after the repair and BookKeeper's"
-                                + " recovery, with 'bookkeeper shell cookie_delete HOST:PORT'. For an id of another form, delete"
+                        "A retired bookie counts as down while it has a cookie. Keep the cookie if its id may be used again."
+                                + " Otherwise delete it after the repair and BookKeeper's recovery,"
+                                + " with 'bookkeeper shell cookie_delete HOST:PORT'. For an id of another form, delete"
                                 + " /ledgers/cookies/ID in BookKeeper's metadata store."));
     }
 
     public static Step forTooFewBookies() {
-        return Step.of("Start or add bookies. A bookie is read-only if its disk is full: free some space.");
+        return Step.of(
+                "Start or add bookies. A bookie is read-only if its disk is full: free some space. " + EMPTY_DISK);
     }
 }

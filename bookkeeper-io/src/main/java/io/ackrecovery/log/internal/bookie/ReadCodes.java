@@ -28,6 +28,7 @@ public final class ReadCodes {
             case BKException.Code.DigestMatchException -> Reply.WRONG_DIGEST;
             case BKException.Code.BookieHandleNotAvailableException -> Reply.DISCONNECTED;
             case BKException.Code.ReadException -> Reply.READ_ERROR;
+            case BKException.Code.DataUnknownException -> Reply.UNKNOWN;
             default -> Reply.NONE;
         };
     }

@@ -11,8 +11,8 @@ import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.bookkeeper.SnapshotFormat;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.bookkeeper.StoredMetadata;
+import io.ackrecovery.log.internal.Reply;
 import io.ackrecovery.log.internal.loss.CopyFacts.State;
-import io.ackrecovery.log.internal.loss.LedgerCopies.Copy;
 import io.ackrecovery.log.metadata.MetaStoreAnswer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,13 +28,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.bookkeeper.client.BKException;
 import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
-import org.apache.bookkeeper.discover.RegistrationClient;
 import org.apache.bookkeeper.net.BookieId;
 import org.apache.pulsar.metadata.api.MetadataStore;
 
@@ -48,7 +46,7 @@ import org.apache.pulsar.metadata.api.MetadataStore;
 public record CopyChecks(BookKeeper client, MetadataStore store, Duration timeout) {
     private static final int AT_ONCE = 32;
     private static final int MAX_CURSORS = 32;
-    private static final Copy NO_ANSWER = new Copy(BKException.Code.TimeoutException, -1, -1, -1);
+    private static final Copy NO_ANSWER = Copy.none(Reply.NONE);
 
     /** The copies of an entry that was confirmed. */
     public CompletableFuture<CopyFacts> entry(LogPosition entry) {
@@ -74,7 +72,7 @@ public record CopyChecks(BookKeeper client, MetadataStore store, Duration timeou
 
     private static Stream<Long> stripes(LedgerMetadata ledger, long first, long last) {
         return LongStream.rangeClosed(first, last)
-                .limit(ledger.getEnsembleSize() > ledger.getWriteQuorumSize() ? ledger.getEnsembleSize() : 1)
+                .limit(LedgerCopies.stripes(ledger))
                 .boxed();
     }
 
@@ -259,13 +257,13 @@ public record CopyChecks(BookKeeper client, MetadataStore store, Duration timeou
                                         .toList(),
                                 AT_ONCE,
                                 bookie -> inTime(copies(ledger).last(bookie))))
-                        .thenApply(
-                                all -> all.stream().mapToLong(Copy::confirmed).reduce(first - 1, Math::max));
+                        .thenApply(all -> LedgerEnd.of(ledger, 0, all).confirmed());
     }
 
     /** The bookies that have a cookie and are not registered. */
     public CompletableFuture<List<String>> down() {
-        return registry()
+        return client.getMetadataClientDriver()
+                .getRegistrationClient()
                 .getAllBookies()
                 .thenCombine(
                         registered(),
@@ -280,10 +278,12 @@ public record CopyChecks(BookKeeper client, MetadataStore store, Duration timeou
                 ledger,
                 LedgerCopies.bookiesOf(ledger, entry),
                 bookie -> inTime(copies(ledger).of(bookie, entry)).thenCompose(copy -> {
-                    if (copy.code() == BKException.Code.NoSuchLedgerExistsException) {
+                    if (copy.reply() == Reply.NO_LEDGER) {
                         return completedFuture(State.EMPTY);
                     }
-                    return copy.isMissing() ? whyMissing(ledger, bookie) : completedFuture(stateOf(copy));
+                    return copy.reply().isDenial()
+                            ? whyMissing(ledger, bookie)
+                            : completedFuture(State.of(copy.reply()));
                 }));
     }
 
@@ -297,24 +297,15 @@ public record CopyChecks(BookKeeper client, MetadataStore store, Duration timeou
                 ledger,
                 ledger.getEnsembleAt(first),
                 bookie -> inTime(copies(ledger).last(bookie))
-                        .thenCompose(copy -> copy.endsBefore(first)
+                        .thenCompose(copy -> !copy.isUnknown()
+                                        && copy.endsBefore(first)
                                         && ledger.getEnsembleAt(0).contains(bookie)
                                 ? whyMissing(ledger, bookie)
-                                : completedFuture(stateOf(copy))));
+                                : completedFuture(State.of(copy.reply()))));
     }
 
     private CompletableFuture<State> whyMissing(LedgerMetadata ledger, BookieId bookie) {
         return copies(ledger).isYounger(bookie).thenApply(isYounger -> isYounger ? State.EMPTY : State.MISSING);
-    }
-
-    private static State stateOf(Copy copy) {
-        if (copy.exists()) {
-            return State.STORED;
-        }
-        if (copy.isMissing()) {
-            return State.MISSING;
-        }
-        return copy.isReadError() ? State.FAULTY : State.SILENT;
     }
 
     private CompletableFuture<CopyFacts> ask(
@@ -352,17 +343,7 @@ public record CopyChecks(BookKeeper client, MetadataStore store, Duration timeou
                         : failedFuture(failure));
     }
 
-    private RegistrationClient registry() {
-        return client.getMetadataClientDriver().getRegistrationClient();
-    }
-
     private CompletableFuture<Set<BookieId>> registered() {
-        return registry()
-                .getWritableBookies()
-                .thenCombine(
-                        registry().getReadOnlyBookies(),
-                        (writable, readOnly) -> Stream.concat(
-                                        writable.getValue().stream(), readOnly.getValue().stream())
-                                .collect(Collectors.toSet()));
+        return LedgerCopies.registered(client);
     }
 }

@@ -1,5 +1,6 @@
 package io.ackrecovery.log.internal.loss;
 
+import io.ackrecovery.log.internal.Reply;
 import java.util.List;
 import java.util.SortedMap;
 
@@ -10,7 +11,7 @@ import java.util.SortedMap;
  */
 public record CopyFacts(long ledger, SortedMap<String, State> bookies) {
 
-    /** The answer of one bookie. */
+    /** How reports word a {@link Reply}, given the cookie and registration of the bookie. The names are part of the JSON. */
     public enum State {
         STORED("has a copy"),
         MISSING("lacks the entry"),
@@ -25,6 +26,16 @@ public record CopyFacts(long ledger, SortedMap<String, State> bookies) {
 
         State(String label) {
             this.label = label;
+        }
+
+        static State of(Reply reply) {
+            return switch (reply) {
+                case INTACT, WRONG_DIGEST -> STORED;
+                case NO_LEDGER, NO_ENTRY -> MISSING;
+                case UNKNOWN -> EMPTY;
+                case READ_ERROR -> FAULTY;
+                case DISCONNECTED, NONE -> SILENT;
+            };
         }
 
         public String label() {

@@ -2,65 +2,45 @@ package io.ackrecovery.log.internal.loss;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
+import static org.apache.bookkeeper.proto.BookieProtocol.FLAG_DO_FENCING;
+import static org.apache.bookkeeper.proto.BookieProtocol.FLAG_NONE;
+import static org.apache.bookkeeper.proto.BookieProtocol.LAST_ADD_CONFIRMED;
 
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.log.internal.Reply;
+import io.ackrecovery.log.internal.bookie.ReadCodes;
 import io.netty.buffer.ByteBuf;
 import java.security.NoSuchAlgorithmException;
 import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.apache.bookkeeper.client.BKException;
 import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
+import org.apache.bookkeeper.discover.RegistrationClient;
 import org.apache.bookkeeper.net.BookieId;
-import org.apache.bookkeeper.proto.BookieProtocol;
+import org.apache.bookkeeper.proto.BookieClient;
+import org.apache.bookkeeper.proto.BookieClientImpl;
 import org.apache.bookkeeper.proto.BookkeeperInternalCallbacks.ReadEntryCallback;
+import org.apache.bookkeeper.proto.PerChannelBookieClientPool;
 import org.apache.bookkeeper.proto.checksum.DigestManager;
 import org.apache.pulsar.metadata.api.MetadataStore;
 
 /**
- * Asks single bookies what they have of one ledger. Each answer comes within the client's timeout, and a failure of a
- * bookie is an answer too. Checks no digest, so a damaged copy counts as one.
+ * The {@link Copies} on real bookies.
  *
  * @param store the local metadata store of the Pulsar cluster
  */
-public record LedgerCopies(BookKeeper client, MetadataStore store, LedgerMetadata ledger) {
+public record LedgerCopies(BookKeeper client, MetadataStore store, LedgerMetadata ledger) implements Copies {
 
     private static final String COOKIES = "/ledgers/cookies/";
-
-    /**
-     * The answer of one bookie, with the header of the entry. The numbers are -1 without an entry.
-     *
-     * @param confirmed the last entry that was confirmed when this one was written
-     * @param length the bytes of the ledger up to and including this entry
-     */
-    public record Copy(int code, long entry, long confirmed, long length) {
-
-        public boolean exists() {
-            return code == BKException.Code.OK;
-        }
-
-        public boolean isMissing() {
-            return code == BKException.Code.NoSuchEntryException
-                    || code == BKException.Code.NoSuchLedgerExistsException;
-        }
-
-        public boolean isReadError() {
-            return code == BKException.Code.ReadException;
-        }
-
-        public boolean isAnswer() {
-            return exists() || isMissing() || isReadError();
-        }
-
-        /** For the answer to {@link #last}. */
-        public boolean endsBefore(long first) {
-            return isMissing() || (exists() && entry < first);
-        }
-    }
 
     /** The bookies that the entry was written to. */
     public static List<BookieId> bookiesOf(LedgerMetadata ledger, long entry) {
@@ -70,38 +50,111 @@ public record LedgerCopies(BookKeeper client, MetadataStore store, LedgerMetadat
                 .toList();
     }
 
-    /** Among this many of its bookies, at least one has stored an entry that was confirmed. */
-    public int witnesses() {
-        return ledger.getWriteQuorumSize() - ledger.getAckQuorumSize() + 1;
+    /** The entries of a fragment whose ids differ by a multiple of this have the same bookies. */
+    public static int stripes(LedgerMetadata ledger) {
+        return ledger.getEnsembleSize() == ledger.getWriteQuorumSize() ? 1 : ledger.getEnsembleSize();
     }
 
+    /** The running bookies, writable or read-only. */
+    public static CompletableFuture<Set<BookieId>> registered(BookKeeper client) {
+        RegistrationClient registry = client.getMetadataClientDriver().getRegistrationClient();
+        return registry.getWritableBookies()
+                .thenCombine(
+                        registry.getReadOnlyBookies(),
+                        (writable, readOnly) -> Stream.concat(
+                                        writable.getValue().stream(), readOnly.getValue().stream())
+                                .collect(Collectors.toSet()));
+    }
+
+    /**
+     * Repeats a read whose reply can be an effect of the wire protocol. A ledger that was just closed can still be in
+     * limbo, which breaks protocol 2. In protocol 3, each read fails if the bookie cannot read its last entry.
+     */
+    @Override
     public CompletableFuture<Copy> of(BookieId bookie, long entry) {
-        return ask(bookie, entry, BookieProtocol.FLAG_NONE);
+        boolean isOpen = !ledger.isClosed();
+        return ask(bookie, entry, FLAG_NONE, isOpen)
+                .thenCompose(copy -> copy.reply() == (isOpen ? Reply.READ_ERROR : Reply.DISCONNECTED)
+                        ? ask(bookie, entry, FLAG_NONE, !isOpen)
+                        : completedFuture(copy))
+                .thenCompose(copy -> copy.isUnknown() ? inLimbo(bookie, entry) : completedFuture(copy));
     }
 
-    /** The entry with the highest id on this bookie. */
-    public CompletableFuture<Copy> last(BookieId bookie) {
-        return of(bookie, BookieProtocol.LAST_ADD_CONFIRMED);
-    }
-
-    /** Like {@link #last}, and the bookie refuses further entries. */
+    @Override
     public CompletableFuture<Copy> fence(BookieId bookie) {
-        return ask(bookie, BookieProtocol.LAST_ADD_CONFIRMED, BookieProtocol.FLAG_DO_FENCING);
+        return ask(bookie, LAST_ADD_CONFIRMED, FLAG_DO_FENCING, true)
+                .thenCompose(copy -> copy.isUnknown() ? inLimbo(bookie, LAST_ADD_CONFIRMED) : completedFuture(copy));
     }
 
-    private CompletableFuture<Copy> ask(BookieId bookie, long entry, int flags) {
+    /**
+     * Reads from a ledger in limbo, which still has entries if the bookie has lost only its journal. Protocol 3 returns
+     * them only to a fencing read. That takes nothing from a writer, because the bookie has fenced the ledger itself.
+     */
+    private CompletableFuture<Copy> inLimbo(BookieId bookie, long entry) {
+        return entry == LAST_ADD_CONFIRMED
+                ? searchLast(bookie, Copy.none(Reply.UNKNOWN), 1)
+                : ask(bookie, entry, FLAG_DO_FENCING, true);
+    }
+
+    /** Searches the last fragment after {@code found}, in steps that double at an entry and halve without one. */
+    private CompletableFuture<Copy> searchLast(BookieId bookie, Copy found, long step) {
+        long from = Math.max(found.entry(), ledger.getAllEnsembles().lastKey() - 1) + step;
+        OptionalLong next = firstOn(ledger, bookie, from);
+        return next.isEmpty()
+                ? completedFuture(found)
+                : inLimbo(bookie, next.getAsLong()).thenCompose(copy -> {
+                    if (copy.exists()) {
+                        return searchLast(
+                                bookie,
+                                new Copy(Reply.UNKNOWN, copy.entry(), copy.confirmed(), copy.length()),
+                                2 * step);
+                    }
+                    if (!copy.isMissing()) {
+                        return completedFuture(copy);
+                    }
+                    return step == 1 ? completedFuture(found) : searchLast(bookie, found, step / 2);
+                });
+    }
+
+    /** The first entry from this one on that belongs on the bookie, within one round of stripes. */
+    static OptionalLong firstOn(LedgerMetadata ledger, BookieId bookie, long from) {
+        return LongStream.range(from, from + stripes(ledger))
+                .filter(entry -> bookiesOf(ledger, entry).contains(bookie))
+                .findFirst();
+    }
+
+    /**
+     * Sends one read.
+     *
+     * @param needsV3 uses the client's connections for wire protocol 3. In protocol 2 it cannot decode {@link
+     *     Reply#UNKNOWN}, and fails all requests on that connection, writes too
+     */
+    private CompletableFuture<Copy> ask(BookieId bookie, long entry, int flags, boolean needsV3) {
         CompletableFuture<Copy> answer = new CompletableFuture<>();
         ReadEntryCallback callback = (code, ledgerId, entryId, stored, context) ->
-                answer.complete(code == BKException.Code.OK ? header(stored) : new Copy(code, -1, -1, -1));
+                answer.complete(code == BKException.Code.OK ? header(stored) : Copy.none(ReadCodes.replyOf(code)));
+        long id = ledger.getLedgerId();
         // On a thread of the client, because connecting resolves a name.
-        client.getMainWorkerPool().executeOrdered(ledger.getLedgerId(), () -> {
+        client.getMainWorkerPool().executeOrdered(id, () -> {
             try {
-                byte[] key = flags == BookieProtocol.FLAG_NONE
-                        ? null
-                        : DigestManager.generateMasterKey(ledger.getPassword());
-                client.getClientCtx()
-                        .getBookieClient()
-                        .readEntry(bookie, ledger.getLedgerId(), entry, callback, null, flags, key);
+                byte[] key = flags == FLAG_NONE ? null : DigestManager.generateMasterKey(ledger.getPassword());
+                BookieClient bookies = client.getClientCtx().getBookieClient();
+                PerChannelBookieClientPool pool =
+                        needsV3 && bookies instanceof BookieClientImpl real ? real.lookupClient(bookie) : null;
+                if (pool == null) {
+                    bookies.readEntry(bookie, id, entry, callback, null, flags, key);
+                    return;
+                }
+                pool.obtain(
+                        (code, channel) -> {
+                            if (code == BKException.Code.OK) {
+                                channel.readEntry(id, entry, callback, null, flags, key, false);
+                            } else {
+                                answer.complete(Copy.none(ReadCodes.replyOf(code)));
+                            }
+                        },
+                        id,
+                        true);
             } catch (NoSuchAlgorithmException | RuntimeException failed) {
                 answer.completeExceptionally(failed);
             }
@@ -113,23 +166,21 @@ public record LedgerCopies(BookKeeper client, MetadataStore store, LedgerMetadat
     private static Copy header(ByteBuf stored) {
         int start = stored.readerIndex();
         return stored.readableBytes() < 4 * Long.BYTES
-                ? new Copy(BKException.Code.ReadException, -1, -1, -1)
+                ? Copy.none(Reply.READ_ERROR)
                 : new Copy(
-                        BKException.Code.OK,
+                        Reply.INTACT,
                         stored.getLong(start + Long.BYTES),
                         stored.getLong(start + 2 * Long.BYTES),
                         stored.getLong(start + 3 * Long.BYTES));
     }
 
-    /**
-     * Whether the bookie has begun with empty disks after the ledger was created. False if that is not known: etcd
-     * records no times, and BookKeeper may have its own metadata store.
-     */
+    /** A formatted bookie creates its cookie again, and one with the data integrity check overwrites it. */
+    @Override
     public CompletableFuture<Boolean> isYounger(BookieId bookie) {
         return store.get(COOKIES + bookie)
                 .thenApply(cookie -> ledger.getCtime() > 0
                         && cookie.isPresent()
-                        && cookie.get().getStat().getCreationTimestamp() > ledger.getCtime());
+                        && cookie.get().getStat().getModificationTimestamp() > ledger.getCtime());
     }
 
     /**
