@@ -74,6 +74,16 @@ public final class RecoveryService {
                 system, replyTo -> new Recover<>(id, recovery, skipLostData, replyTo), NO_LIMIT, system.scheduler());
     }
 
+    /** Recovers a log as {@link #recover(String, LogRecovery, boolean)} does. The rule {@code stopOrSkip()} stops. */
+    public CompletionStage<Outcome> recoverStoppingAtLoss(String id, LogRecovery recovery) {
+        return recover(id, recovery, false);
+    }
+
+    /** Recovers a log as {@link #recover(String, LogRecovery, boolean)} does. The rule {@code stopOrSkip()} skips. */
+    public CompletionStage<Outcome> recoverAllowingSkips(String id, LogRecovery recovery) {
+        return recover(id, recovery, true);
+    }
+
     /** The setting {@code ack-recovery.skip-lost-data}. */
     public boolean skipsLostData() {
         return settings.skipLostData();

@@ -7,6 +7,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import com.typesafe.config.ConfigFactory;
 import io.ackrecovery.log.LogEntry;
+import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.memory.Call;
 import io.ackrecovery.log.memory.Fault;
 import io.ackrecovery.log.memory.InMemoryLogs;
@@ -20,6 +21,7 @@ import io.ackrecovery.supervisor.RecoverySupervisor.Command;
 import io.ackrecovery.supervisor.RecoverySupervisor.CommandReply;
 import io.ackrecovery.supervisor.RecoverySupervisor.Recover;
 import io.ackrecovery.supervisor.RecoverySupervisor.Retry;
+import io.ackrecovery.supervisor.policy.Causes;
 import io.ackrecovery.supervisor.policy.FailurePolicy;
 import io.ackrecovery.supervisor.policy.Rule;
 import io.ackrecovery.supervisor.status.Gap;
@@ -166,16 +168,81 @@ class VerdictTableTest {
         assertThat(retry() instanceof Accepted).isEqualTo(outcome.equals("Stopped"));
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "THROWN, the recovery's actor ended after the target had received entries",
-        "RETURNED_BARE, the target did not say how much of its batch it had applied"
-    })
-    void saysWhyItCannotObey(Way way, String reason) {
-        Outcome.Stopped stopped = (Outcome.Stopped) recover(policy(Rule.restart()), handler(way, "b"));
-        assertThat(stopped.cause())
-                .hasMessage("cannot restart, because " + reason + ": Own")
+    @Test
+    void saysWhyItCannotRestartAnActor() {
+        assertThat(causeOfStop(policy(Rule.restart()), handler(Way.THROWN, "b")))
+                .hasMessage(
+                        "cannot restart, because the recovery's actor ended after the target had received entries: Own")
                 .hasCause(own);
+    }
+
+    @Test
+    void saysWhyItCannotCompleteAfterABatchInDoubt() {
+        assertThat(causeOfStop(policy(Rule.complete()), atomic(own)))
+                .hasMessage("cannot complete, because the target did not say how much of its batch it had applied."
+                        + " Fail with PartlyApplied. Cause: Own")
+                .hasCause(own);
+    }
+
+    /** With 1.1.0, the last one stopped with a {@link ReplayTargetFailed}, and the others repeated the batch. */
+    static Stream<Arguments> policiesOfRelease110() {
+        FailurePolicy catchAll = FailurePolicy.builder()
+                .on(Exception.class, Rule.restart(), "all")
+                .build();
+        FailurePolicy stopsAtBugs = REPEATING.with(RuntimeException.class, Rule.stop(), "bugs");
+        return Stream.of(
+                arguments(catchAll, new Own(), ReplayTargetFailed.class),
+                arguments(stopsAtBugs, new Own(), Own.class),
+                arguments(stopsAtBugs, new RuntimeException(), RuntimeException.class),
+                arguments(STANDARD, new LogUnavailable("long ".repeat(100), null), ReplayTargetFailed.class));
+    }
+
+    @ParameterizedTest
+    @MethodSource("policiesOfRelease110")
+    void aStopNamesTheRowThatRepeatsTheBatch(FailurePolicy policy, Throwable failure, Class<? extends Throwable> row) {
+        Throwable cause = causeOfStop(policy, atomic(failure));
+        assertThat(cause).isInstanceOf(ReplayTargetFailed.class).cause().isSameAs(failure);
+        assertThat(Causes.text(cause))
+                .contains("policy.with(" + row.getSimpleName() + ".class, Rule.restart(), \"atomic\")");
+        assertThat(applied).isEmpty();
+    }
+
+    @ParameterizedTest
+    @MethodSource("policiesOfRelease110")
+    void theNamedRowRepeatsTheBatch(FailurePolicy policy, Throwable failure, Class<? extends Throwable> row) {
+        assertThat(recover(policy.with(row, Rule.restart(), "atomic"), atomic(failure)))
+                .isInstanceOf(Outcome.Complete.class);
+        assertThat(applied).containsExactly("a", "b", "c");
+    }
+
+    @Test
+    void aStopByTheRowOfExactlyThatClassNeedsNoRemedy() {
+        assertThat(causeOfStop(REPEATING.with(Own.class, Rule.stop(), "permanent"), atomic(own)))
+                .isSameAs(own);
+    }
+
+    @Test
+    void aGeneralRowCanForbidARetry() {
+        causeOfStop(REPEATING.with(RuntimeException.class, Rule.stop().withTargetUnknown(), "bugs"), atomic(own));
+        assertThat(retry()).isInstanceOf(RecoverySupervisor.Rejected.class);
+    }
+
+    @Test
+    void theServiceSkipsOnlyWhereThatIsAllowed() {
+        logs.append("log", "a".getBytes(UTF_8));
+        RecoveryService service = RecoveryService.of(ConfigFactory.load(), logs)
+                .policy(policy(Rule.stopOrSkip()))
+                .start();
+        try {
+            assertThat(service.recoverStoppingAtLoss("log", LogRecovery.of("log", handler(Way.RETURNED, "a"))))
+                    .succeedsWithin(TIMEOUT)
+                    .isInstanceOf(Outcome.Stopped.class);
+            assertThat(service.recoverAllowingSkips("log", LogRecovery.of("log", handler(Way.RETURNED, "a"))))
+                    .succeedsWithin(TIMEOUT)
+                    .isInstanceOf(Outcome.Partial.class);
+        } finally {
+            service.stop(TIMEOUT).toCompletableFuture().join();
+        }
     }
 
     @ParameterizedTest
@@ -255,6 +322,20 @@ class VerdictTableTest {
         return outcomes.receiveMessage(TIMEOUT);
     }
 
+    private Throwable causeOfStop(FailurePolicy policy, RecordHandler<String> handler) {
+        return ((Outcome.Stopped) recover(policy, handler)).cause();
+    }
+
+    /** Returns a handler whose first batch fails without any effect. */
+    private RecordHandler<String> atomic(Throwable failure) {
+        return new Letters() {
+            @Override
+            public CompletionStage<Void> apply(List<String> records) {
+                return failures.getAndIncrement() == 0 ? CompletableFuture.failedFuture(failure) : super.apply(records);
+            }
+        };
+    }
+
     private CommandReply retry() {
         TestProbe<CommandReply> replies = KIT.createTestProbe();
         supervisor.tell(new Retry("log", replies.ref()));
@@ -262,7 +343,8 @@ class VerdictTableTest {
     }
 
     private static String describe(Outcome outcome) {
-        if (outcome instanceof Outcome.Stopped stopped && stopped.cause() instanceof IllegalStateException) {
+        if (outcome instanceof Outcome.Stopped stopped
+                && Causes.text(stopped.cause()).contains(": cannot ")) {
             return "Disobeyed";
         }
         boolean skipped = outcome instanceof Outcome.Partial partial && partial.cause() == null;

@@ -4,6 +4,7 @@ import io.ackrecovery.supervisor.internal.TargetFailure;
 import io.ackrecovery.supervisor.policy.Causes;
 import io.ackrecovery.supervisor.policy.FailurePolicy;
 import io.ackrecovery.supervisor.policy.Rule;
+import io.ackrecovery.supervisor.policy.Verdict;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -14,11 +15,13 @@ import java.util.Set;
  *
  * @param cause the exception whose class selects the rule
  * @param obstacle why the recovery can neither continue nor complete; empty if it can
+ * @param batchInDoubt the failure as reported, if the target has not said how much of its batch it has applied
  * @param unlistedCrash whether the actor has ended, and no row applies
  */
 record Failure(
         Throwable cause,
         Optional<String> obstacle,
+        Optional<TargetFailure> batchInDoubt,
         boolean unlistedCrash,
         boolean progressed,
         boolean skippable,
@@ -27,10 +30,11 @@ record Failure(
 
     static Failure reported(RecoveryReport.Failed report, boolean progressed, FailurePolicy policy) {
         if (report.cause() instanceof TargetFailure target) {
-            return returned(report, target.isPositionKnown(), progressed, policy);
+            return returned(report, target, progressed, policy);
         }
         return new Failure(
                 report.cause(),
+                Optional.empty(),
                 Optional.empty(),
                 false,
                 progressed,
@@ -41,7 +45,7 @@ record Failure(
 
     /** Only a row for the wrapper's own class lets a recovery go on at an unknown position; a catch-all does not. */
     private static Failure returned(
-            RecoveryReport.Failed report, boolean positionKnown, boolean progressed, FailurePolicy policy) {
+            RecoveryReport.Failed report, TargetFailure target, boolean progressed, FailurePolicy policy) {
         Throwable wrapper = report.cause();
         Throwable own = Objects.requireNonNullElse(wrapper.getCause(), wrapper);
         boolean wrapperListed = policy.listedClassOf(wrapper).equals(Optional.of(wrapper.getClass()));
@@ -51,10 +55,11 @@ record Failure(
                 && policy.listedClassOf(own)
                         .filter(listed -> !(repeatsBatches && listed.isInstance(wrapper)))
                         .isPresent();
-        boolean mayGoOn = positionKnown || (ownRuleApplies ? repeatsBatches : wrapperListed);
+        boolean mayGoOn = target.isPositionKnown() || (ownRuleApplies ? repeatsBatches : wrapperListed);
         return new Failure(
                 ownRuleApplies ? own : wrapper,
                 mayGoOn ? Optional.empty() : Optional.of("the target did not say how much of its batch it had applied"),
+                target.isPositionKnown() ? Optional.empty() : Optional.of(target),
                 false,
                 progressed,
                 ownRuleApplies && report.skippable(),
@@ -78,6 +83,48 @@ record Failure(
     }
 
     private static Failure crash(Throwable cause, Optional<String> obstacle, boolean unlisted) {
-        return new Failure(cause, obstacle, unlisted, false, false, false, Set.of());
+        return new Failure(cause, obstacle, Optional.empty(), unlisted, false, false, false, Set.of());
+    }
+
+    /** Returns the cause with which the recovery stops if it cannot carry out this verdict; empty if it can. */
+    Optional<Throwable> objectionTo(Verdict verdict) {
+        if (verdict instanceof Verdict.Stop || obstacle.isEmpty()) {
+            return Optional.empty();
+        }
+        boolean restarts = verdict instanceof Verdict.Restart;
+        String reason = "cannot " + (restarts ? "restart" : "complete") + ", because " + obstacle.get();
+        if (batchInDoubt.isEmpty()) {
+            return Optional.of(new IllegalStateException(reason + ": " + Causes.text(cause), cause));
+        }
+        TargetFailure target = batchInDoubt.get();
+        return Optional.of(
+                explain(target, reason, restarts ? rowToRepeat(target.getClass()) : "Fail with PartlyApplied"));
+    }
+
+    /**
+     * Returns the cause to show when the policy stops the recovery. It names the missing row if the policy repeats
+     * batches, and a general row has kept it from repeating this one.
+     */
+    Throwable causeOfStop(FailurePolicy policy) {
+        if (batchInDoubt.isEmpty() || obstacle.isPresent() || cause instanceof TargetFailure) {
+            return cause;
+        }
+        Class<?> row = policy.listedClassOf(cause).orElseThrow();
+        boolean isGeneral = row != cause.getClass() || row == RuntimeException.class;
+        if (!isGeneral || policy.ruleFor(cause).kind() == Rule.Kind.RESTART) {
+            return cause;
+        }
+        String reason = "stopped by the row for " + Causes.nameOf(row);
+        return explain(batchInDoubt.get(), reason, rowToRepeat(cause.getClass()));
+    }
+
+    /** Puts the remedy before the cause, because a status cuts long texts off. */
+    private Throwable explain(TargetFailure target, String reason, String remedy) {
+        return target.withMessage(reason + ". " + remedy + ". Cause: " + Causes.text(cause));
+    }
+
+    private static String rowToRepeat(Class<?> type) {
+        return "If batches are atomic, use policy.with(%s.class, Rule.restart(), \"atomic\")"
+                .formatted(Causes.nameOf(type));
     }
 }

@@ -57,11 +57,11 @@ final class FatalErrorGuard extends BehaviorInterceptor<Object, Object> {
         }
     }
 
-    /** Carries a fatal error to the supervisor. */
+    /** Carries to the supervisor what Pekko may take for fatal. */
     static final class Caught extends RuntimeException {
         private static final long serialVersionUID = 1;
 
-        private Caught(Error fatal) {
+        Caught(Throwable fatal) {
             super(null, fatal, false, false);
         }
 

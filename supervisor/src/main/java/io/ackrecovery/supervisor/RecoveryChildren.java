@@ -32,7 +32,20 @@ final class RecoveryChildren<R> {
      * Throws whatever the factory throws. Children have numbered names, since an id may contain characters that actor names do not allow.
      */
     ActorRef<RecoveryCommand> spawn(String id, R request) {
-        Behavior<RecoveryCommand> behavior = FatalErrorGuard.of(factory.create(id, request, reports));
+        return start(id, FatalErrorGuard.of(factory.create(id, request, reports)));
+    }
+
+    /**
+     * Spawns a child that fails with the factory's exception at its first command. That failure then belongs to an
+     * attempt, and is paced, counted and logged like any other.
+     */
+    ActorRef<RecoveryCommand> spawnFailing(String id, Throwable failure) {
+        return start(id, Behaviors.receiveMessage(command -> {
+            throw new FatalErrorGuard.Caught(failure);
+        }));
+    }
+
+    private ActorRef<RecoveryCommand> start(String id, Behavior<RecoveryCommand> behavior) {
         ActorRef<RecoveryCommand> child = context.spawn(
                 Behaviors.supervise(behavior).onFailure(Throwable.class, STOP_WITHOUT_LOGGING),
                 "recovery-" + ++spawned);

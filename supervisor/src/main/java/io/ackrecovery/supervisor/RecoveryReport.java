@@ -84,6 +84,21 @@ public sealed interface RecoveryReport {
                     ? cause
                     : new IllegalStateException("the recovery reported a failure without a cause");
         }
+
+        /** Reports an attempt that has made no progress, and whose failure cannot be skipped. */
+        public static Failed of(String id, int attempt, Throwable cause) {
+            return new Failed(id, attempt, cause, false, false);
+        }
+
+        /** Returns a copy for an attempt that got further than all earlier ones, which resets the backoff. */
+        public Failed afterProgress() {
+            return new Failed(id, attempt, cause, true, skippable, approved, storage);
+        }
+
+        /** Returns a copy that says that the next attempt can go on without the data at which this one has failed. */
+        public Failed asSkippable() {
+            return new Failed(id, attempt, cause, progressed, true, approved, storage);
+        }
     }
 
     /** The log responded after the attempt had ended: the log is slow, but does not hang. */

@@ -53,7 +53,7 @@ public final class RecoverySupervisor {
     /**
      * Creates a supervisor that is not in a cluster.
      *
-     * @param factory creates the behavior of each recovery; if it throws, the recovery stops with that exception as its cause
+     * @param factory creates the behavior of each recovery
      * @param observer called on the supervisor's thread; must not block; exceptions are ignored
      * @param ticker the supervisor's clock; delays use the timers of the actor system instead
      * @param random jitter of the backoff; used on the supervisor's thread only
@@ -133,6 +133,21 @@ public final class RecoverySupervisor {
                     skipAllowed,
                     false,
                     Objects.requireNonNull(replyTo, "replyTo").unsafeUpcast());
+        }
+
+        /** A recovery that is not urgent, and skips nothing without an approval. */
+        public static <R> Recover<R> of(String id, R request, ActorRef<? super Outcome> replyTo) {
+            return new Recover<>(id, request, false, replyTo);
+        }
+
+        /** Returns a copy that lets the rule {@code stopOrSkip()} skip. */
+        public Recover<R> allowingSkips() {
+            return new Recover<>(id, request, true, urgent, replyTo);
+        }
+
+        /** Returns a copy that gets the next permit. */
+        public Recover<R> asUrgent() {
+            return new Recover<>(id, request, skipAllowed, true, replyTo);
         }
     }
 

@@ -143,7 +143,10 @@ public final class SupervisedRecovery<R> implements TrackedRecovery<R> {
         } else if (verdict instanceof Verdict.Complete) {
             complete(cause);
         } else {
-            stop(cause, failure.obstacle().isPresent());
+            stop(
+                    cause,
+                    failure.obstacle().isPresent()
+                            || setup.policy().ruleFor(failure.cause()).targetUnknown());
         }
     }
 
@@ -166,9 +169,8 @@ public final class SupervisedRecovery<R> implements TrackedRecovery<R> {
         }
     }
 
-    private void stop(Throwable cause, boolean positionUnknown) {
-        failures.stoppedBy(
-                cause, positionUnknown || setup.policy().ruleFor(cause).targetUnknown());
+    private void stop(Throwable cause, boolean targetUnknown) {
+        failures.stoppedBy(cause, targetUnknown);
         acceptedCause = null;
         if (child != null) {
             child.tell(new RecoveryCommand.Halt());
@@ -314,7 +316,11 @@ public final class SupervisedRecovery<R> implements TrackedRecovery<R> {
         try {
             child = setup.children().spawn(id, request);
             return true;
-        } catch (RuntimeException | Error failure) {
+        } catch (Throwable failure) {
+            if (setup.policy().listedClassOf(failure).isPresent()) {
+                child = setup.children().spawnFailing(id, failure);
+                return true;
+            }
             gate.release();
             stop(failure, false);
             return false;

@@ -82,8 +82,7 @@ final class SupervisorBehavior<R> extends AbstractBehavior<Command> {
                 .build();
     }
 
-    // The request must have the type that the factory expects. Otherwise the factory throws a ClassCastException, and
-    // the recovery stops.
+    // The request must have the type that the factory expects. Otherwise the factory throws a ClassCastException.
     @SuppressWarnings("unchecked")
     private Behavior<Command> onRecover(Recover<?> message) {
         Recover<R> recover = (Recover<R>) message;

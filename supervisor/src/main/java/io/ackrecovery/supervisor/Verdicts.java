@@ -14,7 +14,7 @@ final class Verdicts {
     private final Attempts attempts;
     private boolean hadFreshStart;
 
-    /** The cause is that of the failure, or wraps it to say why the recovery stops against its rule. */
+    /** The cause is that of the failure, or wraps it to say why the recovery stops. */
     record Decision(Verdict verdict, Throwable cause) {}
 
     Verdicts(String id, boolean skipAllowed, SupervisorSetup<?> setup, FailureRecord failures, Attempts attempts) {
@@ -41,10 +41,19 @@ final class Verdicts {
         }
 
         Verdict verdict = finishing ? new Verdict.Stop() : verdictFor(failure, skipApproved);
-        Optional<String> objection = verdict instanceof Verdict.Skip ? noSkip : reasonNotToObey(failure, verdict);
-        return objection
-                .map(reason -> new Decision(new Verdict.Stop(), new IllegalStateException(reason, failure.cause())))
-                .orElseGet(() -> new Decision(verdict, failure.cause()));
+        Optional<Throwable> objection = verdict instanceof Verdict.Skip
+                ? noSkip.map(reason -> new IllegalStateException(reason, failure.cause()))
+                : failure.objectionTo(verdict);
+        if (objection.isPresent()) {
+            return new Decision(new Verdict.Stop(), objection.get());
+        }
+        if (!finishing && !failure.unlistedCrash() && !(skipApproved && failure.skippable())) {
+            setup.observer()
+                    .rowDecided(
+                            id, setup.policy().listedClassOf(failure.cause()).orElse(Throwable.class));
+        }
+        return new Decision(
+                verdict, verdict instanceof Verdict.Stop ? failure.causeOfStop(setup.policy()) : failure.cause());
     }
 
     private Verdict verdictFor(Failure failure, boolean skipApproved) {
@@ -87,14 +96,5 @@ final class Verdicts {
                 ? Optional.of("the skip made no progress: " + failures.lastCause())
                 : Optional.ofNullable(RejectionReasons.forSkip(
                         failures, replayed, setup.settings().maxGaps()));
-    }
-
-    private Optional<String> reasonNotToObey(Failure failure, Verdict verdict) {
-        if (verdict instanceof Verdict.Stop) {
-            return Optional.empty();
-        }
-        String action = verdict instanceof Verdict.Restart ? "restart" : "complete";
-        return failure.obstacle()
-                .map(obstacle -> "cannot " + action + ", because " + obstacle + ": " + failures.lastCause());
     }
 }

@@ -8,12 +8,15 @@ import io.ackrecovery.supervisor.RecoveryCommand.CloseRecovery;
 import io.ackrecovery.supervisor.RecoveryCommand.GiveUp;
 import io.ackrecovery.supervisor.RecoveryCommand.Halt;
 import io.ackrecovery.supervisor.RecoveryCommand.Housekeep;
+import io.ackrecovery.supervisor.RecoveryReport.Failed;
 import io.ackrecovery.supervisor.RecoverySupervisor.Command;
+import io.ackrecovery.supervisor.RecoverySupervisor.Recover;
 import io.ackrecovery.supervisor.TestFailures.Fenced;
 import io.ackrecovery.supervisor.TestFailures.Unlisted;
 import io.ackrecovery.supervisor.permit.PermitLease;
 import io.ackrecovery.supervisor.permit.PermitShare;
 import io.ackrecovery.supervisor.status.Gap;
+import io.ackrecovery.supervisor.status.Outcome;
 import io.ackrecovery.supervisor.status.Progress;
 import io.ackrecovery.supervisor.status.RecoveryPhase;
 import io.ackrecovery.supervisor.status.RecoveryStatus;
@@ -23,6 +26,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.Test;
 
 /** Checks that every message type is handled. Java 17 does not check switches over sealed types. */
@@ -117,5 +121,17 @@ class ProtocolTest {
 
     private static Class<?>[] permitted(Class<?> sealed) {
         return sealed.getPermittedSubclasses();
+    }
+
+    @Test
+    void eachNamedCallSetsOnlyItsFlag() {
+        ActorRef<Outcome> replyTo = TestInbox.<Outcome>create().getRef();
+        Recover<String> recover = Recover.of("a", "", replyTo);
+        assertThat(recover.allowingSkips()).isEqualTo(new Recover<>("a", "", true, false, replyTo));
+        assertThat(recover.asUrgent()).isEqualTo(new Recover<>("a", "", false, true, replyTo));
+
+        Failed failed = Failed.of("a", 1, new TestFailures.Lost());
+        assertThat(failed.afterProgress()).isEqualTo(new Failed("a", 1, failed.cause(), true, false));
+        assertThat(failed.asSkippable()).isEqualTo(new Failed("a", 1, failed.cause(), false, true));
     }
 }

@@ -27,4 +27,9 @@ public final class ReplayTargetFailed extends Exception implements TargetFailure
     public boolean isPositionKnown() {
         return positionKnown;
     }
+
+    @Override
+    public ReplayTargetFailed withMessage(String message) {
+        return new ReplayTargetFailed(message, getCause(), positionKnown);
+    }
 }

@@ -5,4 +5,7 @@ public interface TargetFailure {
 
     /** Whether the next attempt would resume exactly after the last entry that the target has applied. */
     boolean isPositionKnown();
+
+    /** Returns an exception of the same class and with the same cause, but with this message. */
+    Throwable withMessage(String message);
 }

@@ -57,6 +57,11 @@ record GuardedObservers(List<RecoveryObserver> observers) implements RecoveryObs
     }
 
     @Override
+    public void rowDecided(String id, Class<?> row) {
+        forEach(observer -> observer.rowDecided(id, row));
+    }
+
+    @Override
     public void skipped(String id, Gap gap) {
         forEach(observer -> observer.skipped(id, gap));
     }

@@ -54,6 +54,14 @@ public interface RecoveryObserver {
      */
     default void attemptFailed(String id, int attempt, RecoveryPhase phase, Throwable cause, Verdict verdict) {}
 
+    /**
+     * A row of the policy has given the verdict that {@link #attemptFailed} reports next. Not called for a skip that was
+     * approved earlier, a crash without a row, or a verdict that cannot be carried out.
+     *
+     * @param row the class of the row; {@code Throwable.class} for "any other Throwable"
+     */
+    default void rowDecided(String id, Class<?> row) {}
+
     default void skipped(String id, Gap gap) {}
 
     /**

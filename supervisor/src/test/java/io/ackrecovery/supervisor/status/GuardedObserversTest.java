@@ -31,6 +31,7 @@ class GuardedObserversTest {
         all.progressed("a", Progress.NONE, new Progress(1, 1, 1));
         all.attemptBegan("a", 1);
         all.attemptFailed("a", 1, RecoveryPhase.OPENING, new Unavailable(), new Verdict.Stop());
+        all.rowDecided("a", Unavailable.class);
         all.stalled("a", 1);
         all.revived("a", 1);
         all.waiting("a", "bookie", true);
