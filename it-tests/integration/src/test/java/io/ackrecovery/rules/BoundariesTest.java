@@ -67,6 +67,9 @@ class BoundariesTest {
     /** Waits for a simulated actor system to start and to end. */
     private static final String EVENT_LOOP = "io.ackrecovery.simulation.time.EventLoop";
 
+    /** Stops virtual time until a user's handler has answered. */
+    private static final String OBSERVED_HANDLER = "io.ackrecovery.simulation.world.ObservedHandler";
+
     /** A repair has its own threads, which serve no actor or callback. */
     private static final String REPAIR_THREADS = "io.ackrecovery.pulsar.repair.Work";
 
@@ -168,6 +171,8 @@ class BoundariesTest {
             .haveNameNotMatching(EMBEDDED)
             .and()
             .doNotHaveFullyQualifiedName(EVENT_LOOP)
+            .and()
+            .doNotHaveFullyQualifiedName(OBSERVED_HANDLER)
             .and()
             .doNotHaveFullyQualifiedName(REPAIR_THREADS)
             .should()

@@ -2,6 +2,7 @@ package io.ackrecovery.simulation;
 
 import io.ackrecovery.log.memory.Call;
 import java.time.Duration;
+import java.util.Objects;
 
 /**
  * A fault in a simulated world. Disasters are plain data, so that a scenario can be printed, repeated and reduced. Times are
@@ -38,6 +39,16 @@ public sealed interface Disaster {
      * @param hanging whether calls to the bookies hang instead of being refused
      */
     record BookiesDown(int first, int count, Duration at, Duration lasts, boolean hanging) implements Disaster {
+        /** Bookies that refuse each call at once. */
+        public static BookiesDown refusing(int first, int count, Duration at, Duration lasts) {
+            return new BookiesDown(first, count, at, lasts, false);
+        }
+
+        /** Bookies whose calls hang until they time out. */
+        public static BookiesDown hanging(int first, int count, Duration at, Duration lasts) {
+            return new BookiesDown(first, count, at, lasts, true);
+        }
+
         @Override
         public Duration until() {
             return at.plus(lasts);
@@ -107,6 +118,41 @@ public sealed interface Disaster {
      * @param nth 1 for the first call of its kind on that log
      */
     record BadCall(int log, Call call, int nth, CallFault fault) implements OfLog {}
+
+    /**
+     * A step of one log fails with an exception of your choice. Steps are counted over all attempts and nodes, including
+     * those that fail. To lose entries, use {@link Damage}: an exception that calls intact entries lost violates I14.
+     *
+     * @param nth the first step of its kind that fails, from 1
+     * @param times how many of them fail in a row; {@link Integer#MAX_VALUE} for all
+     */
+    record Throws(int log, Step step, int nth, int times, Throwable failure) implements OfLog {
+        public Throws {
+            Objects.requireNonNull(step, "step");
+            Objects.requireNonNull(failure, "failure");
+            if (nth < 1 || times < 1) {
+                throw new IllegalArgumentException("nth and times must be at least 1: " + nth + ", " + times);
+            }
+        }
+    }
+
+    /** Where {@link Throws} fails. */
+    enum Step {
+        /** Opening the log. */
+        OPEN,
+        /** Reading a batch of entries. Each ledger takes at least one read. */
+        READ,
+        /**
+         * Applying one record, as if the applier of {@code RecordHandler.of} had thrown. The handler gets only the records
+         * before it, and a restart resumes at that record.
+         */
+        APPLY,
+        /**
+         * Applying a batch, as if {@code RecordHandler.apply} had failed without {@code PartlyApplied}. The handler does
+         * not get the batch, and the supervisor does not know the position.
+         */
+        APPLY_BATCH
+    }
 
     /** What happens to a call. */
     enum CallFault {

@@ -4,12 +4,15 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ackrecovery.simulation.time.NoManifestLoader;
 import io.ackrecovery.simulation.world.World;
+import io.ackrecovery.store.replay.RecordHandler;
 import io.ackrecovery.supervisor.policy.FailurePolicy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.IntFunction;
 
 /**
  * Describes a simulation: how many nodes recover how many logs, with which policy and settings, and which disasters happen.
@@ -25,6 +28,7 @@ import java.util.Optional;
  * @param until virtual time limit
  * @param skipEvery every n-th log may skip lost data; 0 for none
  * @param ownPolicy replaces the failure policy of {@code policy}
+ * @param workload replaces the pending-ack records and their target; see {@link #replaying}
  */
 public record Scenario(
         long seed,
@@ -38,7 +42,16 @@ public record Scenario(
         Duration until,
         int skipEvery,
         List<Disaster> disasters,
-        Optional<FailurePolicy> ownPolicy) {
+        Optional<FailurePolicy> ownPolicy,
+        Optional<Workload> workload) {
+
+    /** The arguments of {@link #replaying}. */
+    public record Workload(BiFunction<Integer, Integer, byte[]> payloads, IntFunction<RecordHandler<?>> handlers) {
+        public Workload {
+            Objects.requireNonNull(payloads, "payloads");
+            Objects.requireNonNull(handlers, "handlers");
+        }
+    }
 
     /** The time that {@link #outage} allows for recovery after the outage. */
     public static final Duration RECOVERY_LIMIT = Duration.ofMinutes(20);
@@ -58,6 +71,9 @@ public record Scenario(
     public Scenario {
         Objects.requireNonNull(policy, "policy");
         Objects.requireNonNull(ownPolicy, "ownPolicy");
+        if (workload.isPresent() && policy != Policy.SUPERVISED) {
+            throw new IllegalArgumentException("a handler of your own needs the policy supervised: " + policy);
+        }
         atLeastOne("logs", logs);
         atLeastOne("entries", entries);
         atLeastOne("ledgers", ledgers);
@@ -70,6 +86,36 @@ public record Scenario(
         for (Disaster disaster : disasters) {
             requireTargetExists(disaster, logs, nodes, bookies);
         }
+    }
+
+    /** A scenario with pending-ack records. */
+    public Scenario(
+            long seed,
+            Policy policy,
+            int logs,
+            int entries,
+            int ledgers,
+            int nodes,
+            int bookies,
+            Config settings,
+            Duration until,
+            int skipEvery,
+            List<Disaster> disasters,
+            Optional<FailurePolicy> ownPolicy) {
+        this(
+                seed,
+                policy,
+                logs,
+                entries,
+                ledgers,
+                nodes,
+                bookies,
+                settings,
+                until,
+                skipEvery,
+                disasters,
+                ownPolicy,
+                Optional.empty());
     }
 
     /** A scenario with the failure policy of {@code policy}. */
@@ -185,7 +231,8 @@ public record Scenario(
 
     public Scenario under(Policy other) {
         return new Scenario(
-                seed, other, logs, entries, ledgers, nodes, bookies, settings, until, skipEvery, disasters, ownPolicy);
+                seed, other, logs, entries, ledgers, nodes, bookies, settings, until, skipEvery, disasters, ownPolicy,
+                workload);
     }
 
     /** Lets the supervisors use this table. Their verdicts are checked against it. */
@@ -202,11 +249,34 @@ public record Scenario(
                 until,
                 skipEvery,
                 disasters,
-                Optional.of(table));
+                Optional.of(table),
+                workload);
     }
 
     public FailurePolicy failurePolicy() {
         return ownPolicy.orElseGet(policy::failurePolicy);
+    }
+
+    /**
+     * Fills the logs with your records, and replays them into your handlers. A seed repeats its run if both functions and
+     * the handlers behave the same each time.
+     *
+     * <p>Virtual time stands still until the stage of {@link RecordHandler#apply} completes, so {@link
+     * RecordHandler#withdraw} is never called. If that takes over 10 s of real time, {@link #run} throws an {@link
+     * IllegalStateException}. Failures of decoding and applying get their rule. An exception of another method that
+     * crashes the actor violates I8.
+     *
+     * <p>No handler is called after the scenario has ended, so their state matches {@link SimulationResult#outcomes}.
+     *
+     * @param payloads takes the numbers of a log and of an entry, both from 0, and returns the bytes of that entry
+     * @param handlers takes the number of a log, and returns a handler with an empty state. Called for each recovery:
+     *     again after a {@link Disaster.NodeDies}, but not for a restart
+     */
+    public Scenario replaying(BiFunction<Integer, Integer, byte[]> payloads, IntFunction<RecordHandler<?>> handlers) {
+        Optional<Workload> own = Optional.of(new Workload(payloads, handlers));
+        return new Scenario(
+                seed, policy, logs, entries, ledgers, nodes, bookies, settings, until, skipEvery, disasters, ownPolicy,
+                own);
     }
 
     public Scenario logs(int count, int entriesEach, int ledgersEach) {
@@ -222,17 +292,20 @@ public record Scenario(
                 until,
                 skipEvery,
                 disasters,
-                ownPolicy);
+                ownPolicy,
+                workload);
     }
 
     public Scenario nodes(int count) {
         return new Scenario(
-                seed, policy, logs, entries, ledgers, count, bookies, settings, until, skipEvery, disasters, ownPolicy);
+                seed, policy, logs, entries, ledgers, count, bookies, settings, until, skipEvery, disasters, ownPolicy,
+                workload);
     }
 
     public Scenario bookies(int count) {
         return new Scenario(
-                seed, policy, logs, entries, ledgers, nodes, count, settings, until, skipEvery, disasters, ownPolicy);
+                seed, policy, logs, entries, ledgers, nodes, count, settings, until, skipEvery, disasters, ownPolicy,
+                workload);
     }
 
     /** @param hocon overrides the current settings */
@@ -253,18 +326,25 @@ public record Scenario(
                 until,
                 skipEvery,
                 disasters,
-                ownPolicy);
+                ownPolicy,
+                workload);
     }
 
     public Scenario until(Duration end) {
         return new Scenario(
-                seed, policy, logs, entries, ledgers, nodes, bookies, settings, end, skipEvery, disasters, ownPolicy);
+                seed, policy, logs, entries, ledgers, nodes, bookies, settings, end, skipEvery, disasters, ownPolicy,
+                workload);
     }
 
-    /** @param every 1 for all logs, 0 for none */
+    /**
+     * Lets the rule {@code stopOrSkip()} skip in every n-th log.
+     *
+     * @param every 1 for all logs, 0 for none
+     */
     public Scenario skipping(int every) {
         return new Scenario(
-                seed, policy, logs, entries, ledgers, nodes, bookies, settings, until, every, disasters, ownPolicy);
+                seed, policy, logs, entries, ledgers, nodes, bookies, settings, until, every, disasters, ownPolicy,
+                workload);
     }
 
     /** Adds disasters. */
@@ -276,7 +356,8 @@ public record Scenario(
 
     Scenario withOnly(List<Disaster> those) {
         return new Scenario(
-                seed, policy, logs, entries, ledgers, nodes, bookies, settings, until, skipEvery, those, ownPolicy);
+                seed, policy, logs, entries, ledgers, nodes, bookies, settings, until, skipEvery, those, ownPolicy,
+                workload);
     }
 
     public boolean startsLate(int log) {
@@ -295,7 +376,8 @@ public record Scenario(
 
     /**
      * Runs the scenario on the calling thread. With the policy {@code supervised}, the run then ends all disasters, checks that every log
-     * is recovered, and closes everything. The run stops at the first violation of an invariant.
+     * could be recovered anew, and closes everything. The outcomes and figures are those before that check. The run stops at the first
+     * violation of an invariant.
      *
      * @throws IllegalArgumentException naming an invalid setting
      */

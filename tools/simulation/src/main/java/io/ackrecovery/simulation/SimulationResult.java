@@ -1,7 +1,16 @@
 package io.ackrecovery.simulation;
 
+import io.ackrecovery.supervisor.policy.Causes;
+import io.ackrecovery.supervisor.status.Outcome;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /**
  * The result of a run.
@@ -13,6 +22,9 @@ import java.util.Set;
  * @param steps number of tasks that ran
  * @param events number of events that were checked
  * @param traceHash hash of all events; empty unless requested
+ * @param outcomes by the number of the log, its latest outcome when the scenario ended; none if it was still recovering
+ * @param decisions by the class of a row of the failure policy, how many failed attempts got their verdict from it.
+ *     {@code Throwable.class} stands for "any other Throwable". A verdict that could not be carried out does not count
  */
 public record SimulationResult(
         Scenario scenario,
@@ -23,14 +35,42 @@ public record SimulationResult(
         Duration ended,
         long steps,
         long events,
-        String traceHash) {
+        String traceHash,
+        Map<Integer, Outcome> outcomes,
+        Map<Class<?>, Integer> decisions) {
+
+    private static final int LOGS_SHOWN = 10;
+
+    public SimulationResult {
+        outcomes = Collections.unmodifiableMap(new TreeMap<>(outcomes));
+        decisions = Collections.unmodifiableMap(new LinkedHashMap<>(decisions));
+    }
+
+    /** A result without outcomes and decisions. */
+    public SimulationResult(
+            Scenario scenario,
+            Breach breach,
+            Set<String> broken,
+            Figures figures,
+            boolean finished,
+            Duration ended,
+            long steps,
+            long events,
+            String traceHash) {
+        this(scenario, breach, broken, figures, finished, ended, steps, events, traceHash, Map.of(), Map.of());
+    }
+
+    /** How often the row for exactly this class has decided; 0 if there is no such row. */
+    public int decisionsOf(Class<? extends Throwable> row) {
+        return decisions.getOrDefault(row, 0);
+    }
 
     public boolean isIntact() {
         return breach == null;
     }
 
     /**
-     * Fails if the run violated an invariant.
+     * Fails if the run violated an invariant. A log that stops as its rule says violates none; see {@link #requireRecovered}.
      *
      * @param replay the command that repeats this scenario
      * @throws BrokenInvariant with the details, and only the disasters that are needed for the violation
@@ -40,6 +80,69 @@ public record SimulationResult(
             throw new BrokenInvariant(new Shrinker(this).shrink(), replay);
         }
         return this;
+    }
+
+    /**
+     * Fails unless the run is {@linkplain #requireIntact intact} and the outcome of every log is {@link Outcome.Complete}.
+     *
+     * @throws AssertionError with the first logs that have another outcome or none, and their causes
+     */
+    public SimulationResult requireRecovered() {
+        requireIntact("the same scenario");
+        List<String> others = IntStream.range(0, scenario.logs())
+                .filter(log -> !(outcomes.get(log) instanceof Outcome.Complete))
+                .mapToObj(this::describe)
+                .toList();
+        if (!others.isEmpty()) {
+            String shown = String.join("\n  ", others.subList(0, Math.min(LOGS_SHOWN, others.size())));
+            throw new AssertionError(
+                    others.size() + " of " + scenario.logs() + " logs did not recover completely with seed "
+                            + scenario.seed() + ":\n  " + shown + (others.size() > LOGS_SHOWN ? "\n  ..." : ""));
+        }
+        return this;
+    }
+
+    private String describe(int log) {
+        Outcome outcome = outcomes.get(log);
+        String prefix = "log " + log + ": ";
+        if (outcome instanceof Outcome.Stopped stopped) {
+            return prefix + "Stopped by " + Causes.text(stopped.cause());
+        }
+        if (outcome instanceof Outcome.Partial partial) {
+            return prefix + "Partial, "
+                    + (partial.cause() == null
+                            ? "skipped " + partial.gaps()
+                            : "ended by " + Causes.text(partial.cause()));
+        }
+        return prefix
+                + (outcome == null
+                        ? "no outcome after " + ended
+                        : outcome.getClass().getSimpleName());
+    }
+
+    /** Compares outcomes by their text, because two runs of a scenario have different instances of each exception. */
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof SimulationResult result && values().equals(result.values());
+    }
+
+    @Override
+    public int hashCode() {
+        return values().hashCode();
+    }
+
+    /** Safe for outcomes with a simulated exception whose methods throw. */
+    @Override
+    public String toString() {
+        return ("SimulationResult[scenario=%s, breach=%s, broken=%s, figures=%s, finished=%s, ended=%s, steps=%s,"
+                        + " events=%s, traceHash=%s, outcomes=%s, decisions=%s]")
+                .formatted(values().toArray());
+    }
+
+    private List<Object> values() {
+        List<String> texts = outcomes.keySet().stream().map(this::describe).toList();
+        return Arrays.asList(
+                scenario, breach, broken, figures, finished, ended, steps, events, traceHash, texts, decisions);
     }
 
     /** @deprecated use {@link #finished} */

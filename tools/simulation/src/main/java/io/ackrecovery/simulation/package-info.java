@@ -4,7 +4,7 @@
  *
  * <p>A {@link io.ackrecovery.simulation.Scenario} specifies how many nodes recover how many logs, with which settings, and which disasters
  * happen. During the run, every invariant of the architecture is checked against every event. Then all disasters end, every log must be
- * recovered, everything is closed, and no log may stay open:
+ * recoverable, everything is closed, and no log may stay open:
  *
  * <pre>{@code
  * SimulationResult night = Scenario.ofSeed(42)
@@ -13,7 +13,7 @@
  *         .bookies(5)
  *         .settings("ack-recovery.supervisor { max-permits = 8, backoff.max = 20s }")
  *         .with(
- *                 new BookiesDown(0, 4, Duration.ofMillis(50), Duration.ofMinutes(15), false),
+ *                 BookiesDown.refusing(0, 4, Duration.ofMillis(50), Duration.ofMinutes(15)),
  *                 new Damage(7, DamageKind.LOST_LEDGER, 0.5, Duration.ZERO, null),
  *                 new NodeDies(2, Duration.ofMinutes(5)),
  *                 new OperatorCommand(7, Command.SKIP, Duration.ofMinutes(30)))
@@ -25,6 +25,10 @@
  * assertThat(night.figures().recovered()).isEqualTo(60);
  * assertThat(night.figures().mostFailedOfOneStore()).isLessThan(60);
  * }</pre>
+ *
+ * <p><b>Your own code.</b> {@link io.ackrecovery.simulation.Scenario#replaying} takes your records and handlers, and {@link
+ * io.ackrecovery.simulation.Disaster.Throws} your exceptions. {@link io.ackrecovery.simulation.SimulationResult#requireRecovered}
+ * fails unless every log has recovered completely.
  *
  * <p><b>Determinism.</b> The seed determines the order of tasks, the duration of each call and the jitter. Runs of equal scenarios
  * are identical. A run stops when it violates an invariant. {@link io.ackrecovery.simulation.SimulationResult#requireIntact} then

@@ -22,6 +22,8 @@ class ChaosTest {
     void drawsDisastersOfEveryKind() {
         Stream<Class<?>> all = Stream.of(Disaster.class, Disaster.OfLog.class)
                 .flatMap(type -> Arrays.stream(type.getPermittedSubclasses()))
+                // OwnHandlerSimulationTest draws these, with a policy that has rows for them.
+                .filter(type -> type != Disaster.Throws.class)
                 .filter(type -> !type.isInterface() && !type.isAnnotationPresent(Deprecated.class));
 
         assertThat(disasters.stream().<Class<?>>map(Disaster::getClass).distinct())

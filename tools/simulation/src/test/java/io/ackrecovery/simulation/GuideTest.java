@@ -24,7 +24,7 @@ class GuideTest {
                 .bookies(5)
                 .settings("ack-recovery.supervisor { max-permits = 8, backoff.max = 20s }")
                 .with(
-                        new BookiesDown(0, 4, Duration.ofMillis(50), Duration.ofMinutes(15), false),
+                        BookiesDown.refusing(0, 4, Duration.ofMillis(50), Duration.ofMinutes(15)),
                         new Damage(7, DamageKind.LOST_LEDGER, 0.5, Duration.ZERO, null),
                         new NodeDies(2, Duration.ofMinutes(5)),
                         new OperatorCommand(7, Command.SKIP, Duration.ofMinutes(30)))

@@ -10,7 +10,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** I2: each target receives each entry once, in order and unchanged, one batch at a time, and nothing after a failure. */
+/**
+ * I2: each target applies each entry once, in order and unchanged, one batch at a time. It receives nothing after a
+ * failure at an unknown position.
+ */
 final class ExactlyOnce implements Trace.Watcher {
 
     private static final class Target {
@@ -34,6 +37,10 @@ final class ExactlyOnce implements Trace.Watcher {
             Target target = targets.get(applied.commandId());
             target.applying = false;
             target.failed |= applied.failure() != null;
+        } else if (event instanceof Event.Rejected rejected) {
+            Target target = targets.get(rejected.commandId());
+            target.applying = false;
+            target.last = rejected.resumeAfter();
         }
     }
 

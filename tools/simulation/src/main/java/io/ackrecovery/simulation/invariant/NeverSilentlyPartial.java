@@ -66,6 +66,9 @@ final class NeverSilentlyPartial extends LogWatcher<NeverSilentlyPartial.State> 
             onSkipped(skipped.gap(), state, log);
         } else if (event instanceof Event.Applying applying) {
             applying.entries().forEach(entry -> onApplying(applying.at(), entry, state, log));
+        } else if (event instanceof Event.Rejected rejected) {
+            state.next = log.firstAtOrAfter(rejected.position());
+            reportLost(state, log, rejected.position());
         } else if (event instanceof Event.AttemptBegan) {
             state.confirmed = false;
         } else if (event instanceof Event.Ended ended) {

@@ -96,6 +96,9 @@ public final class Paced extends LogWatcher<Paced.State> {
                     applying.entries().get(applying.entries().size() - 1).position();
         } else if (event instanceof Event.Applied applied && applied.failure() == null) {
             onApplied(state);
+        } else if (event instanceof Event.Rejected rejected && rejected.applied() > 0) {
+            state.applying = rejected.resumeAfter();
+            onApplied(state);
         } else if (event instanceof Event.GapSkipped) {
             state.earlyAttempts = 0;
             state.progressed = true;

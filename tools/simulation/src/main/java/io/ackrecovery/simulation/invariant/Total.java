@@ -12,6 +12,7 @@ import io.ackrecovery.log.MalformedEntry;
 import io.ackrecovery.simulation.world.CrashingRecoveries;
 import io.ackrecovery.simulation.world.Event;
 import io.ackrecovery.simulation.world.World;
+import io.ackrecovery.store.replay.ReplayTargetBusy;
 import io.ackrecovery.store.replay.ReplayTargetFailed;
 import io.ackrecovery.supervisor.policy.AttemptGivenUp;
 import io.ackrecovery.supervisor.policy.Causes;
@@ -39,6 +40,7 @@ final class Total extends LogWatcher<Total.State> {
             .on(DigestMismatch.class, Rule.stop().withConfirmations(2), "corrupt")
             .on(LogFenced.class, Rule.complete(), "moved")
             .on(LogClosed.class, Rule.complete(), "closed")
+            .on(ReplayTargetBusy.class, Rule.restart(), "busy")
             .build();
 
     static final class State {
@@ -47,7 +49,10 @@ final class Total extends LogWatcher<Total.State> {
         boolean applying;
         boolean evidence;
         boolean progressed;
-        boolean touched;
+        long handedOver;
+        /** The entry at which the target has failed in this attempt. */
+        ApprovedGaps rejected = ApprovedGaps.NONE;
+
         boolean crashed;
         boolean stalled;
         boolean finishing;
@@ -68,13 +73,22 @@ final class Total extends LogWatcher<Total.State> {
     void on(Event event, State state) {
         if (event instanceof Event.Answered answered) {
             onAnswered(answered, state);
-        } else if (event instanceof Event.Applying) {
+        } else if (event instanceof Event.Applying applying) {
             state.applying = true;
-            state.touched = true;
+            state.handedOver += applying.entries().size();
         } else if (event instanceof Event.Applied applied) {
             state.applying = false;
             state.progressed |= applied.failure() == null;
             state.targetFailed |= applied.failure() != null;
+            Optional.ofNullable(applied.failure()).ifPresent(state.failures::add);
+        } else if (event instanceof Event.Rejected rejected) {
+            state.applying = false;
+            state.progressed |= rejected.applied() > 0;
+            state.handedOver -= rejected.withdrawn();
+            state.rejected = new ApprovedGaps(Set.of(), Set.of(rejected.position()));
+            state.failures.add(rejected.failure());
+        } else if (event instanceof Event.DecodeFailed failed) {
+            state.failures.add(Causes.unwrap(failed.failure()));
         } else if (event instanceof Event.Ended ended) {
             state.finishing = !(ended.outcome() instanceof Outcome.Stopped);
         } else if (event instanceof Event.GapSkipped) {
@@ -82,6 +96,7 @@ final class Total extends LogWatcher<Total.State> {
         } else if (event instanceof Event.AttemptBegan) {
             state.progressed = false;
             state.stalled = false;
+            state.rejected = ApprovedGaps.NONE;
             state.failures.clear();
         } else if (event instanceof Event.Stalled) {
             state.stalled = true;
@@ -136,31 +151,41 @@ final class Total extends LogWatcher<Total.State> {
             return true;
         }
         if (cause instanceof ReplayTargetFailed) {
-            return state.targetFailed || state.applying;
+            return state.targetFailed || state.applying || !state.rejected.isEmpty();
         }
         if (isUnknownPosition(cause, state)
                 || state.targetFailed && expected.listedClassOf(cause).isPresent()) {
             return true;
         }
         if (cause instanceof MalformedEntry malformed) {
-            return world.log(failed.log()).isTruncated(malformed.entry().position());
+            return state.failures.contains(malformed.getCause())
+                    || world.log(failed.log()).isTruncated(malformed.entry().position());
         }
-        return cause instanceof EntryLost && state.evidence || isRejectedSkip(cause);
+        return cause instanceof EntryLost && state.evidence || isRejectedSkip(cause, state);
     }
 
     /** Whether this is a rejected skip, with the loss as its cause. */
-    private static boolean isRejectedSkip(Throwable cause) {
-        return cause instanceof IllegalStateException && cause.getCause() instanceof LogException;
+    private static boolean isRejectedSkip(Throwable cause, State state) {
+        return cause instanceof IllegalStateException
+                && !state.failures.contains(cause)
+                && (cause.getCause() instanceof LogException
+                        || !state.rejected.isEmpty() && state.failures.contains(cause.getCause()));
     }
 
-    /** Whether this is a stop against the rule for its cause, after the target or the actor has lost the position. */
-    private static boolean isUnknownPosition(Throwable cause, State state) {
-        if (!(cause instanceof IllegalStateException) || cause.getCause() == null) {
-            return false;
+    /** Whether this must be a stop, because the actor or the target has lost the position. */
+    private boolean isUnknownPosition(Throwable cause, State state) {
+        if (cause instanceof ReplayTargetFailed target && (state.targetFailed || state.applying)) {
+            boolean hasRow = expected.listedClassOf(target).equals(Optional.of(ReplayTargetFailed.class));
+            boolean repeats = hasRow && expected.ruleFor(target).kind() == Rule.Kind.RESTART;
+            boolean otherRowApplies = !(target.getCause() instanceof ReplayTargetFailed)
+                    && expected.listedClassOf(target.getCause())
+                            .filter(row -> !(repeats && row.isInstance(target)))
+                            .isPresent();
+            return !target.isPositionKnown() && (!hasRow || otherRowApplies);
         }
-        return cause.getCause() instanceof CrashingRecoveries.SimulatedCrash
-                ? state.touched
-                : state.targetFailed || state.applying;
+        return cause instanceof IllegalStateException
+                && cause.getCause() instanceof CrashingRecoveries.SimulatedCrash
+                && state.handedOver > 0;
     }
 
     private boolean isExpectedVerdict(Event.AttemptFailed failed, State state) {
@@ -168,14 +193,14 @@ final class Total extends LogWatcher<Total.State> {
         Verdict verdict = failed.verdict();
         boolean stops = verdict instanceof Verdict.Stop;
         boolean restarts = verdict instanceof Verdict.Restart;
-        if (verdict instanceof Verdict.Skip && isApproved(failed.log(), cause)) {
+        if (verdict instanceof Verdict.Skip && isApproved(failed.log(), cause, state)) {
             return true;
         }
-        if (isRejectedSkip(cause) || isUnknownPosition(cause, state)) {
+        if (isRejectedSkip(cause, state) || isUnknownPosition(cause, state)) {
             return stops;
         }
         if (cause instanceof CrashingRecoveries.SimulatedCrash) {
-            if (state.touched || state.finishing) {
+            if (state.handedOver > 0 || state.finishing) {
                 return stops;
             }
             if (expected.listedClassOf(cause).isEmpty()) {
@@ -195,10 +220,10 @@ final class Total extends LogWatcher<Total.State> {
     }
 
     /** Whether this or an earlier recovery of the log skipped the loss. */
-    private boolean isApproved(int log, Throwable cause) {
-        return cause instanceof LogException loss
-                && !ApprovedGaps.of(loss).isEmpty()
-                && world.logs().approved(world.log(log).name()).covers(ApprovedGaps.of(loss));
+    private boolean isApproved(int log, Throwable cause, State state) {
+        ApprovedGaps needed =
+                state.rejected.isEmpty() && cause instanceof LogException loss ? ApprovedGaps.of(loss) : state.rejected;
+        return !needed.isEmpty() && world.logs().approved(world.log(log).name()).covers(needed);
     }
 
     private void broken(Event event, String what) {

@@ -54,6 +54,8 @@ final class DisasterScript {
     private void schedule(Disaster disaster) {
         if (disaster instanceof Disaster.BadCall bad) {
             world.network().script(bad);
+        } else if (disaster instanceof Disaster.Throws fault) {
+            world.failures().add(fault);
         } else if (disaster instanceof Disaster.Crash crash) {
             world.addCrash(crash);
         } else if (disaster instanceof Disaster.OperatorCommand operatorCommand) {

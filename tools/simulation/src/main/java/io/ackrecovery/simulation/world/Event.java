@@ -157,6 +157,48 @@ public sealed interface Event {
         }
     }
 
+    /**
+     * A target has applied the first entries of its batch, and has withdrawn the others. Replaces {@link Applied}.
+     *
+     * @param position the first withdrawn entry, at which the target has failed
+     */
+    record Rejected(
+            long at,
+            int node,
+            int log,
+            int commandId,
+            int applied,
+            int withdrawn,
+            LogPosition position,
+            Throwable failure)
+            implements Event {
+        /** The position after which the target expects its next entry. */
+        public LogPosition resumeAfter() {
+            return new LogPosition(position.ledgerId(), position.entryId() - 1);
+        }
+
+        @Override
+        public String text() {
+            return "target " + commandId + " failed at " + position + ": " + Causes.text(failure);
+        }
+    }
+
+    /** A user's decoder has thrown. */
+    record DecodeFailed(long at, int node, int log, Throwable failure) implements Event {
+        @Override
+        public String text() {
+            return "decoder failed: " + Causes.text(failure);
+        }
+    }
+
+    /** A user's handler no longer needs the entries up to this position. */
+    record Settled(long at, int node, int log, LogPosition upTo) implements Event {
+        @Override
+        public String text() {
+            return "settled up to " + upTo;
+        }
+    }
+
     record Commanded(long at, int node, int log, int commandId, Command command) implements Event {
         @Override
         public String text() {

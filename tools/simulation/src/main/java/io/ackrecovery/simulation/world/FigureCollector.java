@@ -70,6 +70,8 @@ final class FigureCollector implements Trace.Watcher {
             requestedAt.putIfAbsent(event.log(), event.at());
         } else if (event instanceof Event.Applying applying) {
             onApplying(applying);
+        } else if (event instanceof Event.Rejected rejected) {
+            lastGiven.put(rejected.commandId(), rejected.resumeAfter());
         }
     }
 

@@ -10,11 +10,13 @@ import io.ackrecovery.log.memory.Call;
 import io.ackrecovery.log.memory.Fault;
 import io.ackrecovery.log.memory.FaultPlan;
 import io.ackrecovery.simulation.Disaster.BadCall;
+import io.ackrecovery.simulation.Disaster.Step;
 import io.ackrecovery.simulation.time.EventLoop;
 import io.ackrecovery.store.replay.StoreSettings;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -41,17 +43,19 @@ final class Network implements FaultPlan {
     private final SimulatedBookies bookies;
     private final Latencies latencies;
     private final StoreSettings deadlines;
+    private final ScriptedFailures failures;
     private final Map<NthCall, BadCall> script = new HashMap<>();
     private final Map<Integer, Duration> hanging = new HashMap<>();
     private boolean metadataLost;
     private CallSite currentCall;
     private int nth;
 
-    Network(EventLoop loop, Trace trace, SimulatedBookies bookies, StoreSettings deadlines) {
+    Network(EventLoop loop, Trace trace, SimulatedBookies bookies, StoreSettings deadlines, ScriptedFailures failures) {
         this.loop = loop;
         this.trace = trace;
         this.bookies = bookies;
         this.deadlines = deadlines;
+        this.failures = failures;
         this.latencies = new Latencies(loop);
     }
 
@@ -113,6 +117,14 @@ final class Network implements FaultPlan {
         CallSite site = currentCall;
         int log = site.log().number();
         trace.add(new Event.Called(loop.nanos(), site.node().number(), log, call, number, site.from(), site.asked()));
+        Optional<Throwable> scripted = switch (call) {
+            case OPEN -> failures.take(log, Step.OPEN);
+            case READ -> failures.take(log, Step.READ);
+            default -> Optional.empty();
+        };
+        if (scripted.isPresent()) {
+            return failing(site, latencies.ofFailure(), scripted.get());
+        }
         BadCall bad = script.remove(new NthCall(log, call, number));
         if (bad != null) {
             return fault(site, bad);

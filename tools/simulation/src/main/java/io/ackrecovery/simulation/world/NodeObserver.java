@@ -36,6 +36,11 @@ final class NodeObserver implements RecoveryObserver {
     }
 
     @Override
+    public void rowDecided(String id, Class<?> row) {
+        node.ifAlive(() -> world.outcomes().onDecided(row));
+    }
+
+    @Override
     public void stalled(String id, int attempt) {
         add(new Event.Stalled(now(), node.number(), SimulatedLog.numberOf(id), attempt));
     }

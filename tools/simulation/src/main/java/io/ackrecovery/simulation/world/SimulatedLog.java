@@ -1,5 +1,6 @@
 package io.ackrecovery.simulation.world;
 
+import io.ackrecovery.log.LogEntry;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.memory.InMemoryLogs;
 import io.ackrecovery.store.record.AckType;
@@ -8,10 +9,13 @@ import io.ackrecovery.store.record.PendingAckRecord;
 import io.ackrecovery.store.record.PendingAckRecordFormat;
 import io.ackrecovery.store.record.TxnId;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.IntFunction;
 
 /** A log and the entries that were written to it, with which a replay is compared. */
 public final class SimulatedLog {
@@ -23,16 +27,24 @@ public final class SimulatedLog {
 
     private final int number;
     private final List<LogPosition> written = new ArrayList<>();
+    private final int[] checksums;
     private final Set<LogPosition> damaged = new HashSet<>();
     private final Set<LogPosition> truncated = new HashSet<>();
 
     public SimulatedLog(int number, int entries, int ledgers, InMemoryLogs logs) {
+        this(number, entries, ledgers, logs, index -> PendingAckRecordFormat.encode(record(index)));
+    }
+
+    SimulatedLog(int number, int entries, int ledgers, InMemoryLogs logs, IntFunction<byte[]> payloads) {
         this.number = number;
+        this.checksums = new int[entries];
         for (int i = 0; i < entries; i++) {
             if (i > 0 && (long) i * ledgers / entries > (long) (i - 1) * ledgers / entries) {
                 logs.roll(name());
             }
-            written.add(logs.append(name(), PendingAckRecordFormat.encode(record(i))));
+            byte[] payload = Objects.requireNonNull(payloads.apply(i), "payload");
+            checksums[i] = Arrays.hashCode(payload);
+            written.add(logs.append(name(), payload));
         }
     }
 
@@ -74,6 +86,11 @@ public final class SimulatedLog {
         return found >= 0 ? found : -found - 1;
     }
 
+    boolean wasWritten(LogEntry entry) {
+        int index = Collections.binarySearch(written, entry.position());
+        return index >= 0 && checksums[index] == Arrays.hashCode(entry.payload());
+    }
+
     /** How many entries a read from this position returns: at least 1, and none of the next ledger. */
     int inLedgerFrom(LogPosition from, int most) {
         int rest = firstAtOrAfter(new LogPosition(from.ledgerId() + 1, 0)) - firstAtOrAfter(from);
@@ -90,7 +107,7 @@ public final class SimulatedLog {
                 .forEach(damaged::add);
     }
 
-    /** Whether this entry has always had an intact copy, reachable or not. */
+    /** Whether this entry has always had an intact copy, reachable or not, and no handler has rejected it. */
     public boolean isIntact(int index) {
         return !damaged.contains(position(index));
     }

@@ -1,6 +1,9 @@
 package io.ackrecovery.simulation.world;
 
+import io.ackrecovery.store.LogRecovery;
+import io.ackrecovery.store.PendingAckRecovery;
 import io.ackrecovery.store.RecoverySettings;
+import io.ackrecovery.supervisor.RecoveryFactory;
 import io.ackrecovery.supervisor.RecoverySupervisor;
 import io.ackrecovery.supervisor.status.RecoveryLogger;
 import io.ackrecovery.supervisor.status.RecoveryObserver;
@@ -44,7 +47,7 @@ public final class SimulatedNode {
         world.system()
                 .spawn(
                         RecoverySupervisor.create(
-                                new CrashingRecoveries(world.scenario().policy().recoveries(this, world), world),
+                                new CrashingRecoveries(recoveries(), world),
                                 world.scenario().failurePolicy(),
                                 settings.supervisor(),
                                 observer,
@@ -52,6 +55,16 @@ public final class SimulatedNode {
                                 new SplittableRandom(world.scenario().seed() * 31 + number)),
                         "node-" + number,
                         this::started);
+    }
+
+    private RecoveryFactory<PendingAckRecovery> recoveries() {
+        if (world.scenario().workload().isEmpty()) {
+            return world.scenario().policy().recoveries(this, world);
+        }
+        RecoveryFactory<LogRecovery> replays =
+                LogRecovery.factory(logs, world.settings().store());
+        return (id, request, reports) ->
+                replays.create(id, LogRecovery.of(id, ((SimulatedTarget) request.target()).ownHandler()), reports);
     }
 
     private void started(ActorRef<RecoverySupervisor.Command> ref) {

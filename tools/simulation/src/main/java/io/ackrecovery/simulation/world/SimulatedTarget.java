@@ -1,16 +1,24 @@
 package io.ackrecovery.simulation.world;
 
+import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.simulation.Disaster.Step;
 import io.ackrecovery.simulation.Disaster.TargetFault;
 import io.ackrecovery.simulation.time.EventLoop;
 import io.ackrecovery.store.PendingAckEntry;
 import io.ackrecovery.store.PendingAckTarget;
 import io.ackrecovery.store.record.TopicPosition;
+import io.ackrecovery.store.replay.PartlyApplied;
+import io.ackrecovery.store.replay.RecordHandler;
+import io.ackrecovery.supervisor.policy.Causes;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 
 /** The target of one Recover command. Applies entries in slices on the shared thread of its broker, unless a disaster changes that. */
 public final class SimulatedTarget implements PendingAckTarget {
@@ -21,11 +29,15 @@ public final class SimulatedTarget implements PendingAckTarget {
     /** Time in which the mark-delete position of the subscription advances by one entry. */
     private static final long NANOS_PER_SETTLED = TimeUnit.SECONDS.toNanos(5);
 
+    private static final Set<TargetFault> STILL_APPLYING =
+            Set.of(TargetFault.SLOW, TargetFault.TOO_SLOW, TargetFault.HIDES_SETTLED);
+
     private final SimulatedNode node;
     private final SimulatedLog log;
     private final int commandId;
     private final World world;
     private final Map<Integer, TargetFault> faults;
+    private final Optional<RecordHandler<?>> own;
     private int given;
 
     /** @param faults faults by the number of the batch that they affect */
@@ -36,10 +48,26 @@ public final class SimulatedTarget implements PendingAckTarget {
         this.commandId = commandId;
         this.world = world;
         this.faults = faults;
+        this.own = world.scenario()
+                .workload()
+                .map(workload -> world.hasEnded()
+                        ? ObservedHandler.acceptingAll()
+                        : Objects.requireNonNull(
+                                workload.handlers().apply(log.number()), "the handler of " + log.name() + " is null"));
+    }
+
+    /** The user's handler behind this target. Only for a scenario that has one. */
+    RecordHandler<?> ownHandler() {
+        return new ObservedHandler<>(own.orElseThrow(), this, node, log, world);
     }
 
     @Override
     public CompletionStage<Void> apply(List<PendingAckEntry> entries) {
+        return apply(entries, count -> Optional.empty());
+    }
+
+    /** @param effect applies so many entries from the start of the batch, and returns its failure */
+    CompletionStage<Void> apply(List<PendingAckEntry> entries, IntFunction<Optional<Throwable>> effect) {
         if (!node.isAlive()) {
             return new CompletableFuture<>();
         }
@@ -47,6 +75,16 @@ public final class SimulatedTarget implements PendingAckTarget {
         world.trace().add(new Event.Applying(loop.nanos(), node.number(), log.number(), commandId, entries));
         CompletableFuture<Void> answer = new CompletableFuture<>();
         TargetFault fault = faults.get(++given);
+        if (fault == null || STILL_APPLYING.contains(fault)) {
+            Optional<Throwable> failure = world.failures()
+                    .take(log.number(), Step.APPLY_BATCH)
+                    .or(() -> applyUntilFailure(entries.size(), effect));
+            if (failure.isPresent()) {
+                recordFailure(entries, failure.get());
+                return CompletableFuture.failedFuture(failure.get());
+            }
+            world.failures().count(log.number(), Step.APPLY, entries.size());
+        }
         long work = entries.size() * NANOS_PER_ENTRY;
         if (fault == null || fault == TargetFault.HIDES_SETTLED) {
             world.scenario().policy().work(node, loop, work, () -> complete(answer, null));
@@ -68,6 +106,40 @@ public final class SimulatedTarget implements PendingAckTarget {
             default -> {}
         }
         return answer;
+    }
+
+    /** Applies the entries before the first that a disaster makes fail. Returns the failure of the batch. */
+    private Optional<Throwable> applyUntilFailure(int size, IntFunction<Optional<Throwable>> effect) {
+        for (int index = 0; index < size; index++) {
+            Optional<Throwable> scripted = world.failures().peek(log.number(), Step.APPLY, index);
+            if (scripted.isPresent()) {
+                Optional<Throwable> earlier = index == 0 ? Optional.empty() : effect.apply(index);
+                return earlier.isPresent() ? earlier : Optional.of(new PartlyApplied(index, scripted.get()));
+            }
+        }
+        return effect.apply(size);
+    }
+
+    private void recordFailure(List<PendingAckEntry> entries, Throwable failure) {
+        int applied = failure instanceof PartlyApplied partly ? partly.applied() : -1;
+        Throwable cause = Causes.unwrap(failure instanceof PartlyApplied ? failure.getCause() : failure);
+        if (applied < 0 || applied >= entries.size()) {
+            recordApplied(cause);
+            return;
+        }
+        LogPosition position = entries.get(applied).position();
+        log.onDamaged(position, false);
+        world.failures().count(log.number(), Step.APPLY, applied + 1L);
+        world.trace()
+                .add(new Event.Rejected(
+                        world.loop().nanos(),
+                        node.number(),
+                        log.number(),
+                        commandId,
+                        applied,
+                        entries.size() - applied,
+                        position,
+                        cause));
     }
 
     private void complete(CompletableFuture<Void> answer, Throwable failure) {

@@ -13,6 +13,7 @@ import io.ackrecovery.simulation.invariant.PhaseTracker;
 import io.ackrecovery.simulation.time.EventLoop;
 import io.ackrecovery.simulation.time.VirtualSystem;
 import io.ackrecovery.store.RecoverySettings;
+import io.ackrecovery.supervisor.status.Outcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** A running scenario: nodes, logs, bookies and time. Everything runs on the thread that calls {@link #run()}. */
 public final class World implements AutoCloseable {
@@ -46,7 +48,11 @@ public final class World implements AutoCloseable {
     private final Map<Integer, Disaster.Crash> crashes = new HashMap<>();
     private final FigureCollector figures;
     private final PhaseTracker phases = new PhaseTracker();
+    private final OutcomeCollector outcomes = new OutcomeCollector();
+    private final ScriptedFailures failures = new ScriptedFailures();
     private int nodesMade;
+    private boolean scenarioEnded;
+    private @Nullable RuntimeException aborted;
 
     /**
      * @param hashing whether to compute a hash of all events
@@ -61,17 +67,26 @@ public final class World implements AutoCloseable {
         this.trace = new Trace(hashing);
         this.logs = new InMemoryLogs(loop);
         this.bookies = new SimulatedBookies(scenario.bookies(), scenario.seed());
-        this.network = new Network(loop, trace, bookies, settings.store());
+        this.network = new Network(loop, trace, bookies, settings.store(), failures);
         this.figures = new FigureCollector(scenario, bookies);
         logs.faults(network);
         for (int i = 0; i < scenario.logs(); i++) {
-            written.add(new SimulatedLog(i, scenario.entries(), scenario.ledgers(), logs));
+            written.add(write(i));
         }
         figures.written(written);
-        List<Trace.Watcher> watchers = new ArrayList<>(List.of(phases, figures));
+        List<Trace.Watcher> watchers = new ArrayList<>(List.of(phases, figures, outcomes));
         watchers.addAll(Invariants.all(this));
         trace.setWatchers(watchers);
         this.system = new VirtualSystem(loop, config);
+    }
+
+    private SimulatedLog write(int log) {
+        int entries = scenario.entries();
+        int ledgers = scenario.ledgers();
+        return scenario.workload()
+                .map(Scenario.Workload::payloads)
+                .map(payloads -> new SimulatedLog(log, entries, ledgers, logs, entry -> payloads.apply(log, entry)))
+                .orElseGet(() -> new SimulatedLog(log, entries, ledgers, logs));
     }
 
     /** Runs the scenario, from the first Recover to the last close. */
@@ -87,6 +102,8 @@ public final class World implements AutoCloseable {
         boolean over = run(scenario.until(), () -> script.isOver() && isFinished());
         Duration ended = Duration.ofNanos(loop.nanos());
         Figures taken = figures.figures();
+        Map<Integer, Outcome> reached = outcomes.outcomes();
+        Map<Class<?>, Integer> decided = outcomes.decisions();
         if (scenario.policy() == Policy.SUPERVISED && !isBroken()) {
             new HealAndClose(this).run();
         }
@@ -99,7 +116,9 @@ public final class World implements AutoCloseable {
                 ended,
                 loop.steps(),
                 trace.events(),
-                trace.hash());
+                trace.hash(),
+                reached,
+                decided);
     }
 
     void recover(SimulatedLog log) {
@@ -122,11 +141,19 @@ public final class World implements AutoCloseable {
     private boolean runAllReady() {
         long first = loop.steps();
         while (!isBroken() && loop.runOne()) {
+            if (aborted != null) {
+                throw aborted;
+            }
             if (loop.steps() - first > MOST_STEPS_AT_ONCE) {
                 throw new IllegalStateException("endless loop: tasks keep running without an advance of time");
             }
         }
         return !isBroken();
+    }
+
+    /** Makes the run throw this after the current task. For callers inside an actor, which would catch it. */
+    void abort(RuntimeException reason) {
+        aborted = reason;
     }
 
     private boolean isBroken() {
@@ -143,6 +170,7 @@ public final class World implements AutoCloseable {
     void replaceNode(int slot, Duration after) {
         SimulatedNode dead = nodes.get(slot);
         dead.die();
+        written.stream().filter(log -> nodeOf(log) == dead).forEach(log -> outcomes.forget(log.number()));
         SimulatedNode next = startNode();
         nodes.set(slot, next);
         phases.nodeReplaced();
@@ -186,10 +214,25 @@ public final class World implements AutoCloseable {
 
     /** Ends all disasters. */
     void heal() {
+        scenarioEnded = true;
+        failures.heal();
         crashes.clear();
         operator.heal();
         network.heal();
         written.forEach(log -> logs.repair(log.name()));
+    }
+
+    /** Whether the scenario has ended, and only the final checks or the shutdown remain. */
+    boolean hasEnded() {
+        return scenarioEnded;
+    }
+
+    ScriptedFailures failures() {
+        return failures;
+    }
+
+    OutcomeCollector outcomes() {
+        return outcomes;
     }
 
     public Scenario scenario() {
@@ -250,6 +293,7 @@ public final class World implements AutoCloseable {
 
     @Override
     public void close() {
+        scenarioEnded = true;
         system.close();
         loop.close();
     }
