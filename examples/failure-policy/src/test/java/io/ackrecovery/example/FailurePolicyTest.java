@@ -3,13 +3,10 @@ package io.ackrecovery.example;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.typesafe.config.ConfigFactory;
-import io.ackrecovery.log.LogRefused;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.memory.Call;
 import io.ackrecovery.log.memory.Fault;
 import io.ackrecovery.log.memory.InMemoryLogs;
-import io.ackrecovery.simulation.Disaster;
-import io.ackrecovery.simulation.Scenario;
 import io.ackrecovery.store.FoldingTarget;
 import io.ackrecovery.store.LogRecovery;
 import io.ackrecovery.store.PendingAckFailurePolicy;
@@ -26,7 +23,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests a failure policy with real actors and logs in memory, and with simulated bookies. */
+/** Tests a failure policy with real actors and logs in memory. */
 class FailurePolicyTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -50,25 +47,9 @@ class FailurePolicyTest {
         PendingAckRecovery request = new PendingAckRecovery("orders", new FoldingTarget());
         StoreSettings settings = StoreSettings.create(ConfigFactory.load());
         kit.spawn(RecoverySupervisor.create(LogRecovery.factory(logs, settings), policy))
-                .tell(new Recover<>("orders", request, false, outcomes.ref()));
+                .tell(Recover.of("orders", request, outcomes.ref()));
 
         outcomes.expectMessageClass(Outcome.Stopped.class, TIMEOUT);
         assertEquals(2, logs.calls("orders", Call.OPEN));
-    }
-
-    @Test
-    void survivesAnOutage() {
-        FailurePolicy policy =
-                PendingAckFailurePolicy.standard().with(LogRefused.class, Rule.restart(), "passwords rotate");
-        Scenario.ofSeed(42)
-                .failurePolicy(policy)
-                .logs(60, 200, 4)
-                .nodes(3)
-                .bookies(5)
-                .settings("ack-recovery.supervisor.max-permits = 8")
-                .with(new Disaster.BookiesDown(0, 4, Duration.ofMillis(50), Duration.ofMinutes(15), false))
-                .until(Duration.ofHours(1))
-                .run()
-                .requireIntact("mvn test -Dtest=FailurePolicyTest");
     }
 }

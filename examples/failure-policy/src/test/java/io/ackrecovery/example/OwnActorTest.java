@@ -38,8 +38,7 @@ class OwnActorTest {
                 .build();
         TestProbe<Outcome> outcomes = kit.createTestProbe();
 
-        kit.spawn(RecoverySupervisor.create(factory, policy))
-                .tell(new Recover<>("cache", "server-1", false, outcomes.ref()));
+        kit.spawn(RecoverySupervisor.create(factory, policy)).tell(Recover.of("cache", "server-1", outcomes.ref()));
 
         outcomes.expectMessageClass(Outcome.Complete.class, Duration.ofSeconds(30));
     }

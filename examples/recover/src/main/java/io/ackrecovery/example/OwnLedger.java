@@ -57,7 +57,7 @@ public final class OwnLedger {
         RecoveryService service =
                 RecoveryService.of(config, logs).policy(policy).start();
         try {
-            Outcome outcome = service.recover("letters", LogRecovery.of("letters", handler), false)
+            Outcome outcome = service.recoverStoppingAtLoss("letters", LogRecovery.of("letters", handler))
                     .toCompletableFuture()
                     .get(1, TimeUnit.MINUTES);
             System.out.println(outcome instanceof Outcome.Complete ? "Applied: " + rows : outcome);
