@@ -27,9 +27,7 @@ import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.bookkeeper.discover.RegistrationClient;
 import org.apache.bookkeeper.net.BookieId;
 import org.apache.bookkeeper.proto.BookieClient;
-import org.apache.bookkeeper.proto.BookieClientImpl;
 import org.apache.bookkeeper.proto.BookkeeperInternalCallbacks.ReadEntryCallback;
-import org.apache.bookkeeper.proto.PerChannelBookieClientPool;
 import org.apache.bookkeeper.proto.checksum.DigestManager;
 import org.apache.pulsar.metadata.api.MetadataStore;
 
@@ -139,22 +137,9 @@ public record LedgerCopies(BookKeeper client, MetadataStore store, LedgerMetadat
             try {
                 byte[] key = flags == FLAG_NONE ? null : DigestManager.generateMasterKey(ledger.getPassword());
                 BookieClient bookies = client.getClientCtx().getBookieClient();
-                PerChannelBookieClientPool pool =
-                        needsV3 && bookies instanceof BookieClientImpl real ? real.lookupClient(bookie) : null;
-                if (pool == null) {
+                if (!needsV3 || !V3Reads.send(bookies, bookie, id, entry, callback, flags, key)) {
                     bookies.readEntry(bookie, id, entry, callback, null, flags, key);
-                    return;
                 }
-                pool.obtain(
-                        (code, channel) -> {
-                            if (code == BKException.Code.OK) {
-                                channel.readEntry(id, entry, callback, null, flags, key, false);
-                            } else {
-                                answer.complete(Copy.none(ReadCodes.replyOf(code)));
-                            }
-                        },
-                        id,
-                        true);
             } catch (NoSuchAlgorithmException | RuntimeException failed) {
                 answer.completeExceptionally(failed);
             }
