@@ -22,7 +22,7 @@ import io.ackrecovery.log.bookkeeper.StoredMetadata;
 import io.ackrecovery.log.bookkeeper.TopicApprovals;
 import io.ackrecovery.log.bookkeeper.TopicSnapshot;
 import io.ackrecovery.log.internal.loss.CopyChecks;
-import io.ackrecovery.log.internal.loss.LedgerCopies;
+import io.ackrecovery.log.internal.loss.LastLedgerRecovery;
 import io.ackrecovery.log.internal.loss.StoredLosses;
 import io.ackrecovery.log.survey.FoundLog.Subscription;
 import java.time.Duration;
@@ -125,14 +125,15 @@ public final class ReadOnlyCluster implements AutoCloseable {
                 FailureContext.of(name, "open"));
     }
 
-    /** A broker makes the same check before it opens the log of a coordinator. */
+    /** A broker makes the same check before it opens the log of a coordinator or subscription. */
     private CompletableFuture<Void> requireRecoverable(String log) {
         CompletableFuture<Void> passed = CompletableFuture.completedFuture(null);
-        return LogKind.of(log) != LogKind.COORDINATOR
+        LastLedgerRecovery recovery = new LastLedgerRecovery(client, store, log);
+        return LogKind.of(log) == LogKind.TRANSACTION_BUFFER
                 ? passed
                 : Stages.call(() -> copyChecks().lastLedger(stored, log))
-                        .thenCompose(last -> last.map(
-                                        ledger -> new LedgerCopies(client, store, ledger).requireRecoverable(log))
+                        .thenCompose(last -> last.filter(ledger -> !ledger.isClosed())
+                                .map(open -> recovery.examine(open).thenCompose(recovery::requireRecoverable))
                                 .orElse(passed));
     }
 

@@ -6,7 +6,8 @@ import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.bookkeeper.LogParts;
 import io.ackrecovery.log.bookkeeper.ManagedLedgerLogs;
 import io.ackrecovery.log.bookkeeper.Stages;
-import io.ackrecovery.log.internal.loss.LedgerCopies;
+import io.ackrecovery.log.internal.loss.EndRuling.Verdict;
+import io.ackrecovery.log.internal.loss.LastLedgerRecovery;
 import io.ackrecovery.log.internal.loss.StoredLosses;
 import io.ackrecovery.pulsar.logs.BrokerLog;
 import io.ackrecovery.pulsar.logs.BrokerLogs;
@@ -70,7 +71,6 @@ final class CoordinatorLoadRequest implements LoadRequest {
     private final AtomicReference<Object> opening = new AtomicReference<>();
 
     private volatile Exception notOwned;
-    private volatile boolean wasLeftOpen;
 
     /** The ledgers that count as lost if they are missing: those that were skipped, or that an attempt has seen. */
     private final Set<Long> used = ConcurrentHashMap.newKeySet();
@@ -171,20 +171,15 @@ final class CoordinatorLoadRequest implements LoadRequest {
             used.add(last.getLedgerId());
         }
         store.numbers().expect(last.getLedgerId());
-        // BookKeeper's autorecovery can close the ledger between two attempts.
-        if (!last.isClosed()) {
-            wasLeftOpen = true;
-        }
-        if (!wasLeftOpen) {
-            return CompletableFuture.completedFuture(null);
-        }
-        LedgerCopies copies = new LedgerCopies(client, broker.getLocalMetadataStore(), last);
-        return copies.emptied().thenCompose(emptied -> {
-            if (emptied.isEmpty()) {
+        // Also a closed ledger, because BookKeeper's autorecovery may have cut it.
+        LastLedgerRecovery recovery = new LastLedgerRecovery(client, broker.getLocalMetadataStore(), log);
+        return recovery.examine(last).thenCompose(ruling -> {
+            if (ruling.verdict() == Verdict.TRUSTED || answer.isDone()) {
                 return CompletableFuture.completedFuture(null);
             }
-            store.numbers().distrustEnd();
-            return copies.requireRecoverable(log);
+            store.numbers().distrustEnd(true);
+            return recovery.recover(ruling)
+                    .thenRun(() -> store.numbers().distrustEnd(ruling.verdict() == Verdict.DOUBTFUL));
         });
     }
 

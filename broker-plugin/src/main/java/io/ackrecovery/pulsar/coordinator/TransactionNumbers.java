@@ -38,9 +38,9 @@ final class TransactionNumbers extends MLTransactionSequenceIdGenerator {
         lastLedger = ledger;
     }
 
-    /** Bookies of the last ledger have come back empty, so BookKeeper may close it too early. */
-    void distrustEnd() {
-        isDistrusted = true;
+    /** Says whether the last ledger may be closed too early, because its bookies have come back empty. */
+    void distrustEnd(boolean mayBeCut) {
+        isDistrusted = mayBeCut;
     }
 
     void beforeOpen() {

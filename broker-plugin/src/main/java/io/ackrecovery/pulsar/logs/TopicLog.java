@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
@@ -82,7 +83,7 @@ public record TopicLog(
         Predicate<LogEntry> harmless = entry -> !answered.get() && acknowledgesNothing(entry);
         return Stages.withTimeout(
                         settings.store().readTimeout(),
-                        logs(batches)
+                        logs(batches, (logs, client) -> logs)
                                 .thenCompose(found -> found.map(logs -> logs.isIdle(name, isNeeded, harmless))
                                         .orElseGet(() -> CompletableFuture.completedFuture(false))),
                         TimeoutException::new)
@@ -108,15 +109,18 @@ public record TopicLog(
         return broker.getManagedLedgerFactoryForTopic(name, config.getStorageClassName());
     }
 
-    /** Returns the {@link ManagedLedgerLogs} that open this log; empty if it is not stored in BookKeeper. */
-    public CompletableFuture<Optional<ManagedLedgerLogs>> logs(BatchReads batches) {
+    /** Passes on what opens this log, with the client of its storage; empty if it is not stored in BookKeeper. */
+    public <T> CompletableFuture<Optional<T>> logs(
+            BatchReads batches, BiFunction<ManagedLedgerLogs, BookKeeper, T> use) {
         return ledgers()
-                .thenApply(found -> found.map(ledgers -> new ManagedLedgerLogs(
-                        ledgers.factory(),
-                        ledgers.client(),
-                        log -> ledgers.config(),
-                        batches,
-                        () -> broker.isTopicNsOwnedByBrokerAsync(topic))));
+                .thenApply(found -> found.map(ledgers -> use.apply(
+                        new ManagedLedgerLogs(
+                                ledgers.factory(),
+                                ledgers.client(),
+                                log -> ledgers.config(),
+                                batches,
+                                () -> broker.isTopicNsOwnedByBrokerAsync(topic)),
+                        ledgers.client())));
     }
 
     /** What is needed to open the log's ledgers. */

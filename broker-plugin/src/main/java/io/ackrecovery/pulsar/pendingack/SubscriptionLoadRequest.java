@@ -5,6 +5,7 @@ import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.bookkeeper.LogParts;
 import io.ackrecovery.log.bookkeeper.ManagedLedgerLog;
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.log.internal.loss.LastLedgerRecovery;
 import io.ackrecovery.log.internal.loss.StoredLosses;
 import io.ackrecovery.pulsar.checkpoint.CheckpointSchedule;
 import io.ackrecovery.pulsar.guard.Guard;
@@ -30,6 +31,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import org.apache.bookkeeper.client.BookKeeper;
+import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.pulsar.broker.transaction.pendingack.PendingAckStore;
 import org.apache.pulsar.broker.transaction.pendingack.impl.MLPendingAckReplyCallBack;
@@ -104,11 +107,25 @@ final class SubscriptionLoadRequest implements LoadRequest {
 
     @Override
     public CompletionStage<Optional<LogOpener>> prepare() {
-        return log.logs(recovery.batches())
-                .thenApply(found ->
-                        found.map(logs -> abandoned -> logs.openParts(log(), abandoned, approved, this::awaitsLog)
-                                .thenCompose(this::claim)
-                                .thenApply(OpenPendingAckLog::new)));
+        return log.logs(
+                recovery.batches(),
+                (logs, client) -> abandoned -> logs.openParts(
+                                log(),
+                                abandoned,
+                                approved.ledgers(),
+                                last -> recoverIfOpen(client, last),
+                                this::awaitsLog)
+                        .thenCompose(this::claim)
+                        .thenApply(OpenPendingAckLog::new));
+    }
+
+    private CompletableFuture<Void> recoverIfOpen(BookKeeper client, LedgerMetadata last) {
+        CompletableFuture<Void> nothing = CompletableFuture.completedFuture(null);
+        LastLedgerRecovery end =
+                new LastLedgerRecovery(client, subscription.broker().getLocalMetadataStore(), log());
+        return last.isClosed()
+                ? nothing
+                : end.examine(last).thenCompose(ruling -> awaitsLog() ? end.recover(ruling) : nothing);
     }
 
     private boolean awaitsLog() {

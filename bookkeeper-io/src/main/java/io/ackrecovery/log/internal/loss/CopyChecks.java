@@ -101,10 +101,9 @@ public record CopyChecks(BookKeeper client, MetadataStore store, Duration timeou
 
     /** The last ledger of a managed ledger, or the ledger of one of its first cursors, if its end cannot be found. */
     public CompletableFuture<Optional<CopyFacts>> obstacleToOpen(StoredMetadata stored, String managedLedger) {
-        // A coordinator refuses what BookKeeper would accept, see LedgerCopies.requireRecoverable.
-        boolean refusesEmpty = LogKind.of(managedLedger) == LogKind.COORDINATOR;
+
         return lastLedger(stored, managedLedger)
-                .thenCompose(last -> obstacle(last.filter(ledger -> !ledger.isClosed()), refusesEmpty))
+                .thenCompose(last -> obstacle(last.filter(ledger -> !ledger.isClosed())))
                 .thenCompose(
                         found -> found.isPresent() ? completedFuture(found) : obstacleInCursors(stored, managedLedger));
     }
@@ -127,11 +126,11 @@ public record CopyChecks(BookKeeper client, MetadataStore store, Duration timeou
                         AT_ONCE,
                         cursor -> stored.cursorLedger(managedLedger, cursor)
                                 .thenCompose(id -> id.map(this::metadata).orElse(completedFuture(Optional.empty())))
-                                .thenCompose(ledger -> obstacle(ledger, false))))
+                                .thenCompose(this::obstacle)))
                 .thenApply(found -> found.stream().flatMap(Optional::stream).findFirst());
     }
 
-    private CompletableFuture<Optional<CopyFacts>> obstacle(Optional<LedgerMetadata> found, boolean refusesEmpty) {
+    private CompletableFuture<Optional<CopyFacts>> obstacle(Optional<LedgerMetadata> found) {
         if (found.isEmpty() || (found.get().isClosed() && found.get().getLastEntryId() < 0)) {
             return completedFuture(Optional.empty());
         }
@@ -139,8 +138,7 @@ public record CopyChecks(BookKeeper client, MetadataStore store, Duration timeou
         return end(ledger).thenApply(copies -> {
             boolean blocks = ledger.isClosed()
                     ? copies.hasNoCopy()
-                    : copies.that(State.DOWN, State.FAULTY, State.EMPTY).size() >= ledger.getAckQuorumSize()
-                            || (refusesEmpty && copies.any(State.EMPTY));
+                    : copies.that(State.DOWN, State.FAULTY, State.EMPTY).size() >= ledger.getAckQuorumSize();
             return blocks ? Optional.of(copies) : Optional.empty();
         });
     }
@@ -277,7 +275,7 @@ public record CopyChecks(BookKeeper client, MetadataStore store, Duration timeou
         return ask(
                 ledger,
                 LedgerCopies.bookiesOf(ledger, entry),
-                bookie -> inTime(copies(ledger).of(bookie, entry)).thenCompose(copy -> {
+                bookie -> copy(ledger, bookie, entry).thenCompose(copy -> {
                     if (copy.reply() == Reply.NO_LEDGER) {
                         return completedFuture(State.EMPTY);
                     }
@@ -318,6 +316,10 @@ public record CopyChecks(BookKeeper client, MetadataStore store, Duration timeou
                         bookie -> (running.contains(bookie) ? request.apply(bookie) : completedFuture(State.DOWN))
                                 .thenAccept(state -> answers.put(bookie.getId(), state))))
                 .thenApply(all -> new CopyFacts(ledger.getLedgerId(), answers));
+    }
+
+    CompletableFuture<Copy> copy(LedgerMetadata ledger, BookieId bookie, long entry) {
+        return inTime(copies(ledger).of(bookie, entry));
     }
 
     private CompletableFuture<Copy> inTime(CompletableFuture<Copy> answer) {

@@ -1,13 +1,10 @@
 package io.ackrecovery.log.internal.loss;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
-import static java.util.concurrent.CompletableFuture.failedFuture;
 import static org.apache.bookkeeper.proto.BookieProtocol.FLAG_DO_FENCING;
 import static org.apache.bookkeeper.proto.BookieProtocol.FLAG_NONE;
 import static org.apache.bookkeeper.proto.BookieProtocol.LAST_ADD_CONFIRMED;
 
-import io.ackrecovery.log.LogUnavailable;
-import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.internal.Reply;
 import io.ackrecovery.log.internal.bookie.ReadCodes;
 import io.netty.buffer.ByteBuf;
@@ -16,7 +13,6 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -38,7 +34,7 @@ import org.apache.pulsar.metadata.api.MetadataStore;
  */
 public record LedgerCopies(BookKeeper client, MetadataStore store, LedgerMetadata ledger) implements Copies {
 
-    private static final String COOKIES = "/ledgers/cookies/";
+    static final String COOKIES = "/ledgers/cookies/";
 
     /** The bookies that the entry was written to. */
     public static List<BookieId> bookiesOf(LedgerMetadata ledger, long entry) {
@@ -159,6 +155,12 @@ public record LedgerCopies(BookKeeper client, MetadataStore store, LedgerMetadat
                         stored.getLong(start + 3 * Long.BYTES));
     }
 
+    /** The bookies that have come back empty, if BookKeeper can have cut the ledger on their word, or still can. */
+    public CompletableFuture<List<BookieId>> emptied() {
+        return LastLedgerRecovery.examine(this)
+                .thenApply(ruling -> ruling.verdict() == EndRuling.Verdict.TRUSTED ? List.of() : ruling.emptied());
+    }
+
     /** A formatted bookie creates its cookie again, and one with the data integrity check overwrites it. */
     @Override
     public CompletableFuture<Boolean> isYounger(BookieId bookie) {
@@ -166,64 +168,5 @@ public record LedgerCopies(BookKeeper client, MetadataStore store, LedgerMetadat
                 .thenApply(cookie -> ledger.getCtime() > 0
                         && cookie.isPresent()
                         && cookie.get().getStat().getModificationTimestamp() > ledger.getCtime());
-    }
-
-    /**
-     * Fails with {@link LogUnavailable} if bookies have come back empty, and BookKeeper would believe them that this open
-     * ledger has no more entries, although another bookie may have some. Asks no bookie unless the cookies give a reason.
-     */
-    public CompletableFuture<Void> requireRecoverable(String log) {
-        return misleading()
-                .thenCompose(emptied -> emptied.isEmpty()
-                        ? completedFuture(null)
-                        : failedFuture(new LogUnavailable(
-                                "log " + log + ": cannot find the end of ledger " + ledger.getLedgerId() + ": bookies "
-                                        + emptied + " have come back empty",
-                                null,
-                                emptied.stream().map(BookieId::getId).collect(Collectors.toSet()),
-                                null)));
-    }
-
-    private CompletableFuture<List<BookieId>> misleading() {
-        if (ledger.isClosed()) {
-            return completedFuture(List.of());
-        }
-        return emptied().thenCompose(emptied -> {
-            // A bookie that has joined the ledger later may simply be new.
-            List<BookieId> original =
-                    emptied.stream().filter(ledger.getEnsembleAt(0)::contains).toList();
-            return original.size() < witnesses()
-                    ? completedFuture(List.of())
-                    : emptyAmong(lastEnsemble())
-                            .thenApply(empty -> empty.equals(lastEnsemble()) ? List.of() : original);
-        });
-    }
-
-    /**
-     * The bookies of the last fragment that are younger than the ledger and have nothing of that fragment, if they are
-     * enough to make BookKeeper close the ledger before it. Otherwise none.
-     */
-    public CompletableFuture<List<BookieId>> emptied() {
-        return select(lastEnsemble(), this::isYounger)
-                .thenCompose(younger -> younger.size() < witnesses() ? completedFuture(List.of()) : emptyAmong(younger))
-                .thenApply(emptied -> emptied.size() < witnesses() ? List.of() : emptied);
-    }
-
-    private List<BookieId> lastEnsemble() {
-        return ledger.getAllEnsembles().lastEntry().getValue();
-    }
-
-    private CompletableFuture<List<BookieId>> emptyAmong(List<BookieId> bookies) {
-        long first = ledger.getAllEnsembles().lastKey();
-        return select(bookies, bookie -> last(bookie).thenApply(copy -> copy.endsBefore(first)));
-    }
-
-    private static CompletableFuture<List<BookieId>> select(
-            List<BookieId> bookies, Function<BookieId, CompletableFuture<Boolean>> test) {
-        return Stages.forEach(bookies, bookies.size(), test)
-                .thenApply(passed -> IntStream.range(0, bookies.size())
-                        .filter(passed::get)
-                        .mapToObj(bookies::get)
-                        .toList());
     }
 }

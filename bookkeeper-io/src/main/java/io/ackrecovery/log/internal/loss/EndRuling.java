@@ -1,0 +1,80 @@
+package io.ackrecovery.log.internal.loss;
+
+import java.util.List;
+import java.util.Map;
+import org.apache.bookkeeper.client.api.LedgerMetadata;
+import org.apache.bookkeeper.net.BookieId;
+
+/**
+ * Decides who may find the end of a ledger whose bookies may have come back empty: a pure function. BookKeeper's
+ * recovery believes such a bookie that the ledger has no more entries.
+ *
+ * @param younger see {@link Copies#isYounger}
+ * @param lastEntries the answers of the last ensemble; those of {@code younger} suffice for {@link #emptied}
+ */
+public record EndRuling(LedgerMetadata ledger, List<BookieId> younger, Map<BookieId, Copy> lastEntries) {
+
+    public enum Verdict {
+        /** BookKeeper finds the right end, or fails. */
+        TRUSTED,
+        /** Each confirmed entry is on a sound bookie, and the ledger must be closed on their word alone. */
+        FROM_COPIES,
+        /** Entries may be cut off, and waiting would not save them. */
+        DOUBTFUL,
+        /** BookKeeper would cut off entries that may have a copy, and the end is not known. */
+        WAIT
+    }
+
+    public Verdict verdict() {
+        if (emptied().isEmpty()) {
+            return Verdict.TRUSTED;
+        }
+        List<Copy> sound = sound().stream().map(lastEntries::get).toList();
+        boolean isComplete = ledger.getEnsembleSize() - sound.size() < ledger.getAckQuorumSize()
+                && sound.stream().allMatch(EndRuling::tellsEnd);
+        if (ledger.isClosed()) {
+            return isComplete && sound.stream().allMatch(last -> last.entry() <= ledger.getLastEntryId())
+                    ? Verdict.TRUSTED
+                    : Verdict.DOUBTFUL;
+        }
+        if (isComplete) {
+            return Verdict.FROM_COPIES;
+        }
+        long misleading =
+                younger.stream().filter(this::denies).filter(this::isOriginal).count();
+        return misleading > ledger.getWriteQuorumSize() - ledger.getAckQuorumSize()
+                        && !lastEntries.keySet().stream().allMatch(this::denies)
+                ? Verdict.WAIT
+                : Verdict.DOUBTFUL;
+    }
+
+    /** The younger bookies that deny the last fragment, or may do so as soon as they answer. */
+    List<BookieId> emptied() {
+        return younger.stream()
+                .filter(bookie -> denies(bookie)
+                        || (isOriginal(bookie) && !lastEntries.get(bookie).isAnswer()))
+                .toList();
+    }
+
+    /** The bookies without a sign of a lost disk. */
+    List<BookieId> sound() {
+        return lastEntries.keySet().stream()
+                .filter(bookie ->
+                        !emptied().contains(bookie) && !lastEntries.get(bookie).isUnknown())
+                .toList();
+    }
+
+    static boolean tellsEnd(Copy copy) {
+        return copy.exists() || copy.reply().isDenial();
+    }
+
+    private boolean denies(BookieId bookie) {
+        Copy last = lastEntries.get(bookie);
+        return !last.isUnknown() && last.endsBefore(ledger.getAllEnsembles().lastKey());
+    }
+
+    /** Whether the ledger began on this bookie. One that has joined it later may simply be new. */
+    private boolean isOriginal(BookieId bookie) {
+        return ledger.getEnsembleAt(0).contains(bookie);
+    }
+}
