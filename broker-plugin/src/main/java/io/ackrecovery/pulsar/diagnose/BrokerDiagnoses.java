@@ -122,7 +122,9 @@ public final class BrokerDiagnoses implements Diagnoses, AutoCloseable {
     public CompletionStage<ClusterDiagnosis> diagnoseCluster(Brokers brokers, Caller caller) {
         return new ChecksAfterSkip(brokers, caller)
                 .diagnose(
-                        () -> run(() -> sources(brokers, caller).cluster(false)),
+                        () -> run(() -> sources(brokers, caller)
+                                .cluster(false)
+                                .thenCombineAsync(storage.emptiedBookies(), ClusterFacts::with, thread)),
                         cluster -> new ClusterExplainer(cluster, clock.millis()).explain());
     }
 

@@ -29,6 +29,7 @@ enum Cause {
     // These causes concern only the Pulsar cluster, whose findings have the order of ClusterFindings.
     BROKERS_MISSING,
     BOOKIES_DOWN,
+    BOOKIES_EMPTIED,
     TOO_FEW_BOOKIES,
     COORDINATORS_NOT_INITIALISED,
     COORDINATOR_STOPPED,

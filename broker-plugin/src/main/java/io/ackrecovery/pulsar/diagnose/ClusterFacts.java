@@ -3,6 +3,7 @@ package io.ackrecovery.pulsar.diagnose;
 import io.ackrecovery.admin.brokers.Gathered;
 import io.ackrecovery.admin.recoveries.Json;
 import io.ackrecovery.log.internal.loss.CopyFacts;
+import io.ackrecovery.log.internal.loss.EmptiedBookies;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -24,7 +25,20 @@ record ClusterFacts(
         List<BrokerFacts> brokers,
         SortedMap<String, String> missing,
         Optional<BookieFacts> bookies,
-        Optional<Integer> coordinators) {
+        Optional<Integer> coordinators,
+        EmptiedBookies emptied) {
+
+    ClusterFacts(
+            List<BrokerFacts> brokers,
+            SortedMap<String, String> missing,
+            Optional<BookieFacts> bookies,
+            Optional<Integer> coordinators) {
+        this(brokers, missing, bookies, coordinators, EmptiedBookies.NONE);
+    }
+
+    ClusterFacts with(EmptiedBookies found) {
+        return new ClusterFacts(brokers, missing, bookies, coordinators, found);
+    }
 
     static ClusterFacts of(Gathered gathered, Optional<BookieFacts> bookies, Optional<Integer> coordinators) {
         List<BrokerFacts> brokers = new ArrayList<>();
@@ -51,6 +65,7 @@ record ClusterFacts(
     /** The bookies to name to a repair. */
     Set<String> suspects() {
         Set<String> all = new HashSet<>(bookiesDown());
+        all.addAll(emptied.bookies());
         storage().forEach(each -> all.addAll(each.suspects()));
         Stream<CopyFacts> ofRecoveries = brokers.stream()
                 .flatMap(broker -> Stream.concat(
@@ -68,6 +83,9 @@ record ClusterFacts(
         List<String> omitted = new ArrayList<>();
         if (bookies.isEmpty()) {
             omitted.add("the bookies, which the metadata store does not list");
+        }
+        if (emptied.notExamined() != null) {
+            omitted.add("whether bookies have come back empty: " + emptied.notExamined());
         }
         if (coordinators.isEmpty()) {
             omitted.add("the coordinators, which the metadata store does not list");

@@ -11,6 +11,7 @@ import io.ackrecovery.pulsar.diagnose.BrokerFacts.Sample;
 import io.ackrecovery.pulsar.diagnose.BrokerFacts.Transactions;
 import io.ackrecovery.store.internal.Advice;
 import io.ackrecovery.store.internal.BookieAdvice;
+import io.ackrecovery.store.internal.EmptiedBookieAdvice;
 import io.ackrecovery.store.internal.Problem;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -36,6 +37,9 @@ record ClusterFindings(ClusterFacts seen) {
             found.add(missingBrokers());
         }
         seen.bookies().ifPresent(bookies -> found.addAll(bookies(bookies)));
+        if (seen.emptied().ledgers() > 0) {
+            found.add(emptiedBookies());
+        }
         if (seen.coordinators().equals(Optional.of(0))) {
             found.add(new Draft(
                             Cause.COORDINATORS_NOT_INITIALISED, "The transaction coordinators were never initialised.")
@@ -69,6 +73,14 @@ record ClusterFindings(ClusterFacts seen) {
                         Advice.toDiagnose(oldest(Transactions::old).get(0).topic()))));
         bypassedGuards().ifPresent(found::add);
         return found;
+    }
+
+    private Draft emptiedBookies() {
+        EmptiedBookieAdvice advice = new EmptiedBookieAdvice(seen.emptied());
+        Draft draft = new Draft(Cause.BOOKIES_EMPTIED, advice.summary())
+                .inCluster(seen.emptied().bookies().size());
+        advice.details().forEach(draft::detail);
+        return draft.steps(advice.advice(BookieAdvice.REPAIR));
     }
 
     private Optional<Draft> bypassedGuards() {

@@ -6,6 +6,8 @@ import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.TopicNames;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.internal.loss.CopyFacts;
+import io.ackrecovery.log.internal.loss.EmptiedBookieSearch;
+import io.ackrecovery.log.internal.loss.EmptiedBookies;
 import io.ackrecovery.pulsar.diagnose.StorageFacts.StuckCursor;
 import io.ackrecovery.pulsar.diagnose.StorageFacts.Symptom;
 import io.ackrecovery.pulsar.logs.SkippedSnapshots;
@@ -24,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -44,6 +47,7 @@ final class LocalStorage {
     private final FailedLoads loads;
     private final Executor thread;
     private final SnapshotScans scans = new SnapshotScans();
+    private final EmptiedBookieSearch emptied = new EmptiedBookieSearch();
     private @Nullable CompletableFuture<StorageFacts> latest;
 
     LocalStorage(LedgerChecks checks, FailedLoads loads, Executor thread) {
@@ -57,6 +61,16 @@ final class LocalStorage {
             latest = look();
         }
         return latest;
+    }
+
+    /** Searches the whole Pulsar cluster. A search that takes too long goes on for the next diagnosis. Never fails. */
+    CompletableFuture<EmptiedBookies> emptiedBookies() {
+        return Stages.withTimeout(
+                        TIMEOUT,
+                        Stages.call(checks.transactions()::storage)
+                                .thenCompose(stored -> emptied.run(checks.copies(), stored)),
+                        () -> new TimeoutException("the search is still running; try again later"))
+                .exceptionally(failure -> emptied.known().plus(EmptiedBookies.notExamined(Causes.text(failure))));
     }
 
     private CompletableFuture<StorageFacts> look() {

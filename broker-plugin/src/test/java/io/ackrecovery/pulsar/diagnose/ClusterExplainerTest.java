@@ -10,6 +10,7 @@ import io.ackrecovery.admin.hanging.HangingReport.NotKnown;
 import io.ackrecovery.admin.internal.ClusterDiagnosis;
 import io.ackrecovery.admin.recoveries.Json;
 import io.ackrecovery.log.LogKind;
+import io.ackrecovery.log.internal.loss.EmptiedBookies;
 import io.ackrecovery.pulsar.diagnose.BrokerFacts.Held;
 import io.ackrecovery.pulsar.diagnose.BrokerFacts.Sample;
 import io.ackrecovery.pulsar.diagnose.BrokerFacts.Transactions;
@@ -146,8 +147,38 @@ class ClusterExplainerTest {
                 .anyMatch(line -> line.startsWith("Not checked: hanging transactions on 1 broker"));
     }
 
+    @Test
+    void anEmptiedBookieIsStoppedOnlyIfItDoesNotRefillItself() {
+        List<String> one = List.of("a;b");
+        Finding refilling = explain(new EmptiedBookies(one, List.of(), 3, 0, List.of(), List.of(), null))
+                .findings()
+                .get(0);
+        Finding formatted = explain(new EmptiedBookies(one, one, 3, 0, List.of(), List.of("orders"), null))
+                .findings()
+                .get(0);
+
+        assertThat(refilling.toString())
+                .contains("bookies_emptied", "copies the entries back")
+                .doesNotContain("Stop", " cut", "repair");
+        assertThat(formatted.toString())
+                .contains("Stop a;b", "may have been cut", "orders", "recover --force 'a;b'")
+                .doesNotContain("repair");
+    }
+
+    @Test
+    void anUnfinishedSearchForEmptiedBookiesIsNoAllClear() {
+        assertThat(explain(EmptiedBookies.notExamined("slow")).incomplete())
+                .containsExactly("Not examined: whether bookies have come back empty: slow.");
+    }
+
     private ClusterDiagnosis explain() {
-        return new ClusterExplainer(ClusterFacts.of(gathered, bookies, coordinators), NOW).explain();
+        return explain(EmptiedBookies.NONE);
+    }
+
+    private ClusterDiagnosis explain(EmptiedBookies emptied) {
+        return new ClusterExplainer(
+                        ClusterFacts.of(gathered, bookies, coordinators).with(emptied), NOW)
+                .explain();
     }
 
     private void add(Transactions transactions, Stream<RecoveryFacts> recoveries) {

@@ -8,22 +8,82 @@ import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.TransactionClient;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
+import org.apache.bookkeeper.mledger.ManagedLedger;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** With the quorums 3/3/2, one bookie after another comes back empty under its old id. */
+/** Bookies without the data integrity check come back empty under their old ids. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 class EmptyBookiesIT {
     private static final String TOPIC = "persistent://public/default/orders";
 
+    @Test
+    void logsWithACopyLoadWholeAndByThemselves(@TempDir Path folder) throws Exception {
+        try (FragileCluster cluster = new FragileCluster(folder, 2, 2)) {
+            RunningBroker broker = cluster.broker;
+            Coordinators coordinators = Coordinators.of(broker.broker());
+            Transaction transaction = broker.client().begin();
+            List<String> subscriptions = List.of("a", "b", "c", "d");
+            broker.client().produce(TOPIC, 3);
+            for (String subscription : subscriptions) {
+                try (Consumer<Integer> consumer = broker.client().subscribe(TOPIC, subscription)) {
+                    TransactionClient.ack(consumer, transaction, 3);
+                }
+            }
+            crash(cluster);
+
+            coordinators.loadEventually(0);
+            long number = transaction.getTxnID().getLeastSigBits();
+            assertThat(coordinators.unfinished(0)).containsExactly(number);
+            broker.client().produce(TOPIC, 100, 1);
+            for (String subscription : subscriptions) {
+                try (Consumer<Integer> consumer = broker.client().subscribe(TOPIC, subscription)) {
+                    assertThat(TransactionClient.receive(consumer, 1).get(0).getValue())
+                            .as("the first message that the transaction does not hold")
+                            .isEqualTo(100);
+                }
+            }
+            assertThat(commands(cluster.diagnosis.ofCluster("bookies_emptied", "may have been cut")))
+                    .containsExactly(restore(cluster.ids.subList(0, 1)));
+
+            // This time, the open ledger has no entry.
+            crash(cluster);
+            coordinators.loadEventually(0);
+            assertThat(coordinators.begin(0).getLeastSigBits()).isEqualTo(number + 1);
+        }
+    }
+
+    /** Leaves the last ledgers of the coordinator and the subscriptions open, and empties a bookie. */
+    private static void crash(FragileCluster cluster) throws Exception {
+        List<LedgerMetadata> open = new ArrayList<>();
+        for (ManagedLedger log : cluster.broker
+                .broker()
+                .getDefaultManagedLedgerFactory()
+                .getManagedLedgers()
+                .values()) {
+            if (log.getName().equals(Coordinators.log(0)) || log.getName().endsWith("__transaction_pending_ack")) {
+                open.add(cluster.metadata(log.getLedgersInfo().lastKey()));
+            }
+        }
+        cluster.broker.unload(TOPIC);
+        Coordinators.of(cluster.broker.broker()).unload(0);
+        for (LedgerMetadata ledger : open) {
+            Pause.until(() -> cluster.metadata(ledger.getLedgerId()).isClosed());
+            cluster.store(ledger);
+        }
+        cluster.replaceDisk(0);
+    }
+
+    /** With the quorums 3/3/2, one bookie after another. */
     @Test
     void theToolsAskTheCopiesAndNameTheEmptyBookies(@TempDir Path folder) throws Exception {
         try (FragileCluster cluster = new FragileCluster(folder, 3, 2)) {
@@ -37,15 +97,20 @@ class EmptyBookiesIT {
                 TransactionClient.ack(consumer, transaction, 15);
             }
             cluster.replaceDisk(0);
-            assertThat(cluster.audit(0, "--bookie", third)).contains("Logs at risk without " + third + ": 0");
+            assertThat(cluster.audit(2, "--bookie", third))
+                    .contains(
+                            restore(cluster.ids.subList(0, 1)),
+                            "may have been cut",
+                            "Logs at risk without " + third + ": 0");
 
             cluster.replaceDisk(1);
-            assertThat(cluster.audit(3, "--bookie", third))
+            assertThat(cluster.audit(2, "--bookie", third))
                     .contains(
                             "Logs at risk without " + third + ": 3",
                             "have come back empty",
                             repair(cluster.ids.subList(0, 2)));
-            cluster.diagnosis.assertHealthy();
+            assertThat(commands(cluster.diagnosis.ofCluster("bookies_emptied", "Still open")))
+                    .containsExactly(repair(cluster.ids.subList(0, 2)), restore(cluster.ids.subList(0, 2)));
 
             Coordinators coordinators = Coordinators.of(broker.broker());
             LedgerMetadata open = cluster.metadata(Collections.max(coordinators.ledgers(0)));
@@ -76,6 +141,11 @@ class EmptyBookiesIT {
                     .endsWith(repair)
                     .noneMatch(command -> command.contains(" skip "));
         }
+    }
+
+    private static String restore(List<String> bookies) {
+        return "bookkeeper shell recover --force " + (bookies.size() > 1 ? "--skipUnrecoverableLedgers " : "")
+                + String.join(",", new TreeSet<>(bookies));
     }
 
     private static String repair(List<String> bookies) {

@@ -10,12 +10,15 @@ import io.ackrecovery.cli.hanging.HangingCheck;
 import io.ackrecovery.cli.hanging.HangingReport;
 import io.ackrecovery.cli.hanging.Suspects;
 import io.ackrecovery.log.LogException;
+import io.ackrecovery.log.internal.loss.EmptiedBookieSearch;
+import io.ackrecovery.log.internal.loss.EmptiedBookies;
 import io.ackrecovery.log.survey.FoundLog;
 import io.ackrecovery.log.survey.LogFilter;
 import io.ackrecovery.log.survey.LogListing;
 import io.ackrecovery.log.survey.ReadOnlyCluster;
 import io.ackrecovery.store.PendingAckFailurePolicy;
 import io.ackrecovery.store.RecoverySettings;
+import io.ackrecovery.supervisor.policy.Causes;
 import io.ackrecovery.supervisor.policy.Ticker;
 import io.ackrecovery.supervisor.status.RecoveryObserver;
 import java.time.Duration;
@@ -50,7 +53,12 @@ record Audit(
         Instant started = clock.instant();
         try {
             Suspects suspects = new Suspects();
-            List<LogReport> reports = examine(suspects);
+            List<LogReport> reports;
+            EmptiedBookies emptied;
+            try (ReadOnlyCluster cluster = PulsarClusterOptions.connect(options.address())) {
+                reports = examine(cluster, suspects);
+                emptied = emptiedBookies(cluster);
+            }
             progress.comparing();
             HangingReport hanging = check.run(suspects);
             return AuditReport.of(
@@ -61,36 +69,48 @@ record Audit(
                     started,
                     Duration.between(started, clock.instant()),
                     reports,
-                    hanging);
+                    hanging,
+                    emptied);
         } finally {
             progress.done();
         }
     }
 
-    private List<LogReport> examine(Suspects suspects) throws InterruptedException {
-        try (ReadOnlyCluster cluster = PulsarClusterOptions.connect(options.address())) {
-            LogListing listing = Await.result(cluster.list(options.filter()), LIST_TIMEOUT);
-            requireMatch(listing.logs());
-            requireKnownBookies(cluster, listing.logs());
-            List<FoundLog> found = listing.logs().stream()
-                    .filter(log -> options.shard().contains(log.name()))
-                    .toList();
-            MeteredLogs logs = new MeteredLogs(cluster.logs(settings.log()), Ticker.system());
-            try (Replays replays =
-                    new Replays(config, logs, observer, options.logTimeout(), PendingAckFailurePolicy.standard())) {
-                return examine(
-                        found,
-                        listing.undecided(),
-                        new LogExamination(
-                                cluster,
-                                logs,
-                                replays,
-                                options.skipLostData(),
-                                options.bookies(),
-                                listing.shared(),
-                                clock,
-                                suspects));
-            }
+    /** Searches all ledgers, whatever the filter. The other shards leave that to the first. */
+    private EmptiedBookies emptiedBookies(ReadOnlyCluster cluster) throws InterruptedException {
+        if (options.shard().number() > 1) {
+            return EmptiedBookies.NONE;
+        }
+        return Await.result(
+                new EmptiedBookieSearch()
+                        .run(cluster.copyChecks(), cluster.storedLogs().metadata())
+                        .orTimeout(LIST_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                        .exceptionally(failure -> EmptiedBookies.notExamined(Causes.text(failure))),
+                LIST_TIMEOUT.multipliedBy(2));
+    }
+
+    private List<LogReport> examine(ReadOnlyCluster cluster, Suspects suspects) throws InterruptedException {
+        LogListing listing = Await.result(cluster.list(options.filter()), LIST_TIMEOUT);
+        requireMatch(listing.logs());
+        requireKnownBookies(cluster, listing.logs());
+        List<FoundLog> found = listing.logs().stream()
+                .filter(log -> options.shard().contains(log.name()))
+                .toList();
+        MeteredLogs logs = new MeteredLogs(cluster.logs(settings.log()), Ticker.system());
+        try (Replays replays =
+                new Replays(config, logs, observer, options.logTimeout(), PendingAckFailurePolicy.standard())) {
+            return examine(
+                    found,
+                    listing.undecided(),
+                    new LogExamination(
+                            cluster,
+                            logs,
+                            replays,
+                            options.skipLostData(),
+                            options.bookies(),
+                            listing.shared(),
+                            clock,
+                            suspects));
         }
     }
 

@@ -11,6 +11,7 @@ import io.ackrecovery.cli.CommandFailed;
 import io.ackrecovery.cli.TextFile;
 import io.ackrecovery.cli.audit.LogReport.Kind;
 import io.ackrecovery.cli.hanging.HangingReport;
+import io.ackrecovery.log.internal.loss.EmptiedBookies;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.UncheckedIOException;
@@ -67,7 +68,8 @@ record AuditFile(Path file) {
                 Instant.parse(report.begun()),
                 Duration.ofMillis(Math.round(report.seconds() * MILLIS)),
                 report.logs(),
-                Objects.requireNonNullElse(report.hanging(), HangingReport.UNRECORDED));
+                Objects.requireNonNullElse(report.hanging(), HangingReport.UNRECORDED),
+                Objects.requireNonNullElse(report.emptiedBookies(), EmptiedBookies.NONE));
     }
 
     /** The text is known to be valid JSON. */

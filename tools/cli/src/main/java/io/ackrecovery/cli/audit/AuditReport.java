@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.ackrecovery.cli.ExitCode;
 import io.ackrecovery.cli.audit.LogReport.Kind;
 import io.ackrecovery.cli.hanging.HangingReport;
+import io.ackrecovery.log.internal.loss.EmptiedBookies;
 import io.ackrecovery.store.internal.BookieAdvice;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,7 +37,8 @@ record AuditReport(
         List<LogReport> logs,
         HangingReport hanging,
         List<DamagedSnapshots> damagedSnapshots,
-        String repairCommand) {
+        String repairCommand,
+        EmptiedBookies emptiedBookies) {
 
     static final int VERSION = 1;
     private static final double MILLIS = 1_000;
@@ -49,7 +51,8 @@ record AuditReport(
             Instant started,
             Duration duration,
             List<LogReport> logs,
-            HangingReport hanging) {
+            HangingReport hanging,
+            EmptiedBookies emptied) {
         long read = logs.stream()
                 .filter(log -> log.replayMillis() != null)
                 .mapToLong(LogReport::entries)
@@ -90,7 +93,8 @@ record AuditReport(
                 estimated,
                 hanging,
                 DamagedSnapshots.of(logs, shard.equals(Shard.ALL) && scope.coversWholeNamespaces()),
-                BookieAdvice.toRepair(LogReport.toRepair(logs)).command());
+                BookieAdvice.toRepair(LogReport.toRepair(logs)).command(),
+                emptied);
     }
 
     private static int count(List<LogReport> logs, LogVerdict verdict) {
@@ -104,10 +108,10 @@ record AuditReport(
     /** A log that would not load takes precedence over one that could not be read. */
     @JsonIgnore
     ExitCode exitCode() {
-        if (partial + stops > 0 || !damagedSnapshots.isEmpty()) {
+        if (partial + stops > 0 || !damagedSnapshots.isEmpty() || emptiedBookies.ledgers() > 0) {
             return ExitCode.UNHEALTHY;
         }
-        return unknown > 0 ? ExitCode.UNREACHABLE : ExitCode.OK;
+        return unknown > 0 || emptiedBookies.notExamined() != null ? ExitCode.UNREACHABLE : ExitCode.OK;
     }
 
     /**

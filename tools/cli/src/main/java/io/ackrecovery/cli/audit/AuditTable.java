@@ -5,9 +5,11 @@ import io.ackrecovery.cli.TerminalText;
 import io.ackrecovery.cli.audit.LogReport.Kind;
 import io.ackrecovery.cli.hanging.HangingTable;
 import io.ackrecovery.log.LogUnavailable;
+import io.ackrecovery.log.internal.loss.EmptiedBookies;
 import io.ackrecovery.log.survey.LogFilter;
 import io.ackrecovery.store.internal.Advice;
 import io.ackrecovery.store.internal.BookieAdvice;
+import io.ackrecovery.store.internal.EmptiedBookieAdvice;
 import io.ackrecovery.supervisor.status.Gap;
 import java.io.PrintWriter;
 import java.util.HashSet;
@@ -50,6 +52,7 @@ final class AuditTable {
         }
         out.println();
         report.damagedSnapshots().forEach(this::print);
+        printEmptiedBookies(report);
         if (report.repairCommand() != null) {
             out.println(paint.bad("Bookies are down, empty or faulty"));
             detail(
@@ -63,6 +66,26 @@ final class AuditTable {
 
         summary(report);
         hanging.printConclusion(report.hanging());
+    }
+
+    private void printEmptiedBookies(AuditReport report) {
+        EmptiedBookies emptied = report.emptiedBookies();
+        if (emptied.notExamined() != null) {
+            out.println(
+                    TerminalText.of("Not examined: whether bookies have come back empty: " + emptied.notExamined()));
+        }
+        if (emptied.ledgers() > 0) {
+            EmptiedBookieAdvice advice = new EmptiedBookieAdvice(emptied);
+            Set<String> toRepair = new HashSet<>(LogReport.toRepair(report.logs()));
+            toRepair.addAll(emptied.bookies());
+            out.println(paint.bad(advice.summary()));
+            advice.details().forEach(line -> detail("", line));
+            advice.advice(BookieAdvice.toRepair(toRepair)).steps().forEach(step -> {
+                detail("remedy:", step.text());
+                detail("run:", step.command());
+            });
+            out.println();
+        }
     }
 
     private void print(DamagedSnapshots damaged) {

@@ -2,6 +2,7 @@ package io.ackrecovery.cli.audit;
 
 import io.ackrecovery.cli.CommandFailed;
 import io.ackrecovery.cli.hanging.HangingReport;
+import io.ackrecovery.log.internal.loss.EmptiedBookies;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -100,7 +101,8 @@ final class ShardMerge {
                 HangingReport.merge(shards.stream()
                         .sorted(Comparator.comparing(ShardMerge::ended))
                         .map(AuditReport::hanging)
-                        .toList()));
+                        .toList()),
+                shards.stream().map(AuditReport::emptiedBookies).reduce(EmptiedBookies.NONE, EmptiedBookies::plus));
     }
 
     private static Instant ended(AuditReport shard) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ackrecovery.cli.hanging.HangingReport;
 import io.ackrecovery.cli.hanging.HangingTransaction;
 import io.ackrecovery.cli.hanging.ParticipantReport;
+import io.ackrecovery.log.internal.loss.EmptiedBookies;
 import io.ackrecovery.supervisor.status.Gap;
 import java.io.IOException;
 import java.lang.reflect.RecordComponent;
@@ -32,6 +33,7 @@ class AuditDocumentationTest {
                 Arguments.of("audit: snapshot", SnapshotReport.class),
                 Arguments.of("audit: snapshot loss", SnapshotReport.Loss.class),
                 Arguments.of("audit: damagedSnapshots", DamagedSnapshots.class),
+                Arguments.of("audit: emptiedBookies", EmptiedBookies.class),
                 Arguments.of("audit: gap", Gap.class),
                 Arguments.of("audit: oldestTransaction", TransactionAge.class),
                 Arguments.of("audit: shrinking", Shrinking.class),

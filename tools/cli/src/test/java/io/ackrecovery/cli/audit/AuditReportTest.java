@@ -13,6 +13,7 @@ import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.MalformedEntry;
+import io.ackrecovery.log.internal.loss.EmptiedBookies;
 import io.ackrecovery.log.survey.LogFilter;
 import io.ackrecovery.store.internal.Advice;
 import io.ackrecovery.supervisor.status.Gap;
@@ -75,7 +76,8 @@ class AuditReportTest {
                 Instant.EPOCH,
                 Duration.ofMillis(1_500),
                 List.of(logs),
-                HangingReport.NONE);
+                HangingReport.NONE,
+                EmptiedBookies.NONE);
     }
 
     @Test

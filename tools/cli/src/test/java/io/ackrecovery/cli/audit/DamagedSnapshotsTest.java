@@ -7,6 +7,7 @@ import io.ackrecovery.cli.ExitCode;
 import io.ackrecovery.cli.audit.SnapshotReport.Loss;
 import io.ackrecovery.cli.hanging.HangingReport;
 import io.ackrecovery.log.bookkeeper.SnapshotDamage.Part;
+import io.ackrecovery.log.internal.loss.EmptiedBookies;
 import io.ackrecovery.log.survey.LogFilter;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -103,7 +104,8 @@ class DamagedSnapshotsTest {
                 Instant.EPOCH,
                 Duration.ZERO,
                 List.of(logs),
-                HangingReport.NONE);
+                HangingReport.NONE,
+                EmptiedBookies.NONE);
     }
 
     private static LogReport affected(Part part, boolean needsMark, boolean terminated) {

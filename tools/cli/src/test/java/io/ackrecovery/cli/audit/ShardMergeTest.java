@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ackrecovery.cli.CommandFailed;
 import io.ackrecovery.cli.JsonOutput;
 import io.ackrecovery.cli.hanging.HangingReport;
+import io.ackrecovery.log.internal.loss.EmptiedBookies;
 import io.ackrecovery.log.survey.LogFilter;
 import io.ackrecovery.supervisor.status.Gap;
 import java.io.IOException;
@@ -38,6 +39,26 @@ class ShardMergeTest {
 
         assertThat(merged).isEqualTo(report("zk:x", "1/1", BEGUN, 67, a, b, c));
         assertThat(ShardMerge.of(List.of(file("merged", merged)))).isEqualTo(merged);
+    }
+
+    @Test
+    void keepsTheEmptiedBookiesOfTheFirstShard() throws IOException {
+        EmptiedBookies emptied = new EmptiedBookies(List.of("a"), List.of("a"), 2, 1, List.of("x"), List.of("y"), null);
+        AuditReport first = AuditReport.of(
+                "zk:x",
+                Shard.parse("1/2"),
+                AuditScope.of(LogFilter.ALL, Set.of()),
+                false,
+                BEGUN,
+                Duration.ZERO,
+                List.of(),
+                HangingReport.NONE,
+                emptied);
+
+        AuditReport merged = ShardMerge.of(List.of(file("2", report("2/2")), file("1", first)));
+
+        assertThat(merged.emptiedBookies()).isEqualTo(emptied);
+        assertThat(merged.exitCode().code()).isEqualTo(2);
     }
 
     @Test
@@ -78,7 +99,8 @@ class ShardMergeTest {
                             BEGUN,
                             Duration.ZERO,
                             List.of(),
-                            HangingReport.NONE));
+                            HangingReport.NONE,
+                            EmptiedBookies.NONE));
             assertRejected("--merge " + file + ": has another filter", one, file);
         }
     }
@@ -116,7 +138,8 @@ class ShardMergeTest {
                 begun,
                 Duration.ofSeconds(seconds),
                 List.of(logs),
-                HangingReport.NONE);
+                HangingReport.NONE,
+                EmptiedBookies.NONE);
     }
 
     /** Sets most fields, so that a field lost in serialization is detected. */

@@ -1,0 +1,162 @@
+package io.ackrecovery.log.internal.loss;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.ackrecovery.log.TopicNames;
+import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.log.bookkeeper.StoredMetadata;
+import io.ackrecovery.log.internal.loss.EmptiedBookieSearch.Cookie;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.apache.bookkeeper.client.api.LedgerMetadata;
+import org.apache.bookkeeper.net.BookieId;
+import org.apache.bookkeeper.proto.BookieProtocol;
+
+/** Asks the bookies that are younger than a ledger whether they have their copies of it. Changes nothing. */
+record LackingCopies(CopyChecks checks, StoredMetadata stored, List<Cookie> cookies) {
+
+    private static final int AT_ONCE = 4;
+
+    /**
+     * One entry that belongs on a bookie.
+     *
+     * @param isCertain false if the ledger may end before it
+     */
+    private record Sample(Cookie cookie, long entry, boolean isCertain) {}
+
+    private record Answer(Sample sample, Copy own, boolean hasOtherCopy) {
+
+        boolean lacks() {
+            return own.isMissing() && (sample.isCertain() || hasOtherCopy || own.isUnknown());
+        }
+    }
+
+    List<Cookie> youngerThan(LedgerMetadata ledger) {
+        return cookies.stream()
+                .filter(cookie -> cookie.written() > ledger.getCtime())
+                .toList();
+    }
+
+    CompletableFuture<EmptiedBookies> of(LedgerMetadata ledger) {
+        List<Sample> samples = youngerThan(ledger).stream()
+                .flatMap(cookie ->
+                        ledger.getAllEnsembles().keySet().stream().flatMap(first -> samples(ledger, cookie, first)))
+                .distinct()
+                .toList();
+        return Stages.forEach(samples, AT_ONCE, sample -> ask(ledger, sample)).thenCompose(answers -> {
+            List<Answer> lacking = answers.stream().filter(Answer::lacks).toList();
+            EmptiedBookies silent = answers.stream()
+                    .filter(answer -> !answer.own().isAnswer())
+                    .findFirst()
+                    .map(answer -> EmptiedBookies.notExamined(
+                            "bookie " + answer.sample().cookie().bookie() + " does not answer"))
+                    .orElse(EmptiedBookies.NONE);
+            return lacking.isEmpty()
+                    ? completedFuture(silent)
+                    : describe(ledger, lacking).thenApply(silent::plus);
+        });
+    }
+
+    /**
+     * The bookie's first entry of a fragment, which a lost disk takes, and one of its last, which a refill brings last.
+     * If the ack quorum is below the write quorum, a sound bookie can lack the last ones.
+     */
+    private static Stream<Sample> samples(LedgerMetadata ledger, Cookie cookie, long first) {
+        Long next = ledger.getAllEnsembles().higherKey(first);
+        long last = next == null ? ledger.getLastEntryId() : next - 1;
+        Stream<Long> starts = ledger.getAckQuorumSize() < ledger.getWriteQuorumSize()
+                ? Stream.of(first)
+                : Stream.of(first, Math.max(first, last - LedgerCopies.stripes(ledger) + 1));
+        return starts.flatMap(from -> LedgerCopies.firstOn(ledger, cookie.bookie(), from).stream()
+                        .boxed())
+                .map(entry -> new Sample(cookie, entry, entry <= last));
+    }
+
+    private CompletableFuture<Answer> ask(LedgerMetadata ledger, Sample sample) {
+        return checks.copy(ledger, sample.cookie().bookie(), sample.entry())
+                .thenCompose(own -> own.isMissing() && (sample.isCertain() || !ledger.isClosed())
+                        ? askAll(ledger, LedgerCopies.bookiesOf(ledger, sample.entry()), sample.entry())
+                                .thenApply(all ->
+                                        new Answer(sample, own, all.stream().anyMatch(Copy::exists)))
+                        : completedFuture(new Answer(sample, own, false)));
+    }
+
+    private CompletableFuture<List<Copy>> askAll(LedgerMetadata ledger, List<BookieId> bookies, long entry) {
+        return Stages.forEach(bookies, bookies.size(), bookie -> checks.copy(ledger, bookie, entry));
+    }
+
+    private CompletableFuture<EmptiedBookies> describe(LedgerMetadata ledger, List<Answer> lacking) {
+        List<Cookie> emptied =
+                lacking.stream().map(answer -> answer.sample().cookie()).toList();
+        List<Cookie> unprotected =
+                emptied.stream().filter(cookie -> !cookie.wasKept()).toList();
+        List<BookieId> lastEnsemble = ledger.getAllEnsembles().lastEntry().getValue();
+        boolean canBeCut = unprotected.stream().map(Cookie::bookie).anyMatch(lastEnsemble::contains);
+        boolean hasCopy = lacking.stream().allMatch(Answer::hasOtherCopy);
+        List<String> name = List.of(name(ledger));
+        return askAll(
+                        ledger,
+                        canBeCut && ledger.isClosed() ? lastEnsemble : List.of(),
+                        BookieProtocol.LAST_ADD_CONFIRMED)
+                .thenCombine(
+                        isSettled(ledger, hasCopy),
+                        (ends, isSettled) -> isSettled
+                                ? EmptiedBookies.NONE
+                                : new EmptiedBookies(
+                                        ids(emptied),
+                                        ids(unprotected),
+                                        1,
+                                        hasCopy ? 0 : 1,
+                                        canBeCut && !ledger.isClosed() ? name : List.of(),
+                                        ends.stream().anyMatch(end -> end.entry() > ledger.getLastEntryId())
+                                                ? name
+                                                : List.of(),
+                                        null));
+    }
+
+    /**
+     * Whether a repair may have dealt with the ledger, or nothing reads it any more. A repair leaves no record of the
+     * ledgers of cursors, schemas and system topics that it replaces, so those count only while they can be restored.
+     */
+    private CompletableFuture<Boolean> isSettled(LedgerMetadata ledger, boolean hasCopy) {
+        return property(ledger, "pulsar/managed-ledger")
+                .filter(log -> property(ledger, "pulsar/cursor").isEmpty() && !log.contains("/persistent/__"))
+                .map(log -> isSettled(log, ledger.getLedgerId()))
+                .orElse(completedFuture(!hasCopy));
+    }
+
+    private CompletableFuture<Boolean> isSettled(String log, long ledger) {
+        return stored.metaStore()
+                .asyncExists(log)
+                .thenCompose(exists -> exists ? stored.ledgers(log) : completedFuture(List.of()))
+                .thenCombine(
+                        new StoredLosses(checks.store()).of(log),
+                        (listed, losses) -> losses.concerns(ledger)
+                                || listed.stream()
+                                        .noneMatch(each -> each.id() == ledger
+                                                && each.offloaded().isEmpty()));
+    }
+
+    private static List<String> ids(List<Cookie> cookies) {
+        return cookies.stream().map(cookie -> cookie.bookie().getId()).toList();
+    }
+
+    private static String name(LedgerMetadata ledger) {
+        return property(ledger, "pulsar/managed-ledger")
+                        .map(log -> TopicNames.topicOf(log).orElse(log) + " ")
+                        .orElse("")
+                + "("
+                + property(ledger, "pulsar/cursor")
+                        .map(cursor -> "cursor " + cursor + ", ")
+                        .orElse("")
+                + "ledger " + ledger.getLedgerId() + ")";
+    }
+
+    private static Optional<String> property(LedgerMetadata ledger, String key) {
+        return Optional.ofNullable(ledger.getCustomMetadata().get(key))
+                .map(value -> new String(value, StandardCharsets.UTF_8));
+    }
+}

@@ -1,0 +1,70 @@
+package io.ackrecovery.store.internal;
+
+import io.ackrecovery.log.internal.loss.EmptiedBookies;
+import io.ackrecovery.store.internal.Advice.Step;
+import java.util.ArrayList;
+import java.util.List;
+
+/** What {@code diagnose} and {@code audit} say about bookies that have come back empty. */
+public record EmptiedBookieAdvice(EmptiedBookies found) {
+
+    private static final int MAX_NAMED = 10;
+
+    public String summary() {
+        int count = found.bookies().size();
+        return count + (count == 1 ? " bookie has lost a disk, and lacks" : " bookies have lost a disk, and lack")
+                + " copies of at least " + found.ledgers() + (found.ledgers() == 1 ? " ledger." : " ledgers.");
+    }
+
+    public List<String> details() {
+        List<String> lines = new ArrayList<>();
+        lines.add("Emptied: " + String.join(", ", found.bookies()) + ".");
+        if (found.withoutCopy() > 0) {
+            lines.add("Ledgers with entries that no running bookie has returned: " + found.withoutCopy() + ".");
+        }
+        if (!found.unprotected().isEmpty()) {
+            lines.add("Ledgers that were open may have been cut, and their last messages lost."
+                    + " No list of them is complete, because Pulsar deletes a ledger that was cut to nothing.");
+            name("Closed before the end of a copy", found.cut(), lines);
+            name("Still open", found.open(), lines);
+        }
+        return lines;
+    }
+
+    private static String quoted(String ids) {
+        return ids.matches("[\\w.:,-]+") ? ids : "'" + ids.replace("'", "'\\''") + "'";
+    }
+
+    private static void name(String label, List<String> ledgers, List<String> lines) {
+        ledgers.stream().limit(MAX_NAMED).forEach(ledger -> lines.add(label + ": " + ledger));
+        if (ledgers.size() > MAX_NAMED) {
+            lines.add(label + ": " + (ledgers.size() - MAX_NAMED) + " more, which audit --output json lists.");
+        }
+    }
+
+    /** @param repair is left out if one bookie is empty and the others have all its entries */
+    public Advice advice(Step repair) {
+        List<String> unprotected = found.unprotected();
+        List<Step> steps = new ArrayList<>();
+        if (!unprotected.isEmpty()) {
+            steps.add(Step.of("Stop " + String.join(", ", unprotected) + " now."
+                    + " While such a bookie runs, BookKeeper believes it that open ledgers have no entries."));
+        }
+        if (unprotected.size() < found.bookies().size()) {
+            steps.add(Step.of("A bookie that has kept its cookie copies the entries back with its data integrity check."
+                    + " Keep it and the other bookies running."));
+        }
+        boolean mayHaveLost = found.withoutCopy() > 0 || found.bookies().size() > 1;
+        if (mayHaveLost) {
+            steps.add(repair);
+        }
+        if (!unprotected.isEmpty()) {
+            steps.add(Step.of(
+                    "Let BookKeeper restore the copies on other bookies. Add a bookie first if too few remain for an"
+                            + " ensemble. Start the stopped ones only after this command has succeeded.",
+                    "bookkeeper shell recover --force " + (mayHaveLost ? "--skipUnrecoverableLedgers " : "")
+                            + quoted(String.join(",", unprotected))));
+        }
+        return new Advice(steps);
+    }
+}
