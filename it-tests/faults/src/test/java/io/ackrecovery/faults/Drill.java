@@ -45,7 +45,7 @@ final class Drill {
     Drill(PulsarCluster cluster, Options options) {
         this.cluster = cluster;
         this.options = options;
-        disaster = Disaster.of(options.seed());
+        disaster = Disaster.of(options.seed(), options.loss());
         before = options.folder().resolve("application.json");
         after = options.folder().resolve("application-after.json");
         own = options.folder().resolve("test.json");
@@ -54,6 +54,9 @@ final class Drill {
     /** Returns whether all rules hold. */
     boolean run(PluginFiles plugin) throws Exception {
         say("%s", disaster);
+        if (disaster.fate() == Fate.BACK_WITH_CHECK) {
+            cluster.setBookieSettings(PulsarCluster.INTEGRITY_CHECK);
+        }
         cluster.startWith(
                 DOOMED,
                 options.drill(),
@@ -69,7 +72,7 @@ final class Drill {
             assertThat(gone).isNotEmpty();
 
             DrillOperator operator = new DrillOperator(cluster, options.folder(), History.read(before));
-            repair(operator);
+            repair(operator, gone);
             goOn(history);
             restartBrokers();
             if (disaster.hasSegments()) {
@@ -159,7 +162,13 @@ final class Drill {
         return gone;
     }
 
-    private void repair(DrillOperator operator) throws Exception {
+    private void repair(DrillOperator operator, Set<MessageKey> gone) throws Exception {
+        if (disaster.fate() == Fate.BACK_WITH_CHECK) {
+            for (String bookie : DOOMED) {
+                cluster.empty(bookie);
+            }
+            start(DOOMED);
+        }
         String printed = operator.diagnose();
         if (disaster.fate() == Fate.BACK_EMPTY) {
             operator.disableAutorecovery(SURVIVOR);
@@ -172,7 +181,18 @@ final class Drill {
         if (disaster.repairIsKilled()) {
             operator.repairUntilKilled(printed);
         }
-        operator.repair(printed, SURVIVOR);
+        String result = operator.repair(printed);
+        if (disaster.fate() == Fate.BACK_WITH_CHECK) {
+            assertThat(result)
+                    .as("the topics that have lost messages")
+                    .contains(earlier().stream()
+                            .filter(event -> event.what() == What.SENT && gone.contains(event.message()))
+                            .map(event -> event.where().replace("persistent://", ""))
+                            .collect(Collectors.toSet()));
+        } else {
+            operator.restoreCopies(result, SURVIVOR);
+        }
+        operator.requireNoFindings();
         if (disaster.fate() == Fate.BACK_EMPTY) {
             cluster.bookKeeperShell(SURVIVOR, "autorecovery", "--enable");
         } else if (disaster.fate() == Fate.BACK_WITH_DATA) {

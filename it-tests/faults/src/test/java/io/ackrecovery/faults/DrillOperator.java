@@ -98,8 +98,8 @@ final class DrillOperator {
         cluster.awaitReady();
     }
 
-    /** @param bookie where BookKeeper's command runs */
-    void repair(String repair, String bookie) throws Exception {
+    /** Repairs, decides the transactions, and returns the output of the repair. */
+    String repair(String repair) throws Exception {
         String output = shell.paste(repair + " --yes");
         int decisions = 0;
         List<String> ends = commands(output, TOOL + "end-transaction ");
@@ -108,6 +108,12 @@ final class DrillOperator {
             decisions += decide(ends);
             ends = commands(shell.run(TOOL + "find-hanging").output(), TOOL + "end-transaction ");
         }
+        say("Repaired. Decisions about transactions: %d.", decisions);
+        return output;
+    }
+
+    /** Runs BookKeeper's command from this output on the host of that bookie. */
+    void restoreCopies(String output, String bookie) throws Exception {
         String shellCommand = "bookkeeper shell ";
         cluster.bookKeeperShell(
                 bookie,
@@ -115,13 +121,17 @@ final class DrillOperator {
                         .get(0)
                         .substring(shellCommand.length())
                         .split(" "));
-        String diagnosis = shell.paste(TOOL + "diagnose --json");
+    }
+
+    void requireNoFindings() throws IOException {
+        // A bookie may still be copying its entries back.
+        String diagnosis = PulsarCluster.awaitRecovery()
+                .until(() -> shell.paste(TOOL + "diagnose --json"), json -> !json.contains("bookies_emptied"));
         assertThat(new ObjectMapper()
                         .readTree(diagnosis.substring(diagnosis.indexOf('{')))
                         .get("findings")
                         .findValuesAsText("cause"))
                 .isSubsetOf("bookies_down");
-        say("Repaired. Decisions about transactions: %d.", decisions);
     }
 
     private int decide(List<String> ends) throws Exception {

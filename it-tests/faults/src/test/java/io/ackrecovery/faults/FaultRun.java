@@ -97,7 +97,10 @@ public final class FaultRun {
             PluginFiles plugin = options.release().isPresent()
                     ? PluginFiles.released(options.release().get())
                     : PluginFiles.current();
-            if (options.drill() > 0) {
+            if (!options.loss().needsRepair()) {
+                new VolumeDrill(cluster, options).run(plugin);
+                status = 0;
+            } else if (options.drill() > 0) {
                 status = new Drill(cluster, options).run(plugin) ? 0 : 1;
             } else if (options.applications().isEmpty()) {
                 cluster.startAll(

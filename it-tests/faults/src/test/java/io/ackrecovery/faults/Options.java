@@ -36,6 +36,7 @@ record Options(
         List<RealApplication> applications,
         Optional<Path> release,
         int drill,
+        Loss loss,
         Path folder) {
 
     /**
@@ -54,7 +55,7 @@ record Options(
                 "--settings", "",
                 "--json", "",
                 "--out", "target/fault-test"));
-        values.putAll(Map.of("--applications", "", "--upgrade-from", "", "--drill", ""));
+        values.putAll(Map.of("--applications", "", "--upgrade-from", "", "--drill", "", "--lose", "bookies"));
         for (int i = 0; i < arguments.length; i += 2) {
             require(
                     values.containsKey(arguments[i]) && i + 1 < arguments.length,
@@ -82,6 +83,7 @@ record Options(
                 applications(values),
                 path(values, "--upgrade-from"),
                 values.get("--drill").isEmpty() ? 0 : positive(values, "--drill"),
+                loss(values),
                 Path.of(values.get("--out"), provider + "-" + seed).toAbsolutePath());
     }
 
@@ -97,6 +99,17 @@ record Options(
                 Schedule.of(seed, kinds, time).stream().anyMatch(fault -> fault.kind() == Kind.CHANGE_PROVIDER);
         return Stream.concat(SeededSettings.of(settingsSeed, changesProvider).stream(), settings.stream())
                 .toList();
+    }
+
+    private static Loss loss(Map<String, String> values) {
+        String name = values.get("--lose");
+        Loss loss = Arrays.stream(Loss.values())
+                .filter(each -> each.toString().equals(name))
+                .findFirst()
+                .orElseThrow(() ->
+                        new IllegalArgumentException("--lose " + name + ": use one of " + List.of(Loss.values())));
+        require(loss == Loss.BOOKIES || !values.get("--drill").isEmpty(), "--lose: add --drill");
+        return loss;
     }
 
     private static int positive(Map<String, String> values, String option) {

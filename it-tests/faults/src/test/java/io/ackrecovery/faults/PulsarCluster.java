@@ -37,6 +37,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.bookkeeper.bookie.storage.ldb.DbLedgerStorage;
 import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.bookkeeper.conf.ClientConfiguration;
 import org.apache.bookkeeper.meta.MetadataDrivers;
@@ -68,6 +69,10 @@ final class PulsarCluster implements AutoCloseable {
     /** What must work again after the last fault does so within this time. */
     static final Duration RECOVERY = Duration.ofMinutes(2);
 
+    /** The recommended lines of {@code bookkeeper.conf}, and the wire protocol that Pulsar's own file sets. */
+    static final List<String> INTEGRITY_CHECK =
+            List.of("dataIntegrityChecking=true", "dataIntegrityStampMissingCookies=true", "useV2WireProtocol=true");
+
     /** The size of a bookie's disk if the hosts are isolated. */
     private static final int DISK_MEBIBYTES = 768;
 
@@ -98,6 +103,8 @@ final class PulsarCluster implements AutoCloseable {
     private final Map<String, Integer> generations = new ConcurrentHashMap<>();
     private final Consumer<String> restarted;
     private final ScheduledExecutorService operator = Executors.newSingleThreadScheduledExecutor();
+    private final Set<String> withHeldRefill = ConcurrentHashMap.newKeySet();
+    private volatile List<String> bookieSettings = List.of();
     private String[] application;
     private long providerChanged;
 
@@ -339,7 +346,7 @@ final class PulsarCluster implements AutoCloseable {
                 statsProviderClass=org.apache.pulsar.broker.stats.prometheus.metrics.PrometheusMetricsProvider
                 journalDirectory=%10$s/journal
                 ledgerDirectories=%10$s/ledgers
-                ledgerStorageClass=org.apache.bookkeeper.bookie.storage.ldb.DbLedgerStorage
+                ledgerStorageClass=%11$s
                 dbStorage_writeCacheMaxSizeMb=16
                 dbStorage_readAheadCacheMaxSizeMb=16
                 journalPreAllocSizeMB=1
@@ -353,7 +360,7 @@ final class PulsarCluster implements AutoCloseable {
                 minUsableSizeForEntryLogCreation=1000000
                 autoRecoveryDaemonEnabled=true
                 auditorPeriodicCheckInterval=0
-                lostBookieRecoveryDelay=0
+                %12$s
                 """.formatted(
                         bookie,
                         generation(bookie),
@@ -365,7 +372,20 @@ final class PulsarCluster implements AutoCloseable {
                         2 * RESERVE_BYTES,
                         // Without isolation, this is the disk of the machine, which may be quite full.
                         Hosts.ISOLATED ? "0.70" : "0.90",
-                        data(bookie)));
+                        data(bookie),
+                        (withHeldRefill.contains(bookie) ? HeldRefill.class : DbLedgerStorage.class).getName(),
+                        String.join("\n", bookieSettings)));
+    }
+
+    /** Further lines of {@code bookkeeper.conf}, for the next start of each bookie. */
+    void setBookieSettings(List<String> lines) {
+        bookieSettings = lines;
+    }
+
+    /** From its next start, the bookie copies no entries back until the returned file is deleted. */
+    Path holdRefill(String bookie) throws IOException {
+        withHeldRefill.add(bookie);
+        return HeldRefill.install(folder.resolve(bookie));
     }
 
     /** Returns the file that takes the space. Only if the hosts are isolated. */
@@ -379,6 +399,11 @@ final class PulsarCluster implements AutoCloseable {
     /** The bookie comes back without data, as a new one. */
     void wipe(String bookie) throws IOException, InterruptedException {
         generations.merge(bookie, 2, (current, unused) -> current + 1);
+        empty(bookie);
+    }
+
+    /** Gives a stopped bookie an empty volume. It keeps its id and its cookie. */
+    void empty(String bookie) throws IOException, InterruptedException {
         Hosts.run("sh", "-c", "rm -rf " + data(bookie) + "/*");
     }
 
