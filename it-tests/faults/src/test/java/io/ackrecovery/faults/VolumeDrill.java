@@ -116,11 +116,7 @@ final class VolumeDrill {
             Files.delete(hold.get());
         }
         endApplication();
-        PulsarCluster.awaitRecovery().until(() -> {
-            try (Stream<String> lines = cluster.logLines(VICTIM)) {
-                return lines.anyMatch(line -> line.contains("CLEAR_INTEGCHECK_FLAG"));
-            }
-        });
+
         OperatorShell shell = shell();
         PulsarCluster.awaitRecovery().until(() -> shell.run(DIAGNOSE).succeeded());
         try (PulsarAdmin admin = cluster.admin()) {

@@ -2,6 +2,7 @@ package io.ackrecovery.log.internal.loss;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.bookkeeper.net.BookieId;
 
@@ -51,16 +52,15 @@ public record EndRuling(LedgerMetadata ledger, List<BookieId> younger, Map<Booki
     /** The younger bookies that deny the last fragment, or may do so as soon as they answer. */
     List<BookieId> emptied() {
         return younger.stream()
-                .filter(bookie -> denies(bookie)
-                        || (isOriginal(bookie) && !lastEntries.get(bookie).isAnswer()))
+                .filter(bookie ->
+                        denies(bookie) || (isOriginal(bookie) && !lastOn(bookie).isAnswer()))
                 .toList();
     }
 
     /** The bookies without a sign of a lost disk. */
     List<BookieId> sound() {
         return lastEntries.keySet().stream()
-                .filter(bookie ->
-                        !emptied().contains(bookie) && !lastEntries.get(bookie).isUnknown())
+                .filter(bookie -> !emptied().contains(bookie) && !lastOn(bookie).isUnknown())
                 .toList();
     }
 
@@ -68,8 +68,12 @@ public record EndRuling(LedgerMetadata ledger, List<BookieId> younger, Map<Booki
         return copy.exists() || copy.reply().isDenial();
     }
 
+    private Copy lastOn(BookieId bookie) {
+        return Objects.requireNonNull(lastEntries.get(bookie));
+    }
+
     private boolean denies(BookieId bookie) {
-        Copy last = lastEntries.get(bookie);
+        Copy last = lastOn(bookie);
         return !last.isUnknown() && last.endsBefore(ledger.getAllEnsembles().lastKey());
     }
 
