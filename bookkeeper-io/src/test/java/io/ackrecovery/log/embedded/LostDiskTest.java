@@ -15,6 +15,7 @@ import io.ackrecovery.log.internal.loss.EmptiedBookies;
 import io.ackrecovery.log.internal.loss.LastLedgerRecovery;
 import io.ackrecovery.log.internal.loss.LedgerCopies;
 import io.ackrecovery.log.internal.loss.LedgerEnd;
+import io.ackrecovery.log.internal.loss.StoredLosses;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -91,7 +92,18 @@ class LostDiskTest {
         await().until(() -> copies(withHole).of(FIRST, 2).get().exists()
                 && copies(withHole).of(SECOND, 2).get().exists());
         ledgers.add(withHole);
+        LedgerHandle repaired = write(3, 3, 5);
         format();
+
+        // As autorecovery can.
+        close(ledgers.get(7), -1);
+        close(ledgers.get(9), 2);
+        close(repaired, 0);
+        new StoredLosses(bookies.metadataStore())
+                .update("log", losses -> losses.withEnd(repaired.getId(), 1))
+                .get();
+        recover(repaired).get();
+        assertThat(metadata(repaired).getLastEntryId()).isZero();
 
         bookies.stopBookie(1);
         assertThatThrownBy(() -> recover(ledgers.get(2)).get()).hasCauseInstanceOf(LogUnavailable.class);

@@ -171,7 +171,6 @@ final class CoordinatorLoadRequest implements LoadRequest {
             used.add(last.getLedgerId());
         }
         store.numbers().expect(last.getLedgerId());
-        // Also a closed ledger, because BookKeeper's autorecovery may have cut it.
         LastLedgerRecovery recovery = new LastLedgerRecovery(client, broker.getLocalMetadataStore(), log);
         return recovery.examine(last).thenCompose(ruling -> {
             if (ruling.verdict() == Verdict.TRUSTED || answer.isDone()) {

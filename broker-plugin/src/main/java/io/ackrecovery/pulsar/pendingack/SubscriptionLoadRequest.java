@@ -110,22 +110,16 @@ final class SubscriptionLoadRequest implements LoadRequest {
         return log.logs(
                 recovery.batches(),
                 (logs, client) -> abandoned -> logs.openParts(
-                                log(),
-                                abandoned,
-                                approved.ledgers(),
-                                last -> recoverIfOpen(client, last),
-                                this::awaitsLog)
+                                log(), abandoned, approved.ledgers(), last -> recoverEnd(client, last), this::awaitsLog)
                         .thenCompose(this::claim)
                         .thenApply(OpenPendingAckLog::new));
     }
 
-    private CompletableFuture<Void> recoverIfOpen(BookKeeper client, LedgerMetadata last) {
-        CompletableFuture<Void> nothing = CompletableFuture.completedFuture(null);
+    private CompletableFuture<Void> recoverEnd(BookKeeper client, LedgerMetadata last) {
         LastLedgerRecovery end =
                 new LastLedgerRecovery(client, subscription.broker().getLocalMetadataStore(), log());
-        return last.isClosed()
-                ? nothing
-                : end.examine(last).thenCompose(ruling -> awaitsLog() ? end.recover(ruling) : nothing);
+        return end.examine(last)
+                .thenCompose(ruling -> awaitsLog() ? end.recover(ruling) : CompletableFuture.completedFuture(null));
     }
 
     private boolean awaitsLog() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ackrecovery.faults.Event.History;
 import io.ackrecovery.faults.Event.What;
+import io.ackrecovery.it.support.AuditDocument;
 import io.ackrecovery.it.support.JavaProcess;
 import io.ackrecovery.it.support.OperatorShell;
 import io.ackrecovery.it.support.PluginFiles;
@@ -75,8 +76,6 @@ final class VolumeDrill {
                 cluster.setBookieSettings(PulsarCluster.INTEGRITY_CHECK);
                 withCheck(populate(plugin, history));
             } else {
-                // Autorecovery then misses the return, as it does a quick one.
-                cluster.setBookieSettings(List.of("lostBookieRecoveryDelay=3600"));
                 withoutCheck(populate(plugin, history));
             }
         }
@@ -143,12 +142,17 @@ final class VolumeDrill {
                         .isGreaterThanOrEqualTo(entry));
         say("%d ledgers of logs were closed with all their entries.", confirmed.size());
         endApplication();
+        say("%s loses its volume again, and autorecovery misses that.", VICTIM);
+        cluster.bookKeeperShell(PulsarCluster.BOOKIES.get(1), "autorecovery", "--disable");
+        cluster.kill(VICTIM);
+        cluster.format(VICTIM);
+        start(List.of(VICTIM));
         OperatorShell shell = shell();
         String diagnosis = shell.pasteRefused(DIAGNOSE);
         assertThat(diagnosis)
                 .contains("may have been cut", "Stop " + cluster.bookieId(VICTIM))
                 .doesNotContain(" repair ");
-        assertThat(audit("audit-before")).isEqualTo(2);
+        assertThat(lackingInAudit("audit-before")).isPositive();
         String restore = diagnosis
                 .lines()
                 .map(String::strip)
@@ -162,7 +166,7 @@ final class VolumeDrill {
         assertThat(shell.run(DIAGNOSE).output())
                 .contains("Pulsar cluster at")
                 .doesNotContain("lost a disk", "Not examined");
-        assertThat(audit("audit-after")).isZero();
+        assertThat(lackingInAudit("audit-after")).isZero();
         say("No rule was broken.");
     }
 
@@ -244,10 +248,14 @@ final class VolumeDrill {
                 cluster.webUrl(PulsarCluster.BROKERS.get(1)));
     }
 
-    private int audit(String name) throws Exception {
+    private int lackingInAudit(String name) throws Exception {
         try (JavaProcess audit =
                 JavaProcess.audit(options.folder().resolve(name), "--metadata-url", cluster.metadataUrl())) {
-            return audit.awaitExit();
+            audit.awaitExit();
+            return AuditDocument.of(audit.out())
+                    .root()
+                    .requiredAt("/emptiedBookies/ledgers")
+                    .asInt();
         }
     }
 

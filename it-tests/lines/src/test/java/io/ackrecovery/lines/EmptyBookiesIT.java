@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import org.apache.bookkeeper.client.LedgerMetadataBuilder;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.bookkeeper.mledger.ManagedLedger;
 import org.apache.pulsar.client.api.Consumer;
@@ -62,7 +63,7 @@ class EmptyBookiesIT {
         }
     }
 
-    /** Leaves the last ledgers of the coordinator and the subscriptions open, and empties a bookie. */
+    /** Empties a bookie. The last ledgers of the logs stay open, but each second one is cut, as by autorecovery. */
     private static void crash(FragileCluster cluster) throws Exception {
         List<LedgerMetadata> open = new ArrayList<>();
         for (ManagedLedger log : cluster.broker
@@ -78,7 +79,14 @@ class EmptyBookiesIT {
         Coordinators.of(cluster.broker.broker()).unload(0);
         for (LedgerMetadata ledger : open) {
             Pause.until(() -> cluster.metadata(ledger.getLedgerId()).isClosed());
-            cluster.store(ledger);
+            cluster.store(
+                    open.indexOf(ledger) % 2 == 0
+                            ? ledger
+                            : LedgerMetadataBuilder.from(ledger)
+                                    .withClosedState()
+                                    .withLastEntryId(-1)
+                                    .withLength(0)
+                                    .build());
         }
         cluster.replaceDisk(0);
     }

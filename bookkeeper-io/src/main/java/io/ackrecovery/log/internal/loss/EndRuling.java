@@ -18,7 +18,7 @@ public record EndRuling(LedgerMetadata ledger, List<BookieId> younger, Map<Booki
     public enum Verdict {
         /** BookKeeper finds the right end, or fails. */
         TRUSTED,
-        /** Each confirmed entry is on a sound bookie, and the ledger must be closed on their word alone. */
+        /** Each confirmed entry is on a sound bookie, and the ledger must end where they say, even if it is closed. */
         FROM_COPIES,
         /** Entries may be cut off, and waiting would not save them. */
         DOUBTFUL,
@@ -34,9 +34,7 @@ public record EndRuling(LedgerMetadata ledger, List<BookieId> younger, Map<Booki
         boolean isComplete = ledger.getEnsembleSize() - sound.size() < ledger.getAckQuorumSize()
                 && sound.stream().allMatch(EndRuling::tellsEnd);
         if (ledger.isClosed()) {
-            return isComplete && sound.stream().allMatch(last -> last.entry() <= ledger.getLastEntryId())
-                    ? Verdict.TRUSTED
-                    : Verdict.DOUBTFUL;
+            return isComplete ? ofClosed(sound) : Verdict.DOUBTFUL;
         }
         if (isComplete) {
             return Verdict.FROM_COPIES;
@@ -46,6 +44,17 @@ public record EndRuling(LedgerMetadata ledger, List<BookieId> younger, Map<Booki
         return misleading > ledger.getWriteQuorumSize() - ledger.getAckQuorumSize()
                         && !lastEntries.keySet().stream().allMatch(this::denies)
                 ? Verdict.WAIT
+                : Verdict.DOUBTFUL;
+    }
+
+    /** Tells a cut by BookKeeper's autorecovery from entries that a writer had in flight when it closed the ledger. */
+    private Verdict ofClosed(List<Copy> sound) {
+        long end = ledger.getLastEntryId();
+        if (sound.stream().allMatch(last -> last.entry() <= end)) {
+            return Verdict.TRUSTED;
+        }
+        return younger.stream().anyMatch(this::denies) || sound.stream().anyMatch(last -> last.confirmed() > end)
+                ? Verdict.FROM_COPIES
                 : Verdict.DOUBTFUL;
     }
 

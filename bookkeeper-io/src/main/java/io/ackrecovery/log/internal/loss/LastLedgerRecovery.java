@@ -36,6 +36,9 @@ public record LastLedgerRecovery(BookKeeper client, MetadataStore store, String 
     /** A bookie that hangs must not use up the time of an attempt, because the others may suffice. */
     private static final long SILENT_AFTER_SECONDS = 5;
 
+    /** For the first question about a closed ledger, which a stock broker opens without waiting for a bookie. */
+    private static final long CLOSED_SILENT_AFTER_SECONDS = 1;
+
     /** Collects the facts, and changes nothing. */
     public CompletableFuture<EndRuling> examine(LedgerMetadata ledger) {
         return examine(new LedgerCopies(client, store, ledger));
@@ -43,15 +46,16 @@ public record LastLedgerRecovery(BookKeeper client, MetadataStore store, String 
 
     static CompletableFuture<EndRuling> examine(Copies copies) {
         LedgerMetadata ledger = copies.ledger();
+        long seconds = ledger.isClosed() ? CLOSED_SILENT_AFTER_SECONDS : SILENT_AFTER_SECONDS;
         return younger(copies)
-                .thenCompose(younger -> ask(younger, copies::last).thenCompose(answers -> {
+                .thenCompose(younger -> ask(younger, seconds, copies::last).thenCompose(answers -> {
                     EndRuling first = new EndRuling(ledger, younger, answers);
                     List<BookieId> others = first.emptied().isEmpty()
                             ? List.of()
                             : lastEnsemble(ledger).stream()
                                     .filter(bookie -> !younger.contains(bookie))
                                     .toList();
-                    return ask(others, copies::last).thenApply(all -> {
+                    return ask(others, SILENT_AFTER_SECONDS, copies::last).thenApply(all -> {
                         all.putAll(answers);
                         return new EndRuling(ledger, younger, all);
                     });
@@ -63,26 +67,36 @@ public record LastLedgerRecovery(BookKeeper client, MetadataStore store, String 
         return ruling.verdict() == Verdict.WAIT ? failedFuture(unavailable(ruling, null)) : completedFuture(null);
     }
 
-    /** Like {@link #requireRecoverable}, and closes the ledger if its copies show the end. Only for the log's owner. */
+    /**
+     * Like {@link #requireRecoverable}, and closes the ledger if its copies show the end. Only for the owner, before it
+     * opens the log: no broker has acted on a wrong end while the ledger is the last. An end that a repair chose stays.
+     */
     public CompletableFuture<Void> recover(EndRuling ruling) {
-        return ruling.verdict() == Verdict.FROM_COPIES
-                ? LedgerEnd.beginRecovery(client, ruling.ledger().getLedgerId())
-                        .thenCompose(current -> close(ruling, current))
-                        .exceptionallyCompose(failure -> failedFuture(unavailable(ruling, failure)))
-                : requireRecoverable(ruling);
+        if (ruling.verdict() != Verdict.FROM_COPIES) {
+            return requireRecoverable(ruling);
+        }
+        long id = ruling.ledger().getLedgerId();
+        return new StoredLosses(store)
+                .latest(log)
+                .thenCompose(givenUp -> ruling.ledger().isClosed() && givenUp.concerns(id)
+                        ? completedFuture(null)
+                        : LedgerEnd.beginRecovery(client, id).thenCompose(current -> close(ruling, current)))
+                .exceptionallyCompose(failure -> failedFuture(unavailable(ruling, failure)));
     }
 
     /** Fences only the sound bookies: the others are no ack quorum, so the writer can confirm nothing more. */
     private CompletableFuture<Void> close(EndRuling ruling, Versioned<LedgerMetadata> current) {
         LedgerMetadata ledger = current.getValue();
-        if (ledger.isClosed()
+        if (ledger.isClosed() != ruling.ledger().isClosed()
                 || !ledger.getAllEnsembles().equals(ruling.ledger().getAllEnsembles())) {
             return failedFuture(new IllegalStateException("another client has changed the ledger"));
         }
         Copies copies = new LedgerCopies(client, store, ledger);
         List<BookieId> sound = ruling.sound();
         return requireAll(sound, copies::fence)
-                .thenApply(lastEntries -> LedgerEnd.of(ledger, 0, lastEntries))
+                .thenApply(lastEntries -> ledger.isClosed()
+                        ? LedgerEnd.after(ledger.getLastEntryId(), lastEntries)
+                        : LedgerEnd.of(ledger, 0, lastEntries))
                 .thenCompose(end -> lastWithoutHole(copies, sound, end))
                 .thenCompose(last ->
                         length(copies, last).thenCompose(bytes -> LedgerEnd.close(client, current, last, bytes)))
@@ -114,6 +128,7 @@ public record LastLedgerRecovery(BookKeeper client, MetadataStore store, String 
     private static CompletableFuture<Long> length(Copies copies, long entry) {
         return ask(
                         entry < 0 ? List.of() : LedgerCopies.bookiesOf(copies.ledger(), entry),
+                        SILENT_AFTER_SECONDS,
                         bookie -> copies.of(bookie, entry))
                 .thenApply(answers ->
                         answers.values().stream().mapToLong(Copy::length).reduce(0, Math::max));
@@ -128,11 +143,10 @@ public record LastLedgerRecovery(BookKeeper client, MetadataStore store, String 
     }
 
     private static CompletableFuture<Map<BookieId, Copy>> ask(
-            List<BookieId> bookies, Function<BookieId, CompletableFuture<Copy>> request) {
+            List<BookieId> bookies, long seconds, Function<BookieId, CompletableFuture<Copy>> request) {
         return each(
                 bookies,
-                bookie -> request.apply(bookie)
-                        .completeOnTimeout(Copy.none(Reply.NONE), SILENT_AFTER_SECONDS, TimeUnit.SECONDS));
+                bookie -> request.apply(bookie).completeOnTimeout(Copy.none(Reply.NONE), seconds, TimeUnit.SECONDS));
     }
 
     private static CompletableFuture<List<BookieId>> younger(Copies copies) {

@@ -56,8 +56,10 @@ class EndRulingTest {
         "9, full *empty, TRUSTED",
         "-1, empty *empty, TRUSTED",
         "8, full full, TRUSTED",
-        "8, full *empty, DOUBTFUL",
-        "-1, full *empty, DOUBTFUL",
+        "8, full *empty, FROM_COPIES",
+        "-1, full *empty, FROM_COPIES",
+        "7, full *away, FROM_COPIES",
+        "8, full *away, DOUBTFUL",
         "-1, away *empty, DOUBTFUL",
         "-1, *empty *empty, DOUBTFUL"
     })
