@@ -60,17 +60,11 @@ public record LedgerCopies(BookKeeper client, MetadataStore store, LedgerMetadat
                                 .collect(Collectors.toSet()));
     }
 
-    /**
-     * Repeats a read whose reply can be an effect of the wire protocol. A ledger that was just closed can still be in
-     * limbo, which breaks protocol 2. In protocol 3, each read fails if the bookie cannot read its last entry.
-     */
+    /** Repeats a failed read in the protocol of the client: in protocol 3, an unreadable last entry fails each read. */
     @Override
     public CompletableFuture<Copy> of(BookieId bookie, long entry) {
-        boolean isOpen = !ledger.isClosed();
-        return ask(bookie, entry, FLAG_NONE, isOpen)
-                .thenCompose(copy -> copy.reply() == (isOpen ? Reply.READ_ERROR : Reply.DISCONNECTED)
-                        ? ask(bookie, entry, FLAG_NONE, !isOpen)
-                        : completedFuture(copy))
+        return ask(bookie, entry, FLAG_NONE, true)
+                .thenCompose(copy -> copy.isReadError() ? ask(bookie, entry, FLAG_NONE, false) : completedFuture(copy))
                 .thenCompose(copy -> copy.isUnknown() ? inLimbo(bookie, entry) : completedFuture(copy));
     }
 
