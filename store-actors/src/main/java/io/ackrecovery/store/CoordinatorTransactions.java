@@ -9,10 +9,13 @@ import io.ackrecovery.store.record.CoordinatorRecordReader;
 import io.ackrecovery.store.record.TxnId;
 import io.ackrecovery.store.replay.RecordHandler;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -67,7 +70,9 @@ public final class CoordinatorTransactions implements RecordHandler<List<Coordin
     /** In the order of their first records. */
     private final Map<Long, Transaction> transactions = new LinkedHashMap<>();
 
-    private final List<LogGap> gaps = new ArrayList<>();
+    /** From the start of the first gap to the end of the last. */
+    private Optional<LogGap> gaps = Optional.empty();
+
     private List<CoordinatorRecord> finished = new ArrayList<>();
     private long highestId = -1;
     private long lastDropped = -1;
@@ -158,7 +163,11 @@ public final class CoordinatorTransactions implements RecordHandler<List<Coordin
 
     @Override
     public void onSkipped(LogGap gap) {
-        gaps.add(gap);
+        LogGap before = gaps.orElse(gap);
+        gaps = Optional.of(new LogGap(
+                Collections.min(List.of(before.first(), gap.first())),
+                Collections.max(List.of(before.resumeAt(), gap.resumeAt())),
+                LogGap.UNKNOWN));
     }
 
     @Override
@@ -209,9 +218,7 @@ public final class CoordinatorTransactions implements RecordHandler<List<Coordin
             // A later replay can still complete the commits that they record.
             return;
         }
-        gaps.stream()
-                .map(LogGap::resumeAt)
-                .max(Comparator.naturalOrder())
+        gaps.map(LogGap::resumeAt)
                 .filter(end -> unfinished.stream()
                         .map(transaction -> transaction.records().get(0))
                         .allMatch(first -> first.operation() == Operation.NEW
@@ -221,8 +228,17 @@ public final class CoordinatorTransactions implements RecordHandler<List<Coordin
 
     /** The transactions that a gap at the end of the applied records would put in doubt. Call this while the replay is stopped. */
     public List<TxnId> open() {
+        return withStatus(Set.of(Status.OPEN));
+    }
+
+    /** The transactions that are open or aborting after the applied records. */
+    public List<TxnId> uncommitted() {
+        return withStatus(Set.of(Status.OPEN, Status.ABORTING));
+    }
+
+    private List<TxnId> withStatus(Set<Status> wanted) {
         return transactions.values().stream()
-                .filter(transaction -> transaction.status == Status.OPEN)
+                .filter(transaction -> wanted.contains(transaction.status))
                 .map(transaction -> transaction.records.get(0).txnId())
                 .sorted()
                 .toList();

@@ -313,7 +313,8 @@ final class CoordinatorLoadRequest implements LoadRequest {
         public CompletionStage<PendingAckLog> read(Set<Long> abandoned) {
             return new StoredLosses(broker.getLocalMetadataStore())
                     .of(log)
-                    .thenApply(losses -> new CoordinatorLog(parts, abandoned, losses, firstBatch));
+                    .thenApply(losses -> new CoordinatorLog(parts, abandoned, losses, firstBatch))
+                    .thenApply(store::withDecisions);
         }
 
         @Override

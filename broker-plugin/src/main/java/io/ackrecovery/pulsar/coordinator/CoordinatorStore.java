@@ -2,6 +2,7 @@ package io.ackrecovery.pulsar.coordinator;
 
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.bookkeeper.DroppedLedgers;
 import io.ackrecovery.log.bookkeeper.LogParts;
 import io.ackrecovery.log.bookkeeper.Positions;
@@ -10,6 +11,7 @@ import io.ackrecovery.pulsar.compat.StockInternals;
 import io.ackrecovery.pulsar.guard.GivenUpEnd;
 import io.ackrecovery.pulsar.guard.Guard;
 import io.ackrecovery.pulsar.guard.SkippedTopic;
+import io.ackrecovery.pulsar.hanging.evidence.StoredDecisions;
 import io.ackrecovery.pulsar.logs.Cursors;
 import io.ackrecovery.pulsar.logs.LoadRequest;
 import io.ackrecovery.pulsar.logs.LogProperties;
@@ -62,6 +64,7 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
 
     private final TransactionNumbers ids;
     private final TransactionStore store;
+    private final StoredCommits commits;
     private final Tracker tracker;
     private final Optional<SkippedTopic> topics;
     private final Optional<GivenUpEnd> givenUp;
@@ -88,16 +91,22 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
         ids = new TransactionNumbers(
                 LogKind.logOfCoordinator(id.getId()), new StoredLosses(broker.getLocalMetadataStore()));
         config.setManagedLedgerInterceptor(ids);
+        commits = new StoredCommits(StoredDecisions.of(broker));
         tracker = new Tracker(recovered);
         Set<Guard> guards = BrokerSupervisions.guards(broker);
         givenUp = guards.contains(Guard.GIVEN_UP_END) ? Optional.of(new GivenUpEnd()) : Optional.empty();
         store = new TransactionStore(
-                id, this, timeouts, ids, maxActive, read -> givenUp.ifPresent(guard -> guard.onRead(read)));
+                id, this, timeouts, ids, maxActive, commits, read -> givenUp.ifPresent(guard -> guard.onRead(read)));
         topics = guards.contains(Guard.SKIPPED_TOPIC) ? Optional.of(new SkippedTopic(broker, store)) : Optional.empty();
     }
 
     TransactionNumbers numbers() {
         return ids;
+    }
+
+    /** See {@link StoredCommits#readAtEndOf}. */
+    PendingAckLog withDecisions(PendingAckLog replayed) {
+        return commits.readAtEndOf(replayed, transactions);
     }
 
     /** Receives the replayed records. */
@@ -214,7 +223,7 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
         DroppedLedgers.of(getManagedLedger()).forEach(transactions::onDropped);
         List<Unfinished> unfinished = transactions.finish();
         inDoubt = unfinished.stream()
-                .filter(Unfinished::inDoubt)
+                .filter(transaction -> transaction.inDoubt() || isOverruled(transaction))
                 .map(transaction -> transaction.records().get(0).txnId())
                 .collect(Collectors.toCollection(LinkedHashSet::new));
         return reserveIds().thenRun(() -> {
@@ -239,8 +248,18 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
         return LogProperties.set(getManagedLedger(), HIGHEST_ID, String.valueOf(highest));
     }
 
+    /**
+     * Whether the log lacks a commit that an operator has stored. The transaction then stays open and in doubt. It is not
+     * committed here, because only {@code end-transaction} finds out whether its acknowledgements must be released.
+     */
+    private boolean isOverruled(Unfinished transaction) {
+        return transaction.status() != CoordinatorRecord.Status.COMMITTING
+                && commits.contains(transaction.records().get(0).txnId());
+    }
+
     private void publish(Unfinished transaction) {
-        tracker.ignore = transaction.inDoubt();
+        boolean isOverruled = isOverruled(transaction);
+        tracker.ignore = transaction.inDoubt() || isOverruled;
         List<CoordinatorRecord> records = transaction.records();
         if (records.get(0).operation() != Operation.NEW) {
             replay.handleMetadataEntry(
@@ -250,6 +269,10 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
             TransactionMetadataEntry entry = deserializeEntry(
                             Unpooled.wrappedBuffer(record.entry().payload()))
                     .get(record.index());
+            if (isOverruled && record.operation() == Operation.UPDATE) {
+                // Without partitions this has no effect, and the store still deletes the record with the others.
+                entry.setMetadataOp(TransactionMetadataOp.ADD_PARTITION);
+            }
             replay.handleMetadataEntry(position(record), entry);
         }
     }

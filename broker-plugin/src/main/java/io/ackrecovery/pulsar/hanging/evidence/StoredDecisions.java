@@ -4,6 +4,7 @@ import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.hanging.access.Calls;
 import io.ackrecovery.pulsar.logs.TxnIds;
 import io.ackrecovery.store.hanging.Decision;
+import io.ackrecovery.store.record.TxnId;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.List;
@@ -40,9 +41,31 @@ public record StoredDecisions(MetadataStore store, int max) {
     }
 
     public CompletableFuture<Optional<Decision>> get(TxnID transaction) {
-        return store.get(path(transaction))
-                .thenApply(found ->
-                        found.map(stored -> Decision.valueOf(new String(stored.getValue(), StandardCharsets.UTF_8))));
+        return store.get(path(transaction)).thenApply(found -> found.map(stored -> Decision.valueOf(text(stored))));
+    }
+
+    /** Returns those of the transactions whose commit is stored. Takes one request unless some have a decision. */
+    public CompletableFuture<List<TxnId>> committed(List<TxnId> transactions) {
+        if (transactions.isEmpty()) {
+            return CompletableFuture.completedFuture(transactions);
+        }
+        return store.getChildrenFromStore(ROOT)
+                .thenApply(
+                        names -> names.stream().map(name -> ROOT + "/" + name).collect(Collectors.toSet()))
+                .thenCompose(paths -> Stages.forEach(
+                        transactions.stream()
+                                .filter(id -> paths.contains(Decision.pathOf(id)))
+                                .toList(),
+                        Calls.AT_ONCE,
+                        id -> store.get(Decision.pathOf(id))
+                                .thenApply(found -> found.filter(
+                                                stored -> text(stored).equals(Decision.COMMIT.name()))
+                                        .map(commit -> id))))
+                .thenApply(all -> all.stream().flatMap(Optional::stream).toList());
+    }
+
+    private static String text(GetResult stored) {
+        return new String(stored.getValue(), StandardCharsets.UTF_8);
     }
 
     /** Returns the decision that was stored first. */

@@ -1,0 +1,49 @@
+package io.ackrecovery.pulsar.coordinator;
+
+import io.ackrecovery.log.ForwardingLog;
+import io.ackrecovery.log.PendingAckLog;
+import io.ackrecovery.log.bookkeeper.FailureContext;
+import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.pulsar.hanging.evidence.StoredDecisions;
+import io.ackrecovery.store.CoordinatorTransactions;
+import io.ackrecovery.store.record.TxnId;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The replayed transactions of one coordinator that an operator has committed. Their records can return with their
+ * bookies, and show them as open or aborting. An abort would then hide the committed messages. Thread-safe.
+ */
+final class StoredCommits {
+
+    private final StoredDecisions decisions;
+    private final Set<TxnId> committed = ConcurrentHashMap.newKeySet();
+
+    StoredCommits(StoredDecisions decisions) {
+        this.decisions = decisions;
+    }
+
+    /**
+     * Returns a log whose replay ends only when the decisions are read, so that a failure is retried like any other. They
+     * are read during the check of the owner, which needs the same round trip.
+     */
+    PendingAckLog readAtEndOf(PendingAckLog replayed, CoordinatorTransactions transactions) {
+        return new ForwardingLog(replayed) {
+            @Override
+            public CompletionStage<Void> confirmOwned() {
+                CompletableFuture<List<TxnId>> found =
+                        Stages.call(() -> decisions.committed(transactions.uncommitted()));
+                return Stages.classified(
+                        super.confirmOwned().thenCompose(owned -> found).thenAccept(committed::addAll),
+                        FailureContext.of(name(), "read the operators' decisions"));
+            }
+        };
+    }
+
+    boolean contains(TxnId transaction) {
+        return committed.contains(transaction);
+    }
+}
