@@ -1,10 +1,9 @@
 package io.ackrecovery.log;
 
+import io.ackrecovery.log.internal.EntrySet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
@@ -23,14 +22,9 @@ public record ApprovedGaps(Set<Long> ledgers, Set<LogPosition> entries) {
      */
     static final int MAX_STORED = 10_000;
 
-    /** Above the longest result of {@link #toText()}, which is ASCII. */
-    private static final int MAX_TEXT_BYTES = 1024 * 1024;
-
-    private static final String VERSION = "1";
-
     public ApprovedGaps {
         ledgers = Set.copyOf(ledgers);
-        entries = Set.copyOf(entries);
+        entries = EntrySet.copyOf(entries);
     }
 
     /**
@@ -41,6 +35,9 @@ public record ApprovedGaps(Set<Long> ledgers, Set<LogPosition> entries) {
         LogGap gap = failure.gap();
         if (gap == null) {
             return NONE;
+        }
+        if (!failure.scattered().isEmpty()) {
+            return new ApprovedGaps(Set.of(), failure.scattered());
         }
         if (failure instanceof LedgerLost || failure instanceof LogUnavailable) {
             return ofRange(gap);
@@ -68,8 +65,8 @@ public record ApprovedGaps(Set<Long> ledgers, Set<LogPosition> entries) {
     /** Whether this contains every gap of {@code other}. A ledger covers its entries. */
     public boolean covers(ApprovedGaps other) {
         return ledgers.containsAll(other.ledgers)
-                && other.entries.stream()
-                        .allMatch(entry -> entries.contains(entry) || ledgers.contains(entry.ledgerId()));
+                && ledgers.containsAll(
+                        EntrySet.copyOf(other.entries).minus(entries).byLedger().keySet());
     }
 
     public ApprovedGaps and(ApprovedGaps other) {
@@ -78,9 +75,7 @@ public record ApprovedGaps(Set<Long> ledgers, Set<LogPosition> entries) {
         }
         Set<Long> allLedgers = new HashSet<>(ledgers);
         allLedgers.addAll(other.ledgers);
-        Set<LogPosition> allEntries = new HashSet<>(entries);
-        allEntries.addAll(other.entries);
-        return new ApprovedGaps(allLedgers, allEntries);
+        return new ApprovedGaps(allLedgers, EntrySet.copyOf(entries).plus(other.entries));
     }
 
     /** Removes the gaps at or before the mark-delete position. */
@@ -89,62 +84,20 @@ public record ApprovedGaps(Set<Long> ledgers, Set<LogPosition> entries) {
                 ledgers.stream()
                         .filter(ledger -> ledger >= markDelete.ledgerId())
                         .collect(Collectors.toSet()),
-                entries.stream().filter(entry -> entry.isAfter(markDelete)).collect(Collectors.toSet()));
+                EntrySet.copyOf(entries).after(markDelete));
     }
 
     /**
      * The stored format: a version, then each ledger with its approved entries, or without entries if the whole ledger
-     * is approved, as in {@code 1 7 9:0,3}. Beyond {@link #MAX_STORED} ledgers or entries the last ones are omitted; a
-     * replay stops there again.
+     * is approved, as in {@code 1 7 9:0,3}. Version 2 packs many entries into bit sets. Beyond {@link #MAX_STORED}
+     * ledgers or unpacked entries the last ones are omitted; a replay stops there again.
      */
     public String toText() {
-        TreeMap<Long, TreeSet<Long>> byLedger = new TreeMap<>();
-        entries.stream()
-                .filter(entry -> !ledgers.contains(entry.ledgerId()))
-                .sorted()
-                .limit(MAX_STORED)
-                .forEach(entry -> byLedger.computeIfAbsent(entry.ledgerId(), id -> new TreeSet<>())
-                        .add(entry.entryId()));
-        ledgers.stream().sorted().limit(MAX_STORED).forEach(ledger -> byLedger.put(ledger, new TreeSet<>()));
-        StringBuilder text = new StringBuilder(VERSION);
-        byLedger.forEach((ledger, named) -> text.append(' ')
-                .append(ledger)
-                .append(named.isEmpty() ? "" : ":")
-                .append(named.stream().map(String::valueOf).collect(Collectors.joining(","))));
-        return text.toString();
+        return ApprovalsFormat.write(this);
     }
 
     /** @throws IllegalArgumentException if the text is not in the format of {@link #toText()} */
     public static ApprovedGaps parse(String text) {
-        if (text.length() > MAX_TEXT_BYTES) {
-            throw new IllegalArgumentException("longer than " + MAX_TEXT_BYTES + " bytes");
-        }
-        String[] parts = text.strip().split(" ");
-        if (!parts[0].equals(VERSION)) {
-            throw new IllegalArgumentException("unknown format version: must begin with " + VERSION);
-        }
-        Set<Long> ledgers = new HashSet<>();
-        Set<LogPosition> entries = new HashSet<>();
-        for (int i = 1; i < parts.length; i++) {
-            String[] ledger = parts[i].split(":", 2);
-            long id = id(ledger[0], i);
-            if (ledger.length == 1) {
-                ledgers.add(id);
-            } else {
-                for (String entry : ledger[1].split(",", -1)) {
-                    entries.add(new LogPosition(id, id(entry, i)));
-                }
-            }
-        }
-        return new ApprovedGaps(ledgers, entries);
-    }
-
-    /** The message is logged, so it does not repeat the text. */
-    private static long id(String text, int gap) {
-        try {
-            return Long.parseLong(text);
-        } catch (NumberFormatException malformed) {
-            throw new IllegalArgumentException("gap " + gap + " must be LEDGER or LEDGER:ENTRY,...", malformed);
-        }
+        return ApprovalsFormat.read(text);
     }
 }

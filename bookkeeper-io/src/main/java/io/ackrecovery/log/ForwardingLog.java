@@ -3,6 +3,7 @@ package io.ackrecovery.log;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /** Forwards every call to another log. A subclass overrides the calls that it changes. */
@@ -82,6 +83,17 @@ public abstract class ForwardingLog implements PendingAckLog {
     @Override
     public LogGap unavailableFrom(LogPosition from) {
         return log.unavailableFrom(from);
+    }
+
+    @Override
+    public CompletionStage<Set<LogPosition>> unreadableFrom(
+            LogPosition entry, boolean orUnavailable, Duration patience) {
+        return log.unreadableFrom(entry, orUnavailable, patience);
+    }
+
+    @Override
+    public void omit(Set<LogPosition> entries) {
+        log.omit(entries);
     }
 
     @Override

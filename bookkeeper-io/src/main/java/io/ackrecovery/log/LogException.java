@@ -1,5 +1,7 @@
 package io.ackrecovery.log;
 
+import java.util.Set;
+
 /**
  * Why a log could not be opened, read, trimmed or closed. There is one subclass for each way to handle the failure. The
  * message names the log, ledger or entry; the cause is the library's exception, if any. Has no stack trace: outages
@@ -10,18 +12,32 @@ public abstract sealed class LogException extends Exception
     private static final long serialVersionUID = 1L;
 
     private final transient LogGap gap;
+    private final transient Set<LogPosition> scattered;
 
     LogException(String message, Throwable cause) {
         this(message, null, cause);
     }
 
     LogException(String message, LogGap gap, Throwable cause) {
+        this(message, gap, Set.of(), cause);
+    }
+
+    LogException(String message, LogGap gap, Set<LogPosition> scattered, Throwable cause) {
         super(message, cause, false, false);
+        this.scattered = scattered;
         this.gap = gap;
     }
 
     /** The part of the log that cannot be read, and where reading can resume; null if unknown. */
     public LogGap gap() {
         return gap;
+    }
+
+    /**
+     * The entries that the gap counts, if it can also enclose readable ones, as in a striped ledger. Otherwise empty,
+     * as for every failure of {@link PendingAckLog#read}.
+     */
+    public Set<LogPosition> scattered() {
+        return scattered == null ? Set.of() : scattered;
     }
 }

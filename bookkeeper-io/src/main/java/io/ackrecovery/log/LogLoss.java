@@ -1,10 +1,16 @@
 package io.ackrecovery.log;
 
+import io.ackrecovery.log.internal.EntrySet;
+
 /** Part of the log is permanently lost; see {@link #gap()}. */
 public abstract sealed class LogLoss extends LogException permits LedgerLost, EntryLost, LogCorrupted {
     private static final long serialVersionUID = 1L;
 
     LogLoss(String message, LogGap gap, Throwable cause) {
         super(message, gap, cause);
+    }
+
+    LogLoss(String message, EntrySet scattered, Throwable cause) {
+        super(message, scattered.span(), scattered, cause);
     }
 }

@@ -1,5 +1,6 @@
 package io.ackrecovery.log;
 
+import io.ackrecovery.log.internal.EntrySet;
 import java.util.Optional;
 import java.util.Set;
 
@@ -21,11 +22,17 @@ public final class LogUnavailable extends LogException {
 
     /** @param bookies see {@link #bookies()} */
     public LogUnavailable(String message, LogGap gap, Set<String> bookies, Throwable cause) {
-        this(message, gap, bookies, gap == null ? null : gap.first(), cause);
+        this(message, gap, Set.of(), bookies, gap == null ? null : gap.first(), cause);
     }
 
-    private LogUnavailable(String message, LogGap gap, Set<String> bookies, LogPosition where, Throwable cause) {
-        super(message, gap, cause);
+    private LogUnavailable(
+            String message,
+            LogGap gap,
+            Set<LogPosition> scattered,
+            Set<String> bookies,
+            LogPosition where,
+            Throwable cause) {
+        super(message, gap, scattered, cause);
         this.where = where;
         this.bookies = bookies.toArray(String[]::new);
     }
@@ -37,7 +44,14 @@ public final class LogUnavailable extends LogException {
 
     /** The same failure with its {@link #where()}. */
     public LogUnavailable at(LogPosition position) {
-        return new LogUnavailable(getMessage(), gap(), bookies(), position, getCause());
+        return new LogUnavailable(getMessage(), gap(), scattered(), bookies(), position, getCause());
+    }
+
+    /** The same failure for these {@link #scattered} entries of its ledger; at least one. */
+    public LogUnavailable extendedTo(Set<LogPosition> entries) {
+        EntrySet all = EntrySet.copyOf(entries);
+        return new LogUnavailable(
+                getMessage(), all.span(), all, bookies(), all.span().first(), getCause());
     }
 
     /** Where the failed read began, if known. The entry is -1 if the end of the ledger was needed. */

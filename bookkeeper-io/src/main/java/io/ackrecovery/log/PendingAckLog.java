@@ -3,6 +3,7 @@ package io.ackrecovery.log;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -122,6 +123,24 @@ public interface PendingAckLog {
     default LogGap unavailableFrom(LogPosition from) {
         return restOfLedger(from);
     }
+
+    /**
+     * Finds the entries that share the fate of one whose read has failed, although readable ones may lie between them.
+     * They are all in its ledger, and none is before it. Empty if unknown. Call this while no read is outstanding; it
+     * counts as the latest read, and the next one ends it.
+     *
+     * @param orUnavailable false for only those entries that each of their servers has denied
+     * @param patience after which a silent server counts as unavailable
+     */
+    default CompletionStage<Set<LogPosition>> unreadableFrom(
+            LogPosition entry, boolean orUnavailable, Duration patience) {
+        return CompletableFuture.completedFuture(Set.of());
+    }
+
+    /**
+     * Lets later reads of this instance pass these entries of {@link #unreadableFrom} without a failure. Stores nothing.
+     */
+    default void omit(Set<LogPosition> entries) {}
 
     /**
      * The entries that an operator has given up for good, in order. Reads leave them out without a failure. Such a gap

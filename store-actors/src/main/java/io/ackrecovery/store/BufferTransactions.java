@@ -9,6 +9,7 @@ import io.ackrecovery.store.record.TxnId;
 import io.ackrecovery.store.replay.RecordHandler;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -100,8 +101,12 @@ public final class BufferTransactions implements RecordHandler<MessageRecord> {
     /** The open transactions that may have ended in a part of the topic that was skipped. */
     public Set<TxnId> inDoubt() {
         Set<TxnId> doubtful = new HashSet<>();
+        LogPosition end = gaps.stream()
+                .map(LogGap::resumeAt)
+                .max(Comparator.naturalOrder())
+                .orElse(LogPosition.EARLIEST);
         open.forEach((transaction, first) -> {
-            if (gaps.stream().anyMatch(gap -> gap.resumeAt().isAfter(first))) {
+            if (end.isAfter(first)) {
                 doubtful.add(transaction);
             }
         });

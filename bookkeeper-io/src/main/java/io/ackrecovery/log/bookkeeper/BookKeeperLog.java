@@ -1,5 +1,6 @@
 package io.ackrecovery.log.bookkeeper;
 
+import com.google.common.base.Suppliers;
 import io.ackrecovery.log.LedgerLost;
 import io.ackrecovery.log.LogBatch;
 import io.ackrecovery.log.LogClosed;
@@ -11,7 +12,10 @@ import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.LogRefused;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.PendingAckLog;
+import io.ackrecovery.log.internal.EntrySet;
+import io.ackrecovery.log.internal.bookie.EntrySource;
 import io.ackrecovery.log.internal.bookie.FailedRange;
+import io.ackrecovery.log.internal.bookie.LedgerSkip;
 import io.ackrecovery.log.internal.loss.Losses;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Ledger;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Offloaded;
@@ -27,6 +31,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
 /**
@@ -57,6 +62,12 @@ abstract class BookKeeperLog implements PendingAckLog, Losses.Reader {
     private final AtomicLong reads = new AtomicLong();
     private volatile Duration failoverTime = Duration.ZERO;
     private volatile Losses losses = Losses.NONE;
+
+    private final Supplier<Set<Long>> approvedLedgers =
+            Suppliers.memoize(() -> approved().ledgers());
+
+    /** What the caller has skipped in this instance. */
+    private final AtomicReference<Losses> omitted = new AtomicReference<>(Losses.NONE);
 
     /** Of the latest read; null before the first. */
     private volatile FailedRange latest;
@@ -137,7 +148,42 @@ abstract class BookKeeperLog implements PendingAckLog, Losses.Reader {
     }
 
     private LogPosition skipUnneeded(LogPosition from) {
-        return losses.skipGone(skipDeleted(from));
+        return omitted.get().skipGone(losses.skipGone(skipDeleted(from)));
+    }
+
+    private boolean isLost(LogPosition entry) {
+        return losses.isGone(entry) || omitted.get().isGone(entry);
+    }
+
+    private boolean isNeeded(LogPosition entry) {
+        return !isLost(entry) && skipDeleted(entry).equals(entry);
+    }
+
+    @Override
+    public final void omit(Set<LogPosition> entries) {
+        EntrySet.copyOf(entries)
+                .byLedger()
+                .forEach((ledger, lost) -> omitted.updateAndGet(before -> before.withGone(ledger, lost.ids())));
+    }
+
+    @Override
+    public final CompletionStage<Set<LogPosition>> unreadableFrom(
+            LogPosition entry, boolean orUnavailable, Duration patience) {
+        Ledger ledger = chain.ledger(entry.ledgerId());
+        if (ledger == null || offloadedCopy(ledger).isPresent()) {
+            return CompletableFuture.completedFuture(Set.of());
+        }
+        long number = reads.incrementAndGet();
+        ScanReads scan = new ScanReads(lane, patience, () -> reads.get() == number && closed.get() == null);
+        awaited.set(scan.asRead());
+        LongPredicate isNeeded = id -> isNeeded(new LogPosition(ledger.id(), id));
+        return whileOpen(
+                "find the unreadable entries from " + entry,
+                () -> opener.open(ledger, lane)
+                        .thenCompose(reader -> Stages.call(() ->
+                                        reader.unreadable(chain.restOf(ledger, entry), isNeeded, orUnavailable, scan))
+                                .whenComplete((found, failure) -> reader.close()))
+                        .thenApply(found -> EntrySet.of(Map.of(ledger.id(), found))));
     }
 
     @Override
@@ -253,7 +299,10 @@ abstract class BookKeeperLog implements PendingAckLog, Losses.Reader {
             LedgerReader reader, boolean offloaded, LogPosition start, LogGap rest, Limits limits) {
         failoverTime = offloaded ? Duration.ZERO : opener.batches().failoverTime(reader.metadata());
         latest = offloaded ? FailedRange.whole(rest) : reader.ifFailed(rest);
-        long end = Math.min(start.entryId() + rest.entries(), losses.nextGone(start));
+        long nextLost = reader.omit(unneededIn(start.ledgerId()))
+                ? Long.MAX_VALUE
+                : Math.min(losses.nextGone(start), omitted.get().nextGone(start));
+        long end = Math.min(start.entryId() + rest.entries(), nextLost);
         LedgerRead read = reader.pipeline().read(start.entryId(), end, limits.entries(), limits.bytes());
         awaited.set(read);
         read.entries().whenComplete((entries, failure) -> awaited.compareAndSet(read, null));
@@ -276,12 +325,23 @@ abstract class BookKeeperLog implements PendingAckLog, Losses.Reader {
                                         .at(start)
                                 : failure))
                 .thenApply(entries -> {
-                    LogPosition lastRead = entries.get(entries.size() - 1).position();
                     List<LogEntry> needed = entries.stream()
-                            .filter(entry -> skipDeleted(entry.position()).equals(entry.position()))
+                            .filter(entry -> entry != EntrySource.OMITTED
+                                    && skipDeleted(entry.position()).equals(entry.position()))
                             .toList();
-                    return new LogBatch(needed, chain.nextValid(lastRead.next()));
+                    return new LogBatch(
+                            needed,
+                            chain.nextValid(new LogPosition(start.ledgerId(), start.entryId() + entries.size())));
                 });
+    }
+
+    /**
+     * The entry ids that a read need not request. Deleted entries of an approved ledger are requested,
+     * because the failure of one can be where its {@link LedgerSkip} begins.
+     */
+    private LongPredicate unneededIn(long ledger) {
+        boolean readsDeleted = approvedLedgers.get().contains(ledger);
+        return id -> readsDeleted ? isLost(new LogPosition(ledger, id)) : !isNeeded(new LogPosition(ledger, id));
     }
 
     /** @param next may be null */

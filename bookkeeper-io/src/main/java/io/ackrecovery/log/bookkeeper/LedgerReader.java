@@ -8,12 +8,15 @@ import io.ackrecovery.log.internal.ReadWindows;
 import io.ackrecovery.log.internal.Ticket;
 import io.ackrecovery.log.internal.bookie.EntrySource;
 import io.ackrecovery.log.internal.bookie.FailedRange;
+import io.ackrecovery.log.internal.bookie.GapScan;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.bookkeeper.client.api.ReadHandle;
@@ -89,6 +92,24 @@ final class LedgerReader {
         return handle.getLedgerMetadata();
     }
 
+    /** See {@link EntrySource#omit}. */
+    boolean omit(LongPredicate isOmitted) {
+        return source.omit(isOmitted);
+    }
+
+    /** See {@link GapScan}. Empty if the ledger is not read from single bookies. */
+    CompletableFuture<BitSet> unreadable(LogGap rest, LongPredicate isNeeded, boolean orUnavailable, ScanReads reads) {
+        LedgerMetadata before = metadata();
+        long first = rest.first().entryId();
+        return source.questions(expectedBytes(), reads::send)
+                .map(questions -> new GapScan(before, isNeeded, orUnavailable, questions)
+                        .run(first, first + rest.entries())
+                        // Autorecovery may have made copies on bookies that were not asked.
+                        .thenApply(found ->
+                                metadata().getAllEnsembles().equals(before.getAllEnsembles()) ? found : new BitSet()))
+                .orElseGet(() -> CompletableFuture.completedFuture(new BitSet()));
+    }
+
     FailedRange ifFailed(LogGap rest) {
         return new FailedRange(rest, handle.getLedgerMetadata(), source.lastHole());
     }
@@ -127,6 +148,9 @@ final class LedgerReader {
         CompletableFuture<List<LogEntry>> answer = new CompletableFuture<>();
         AtomicInteger open = new AtomicInteger(range.parts().size());
         List<Ticket> tickets = new ArrayList<>();
+        if (range.parts().isEmpty()) {
+            answer.complete(range.entries());
+        }
         for (Read part : range.parts()) {
             Ticket ticket = lane.windows().submit(part, lane.priority(), awaited, lane.hedgeAfter());
             tickets.add(ticket);

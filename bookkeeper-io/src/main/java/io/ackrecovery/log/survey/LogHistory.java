@@ -1,16 +1,24 @@
 package io.ackrecovery.log.survey;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
 import io.ackrecovery.log.ApprovedGaps;
+import io.ackrecovery.log.EntryLost;
 import io.ackrecovery.log.LogBatch;
 import io.ackrecovery.log.LogEntry;
+import io.ackrecovery.log.LogException;
 import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogLoss;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.PendingAckLog;
-import java.util.List;
+import io.ackrecovery.log.internal.bookie.LedgerSkip;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -19,81 +27,114 @@ import java.util.function.Predicate;
  * Reads what is left of a range of a log, and omits what is lost.
  *
  * @param executor runs {@code entries}, which therefore needs no locks
+ * @param asReplay whether to omit the readable entries of a {@link LedgerSkip} too
  */
-record LogHistory(PendingAckLog log, Executor executor, Predicate<LogEntry> entries, Consumer<LogLoss> losses) {
+record LogHistory(
+        PendingAckLog log, Executor executor, Predicate<LogEntry> entries, Consumer<LogLoss> losses, boolean asReplay) {
 
     LogHistory(PendingAckLog log, Executor executor, Predicate<LogEntry> entries) {
-        this(log, executor, entries, loss -> {});
+        this(log, executor, entries, loss -> {}, false);
     }
 
     private static final int READ_ENTRIES = 1_000;
     private static final int READ_BYTES = 1 << 20;
+    private static final Duration PATIENCE = Duration.ofSeconds(5);
 
     /** Ends at the end of the log, or when {@code entries} returns false. Closes the log. */
     CompletableFuture<Void> readFrom(LogPosition from) {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        read(from, from, done);
+        read(new Next(from, from), done);
         return done.whenComplete((none, failure) -> log.close());
     }
 
-    private void onBatch(LogBatch batch, LogPosition from, LogPosition rangeEnd, CompletableFuture<Void> done) {
-        if (batch.entries().stream().allMatch(entries) && batch.next().isAfter(from)) {
-            read(batch.next(), rangeEnd, done);
-        } else {
-            done.complete(null);
-        }
-    }
-
-    private LogBatch omit(LogLoss loss) {
-        losses.accept(loss);
-        return new LogBatch(List.of(), loss.gap().resumeAt());
-    }
-
-    /** Whether the loss names the range of a read, of which some entries may be readable or skipped. */
-    private static boolean isVague(LogLoss loss) {
-        return ApprovedGaps.of(loss).isEmpty();
-    }
-
-    /** Continues after the unavailable entries if an operator has skipped them. */
-    private void onUnavailable(
-            LogUnavailable failure, LogPosition from, LogPosition rangeEnd, CompletableFuture<Void> done) {
-        LogGap gap = log.unavailableFrom(from);
-        if (gap == null || log.approved().isEmpty()) {
-            done.completeExceptionally(new CompletionException(failure));
-        } else if (gap.isWithinLedger() && gap.isSingleEntry() && !rangeEnd.isAfter(from)) {
-            read(from, new LogPosition(gap.first().ledgerId(), gap.first().entryId() + READ_ENTRIES), done);
-        } else if (log.approved().covers(ApprovedGaps.ofRange(gap))) {
-            onBatch(new LogBatch(List.of(), gap.resumeAt()), from, rangeEnd, done);
-        } else {
-            done.completeExceptionally(new CompletionException(failure));
-        }
-    }
-
     /** @param rangeEnd entries before this position are read singly, to find those that a read has failed for */
-    private void read(LogPosition from, LogPosition rangeEnd, CompletableFuture<Void> done) {
-        boolean singly = rangeEnd.isAfter(from);
-        log.read(from, singly ? 1 : READ_ENTRIES, READ_BYTES)
-                .handleAsync(
-                        (batch, failure) -> {
-                            if (failure == null) {
-                                onBatch(batch, from, rangeEnd, done);
-                            } else if (failure instanceof LogUnavailable unavailable) {
-                                onUnavailable(unavailable, from, rangeEnd, done);
-                            } else if (!(failure instanceof LogLoss loss && loss.gap() != null)) {
-                                done.completeExceptionally(new CompletionException(failure));
-                            } else if (!singly
-                                    && isVague(loss)
-                                    && loss.gap().resumeAt().isAfter(from)) {
-                                read(from, loss.gap().resumeAt(), done);
-                            } else {
-                                onBatch(omit(loss), from, rangeEnd, done);
-                            }
-                            return null;
-                        },
-                        executor)
+    private record Next(LogPosition from, LogPosition rangeEnd) {
+
+        boolean isSingle() {
+            return rangeEnd.isAfter(from);
+        }
+
+        /** Empty if the position is no further. */
+        Optional<Next> moveTo(LogPosition position) {
+            return position.isAfter(from) ? Optional.of(new Next(position, rangeEnd)) : Optional.empty();
+        }
+    }
+
+    private void read(Next at, CompletableFuture<Void> done) {
+        log.read(at.from(), at.isSingle() ? 1 : READ_ENTRIES, READ_BYTES)
+                .handleAsync((batch, failure) -> failure == null ? onBatch(batch, at) : onFailed(failure, at), executor)
+                .thenCompose(next -> next)
+                .thenAcceptAsync(
+                        next -> next.ifPresentOrElse(more -> read(more, done), () -> done.complete(null)), executor)
                 .exceptionally(failure -> {
                     done.completeExceptionally(failure);
                     return null;
                 });
+    }
+
+    private CompletionStage<Optional<Next>> onBatch(LogBatch batch, Next at) {
+        return completedFuture(batch.entries().stream().allMatch(entries) ? at.moveTo(batch.next()) : Optional.empty());
+    }
+
+    private CompletionStage<Optional<Next>> onFailed(Throwable thrown, Next at) {
+        if (!(thrown instanceof LogException failure)) {
+            return failedFuture(thrown);
+        }
+        LogGap gap = failure instanceof LogUnavailable ? log.unavailableFrom(at.from()) : failure.gap();
+        if (gap == null) {
+            return failedFuture(failure);
+        }
+        Optional<LogGap> rest = LedgerSkip.beyond(gap, failure, log, asReplay ? log.approved() : ApprovedGaps.NONE);
+        if (rest.isPresent()) {
+            return completedFuture(at.moveTo(rest.get().resumeAt()));
+        }
+        return failure instanceof LogLoss loss ? onLoss(loss, at) : onUnavailable(failure, gap, at);
+    }
+
+    private CompletionStage<Optional<Next>> onLoss(LogLoss loss, Next at) {
+        LogGap gap = loss.gap();
+        // Such a loss names the range of a read, of which some entries may be readable or skipped.
+        if (!at.isSingle() && ApprovedGaps.of(loss).isEmpty() && gap.resumeAt().isAfter(at.from())) {
+            return completedFuture(Optional.of(new Next(at.from(), gap.resumeAt())));
+        }
+        losses.accept(loss);
+        return loss instanceof EntryLost lost
+                ? pass(gap, false, at, more -> {
+                    losses.accept(lost.extendedTo(more));
+                    return true;
+                })
+                : completedFuture(at.moveTo(gap.resumeAt()));
+    }
+
+    /** Continues after the unavailable entries if an operator has skipped them. */
+    private CompletionStage<Optional<Next>> onUnavailable(LogException failure, LogGap gap, Next at) {
+        ApprovedGaps approved = log.approved();
+        if (!approved.isEmpty() && gap.isWithinLedger() && gap.isSingleEntry() && !at.isSingle()) {
+            LogPosition end =
+                    new LogPosition(gap.first().ledgerId(), gap.first().entryId() + READ_ENTRIES);
+            return completedFuture(Optional.of(new Next(at.from(), end)));
+        }
+        return approved.covers(ApprovedGaps.ofRange(gap))
+                ? pass(gap, true, at, more -> approved.covers(new ApprovedGaps(Set.of(), more)))
+                : failedFuture(failure);
+    }
+
+    /** Continues after the gap. If it is one entry, also omits those that share its fate, if they are accepted. */
+    private CompletionStage<Optional<Next>> pass(
+            LogGap gap, boolean isUnavailable, Next at, Predicate<Set<LogPosition>> accept) {
+        if (!gap.isSingleEntry()) {
+            return completedFuture(at.moveTo(gap.resumeAt()));
+        }
+        return log.unreadableFrom(gap.first(), isUnavailable, PATIENCE)
+                .exceptionally(unknown -> Set.of())
+                .thenApplyAsync(
+                        found -> {
+                            if (found.size() <= 1 || !accept.test(found)) {
+                                return at.moveTo(gap.resumeAt());
+                            }
+                            log.omit(found);
+                            return new Next(at.from(), at.from()).moveTo(gap.resumeAt());
+                        },
+                        executor);
     }
 }

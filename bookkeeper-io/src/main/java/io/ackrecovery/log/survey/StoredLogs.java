@@ -122,7 +122,7 @@ public final class StoredLogs {
                 || !whole.approved()
                         .after(new LogPosition(from.ledgerId(), from.entryId() - 1))
                         .isEmpty();
-        return read(whole, from, entries).thenApply(isComplete -> {
+        return read(whole, from, entries, false).thenApply(isComplete -> {
             if (hasGap || !isComplete) {
                 onGap.run();
             }
@@ -172,22 +172,28 @@ public final class StoredLogs {
 
     /** Reads what a replay would read, without what is lost, and closes the log. Returns as {@link #readLast}. */
     public CompletableFuture<Boolean> read(PendingAckLog log, Predicate<LogEntry> entries) {
-        return read(log, log.first(), entries);
+        return read(log, log.first(), entries, true);
     }
 
-    private CompletableFuture<Boolean> read(PendingAckLog log, LogPosition from, Predicate<LogEntry> entries) {
+    private CompletableFuture<Boolean> read(
+            PendingAckLog log, LogPosition from, Predicate<LogEntry> entries, boolean asReplay) {
         AtomicBoolean isComplete = new AtomicBoolean(true);
-        return new LogHistory(log, executor, entries, loss -> {
-                    // A range of several entries is omitted whole, so only the skip of its ledger covers it.
-                    ApprovedGaps lost = ApprovedGaps.of(loss);
-                    if (lost.isEmpty()
-                            ? !log.approved()
-                                    .ledgers()
-                                    .contains(loss.gap().first().ledgerId())
-                            : !log.approved().covers(lost)) {
-                        isComplete.set(false);
-                    }
-                })
+        return new LogHistory(
+                        log,
+                        executor,
+                        entries,
+                        loss -> {
+                            // A range of several entries is omitted whole, so only the skip of its ledger covers it.
+                            ApprovedGaps lost = ApprovedGaps.of(loss);
+                            if (lost.isEmpty()
+                                    ? !log.approved()
+                                            .ledgers()
+                                            .contains(loss.gap().first().ledgerId())
+                                    : !log.approved().covers(lost)) {
+                                isComplete.set(false);
+                            }
+                        },
+                        asReplay)
                 .readFrom(from)
                 .thenApply(none -> isComplete.get());
     }

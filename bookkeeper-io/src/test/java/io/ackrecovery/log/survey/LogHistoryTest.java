@@ -72,7 +72,7 @@ class LogHistoryTest {
     private List<LogPosition> read() {
         PendingAckLog log = logs.open(LOG, Set.of()).toCompletableFuture().join();
         List<LogPosition> read = new ArrayList<>();
-        new LogHistory(log, Runnable::run, entry -> read.add(entry.position()), losses::add)
+        new LogHistory(log, Runnable::run, entry -> read.add(entry.position()), losses::add, false)
                 .readFrom(log.first())
                 .join();
         return read;

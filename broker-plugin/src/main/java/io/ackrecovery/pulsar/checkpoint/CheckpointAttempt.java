@@ -4,9 +4,11 @@ import io.ackrecovery.log.ApprovedGaps;
 import io.ackrecovery.log.LedgerLost;
 import io.ackrecovery.log.LogBatch;
 import io.ackrecovery.log.LogEntry;
+import io.ackrecovery.log.LogLoss;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.log.internal.bookie.LedgerSkip;
 import io.ackrecovery.pulsar.checkpoint.CheckpointResult.Declined;
 import io.ackrecovery.pulsar.checkpoint.CheckpointResult.Failed;
 import io.ackrecovery.pulsar.checkpoint.CheckpointResult.Postponed;
@@ -167,12 +169,15 @@ final class CheckpointAttempt {
 
     /** Skips a lost ledger that every replay would skip. Any other failure ends the attempt. */
     private static CompletionStage<LogBatch> skipApproved(PendingAckLog reader, Throwable failure) {
-        return Causes.unwrap(failure) instanceof LedgerLost lost
-                        && lost.gap() != null
-                        && reader.approved().covers(ApprovedGaps.of(lost))
-                ? CompletableFuture.completedFuture(
-                        new LogBatch(List.of(), lost.gap().resumeAt()))
-                : CompletableFuture.failedFuture(failure);
+        if (!(Causes.unwrap(failure) instanceof LogLoss lost)) {
+            return CompletableFuture.failedFuture(failure);
+        }
+        ApprovedGaps approved = reader.approved();
+        return LedgerSkip.beyond(lost.gap(), lost, reader, approved)
+                .or(() -> Optional.ofNullable(lost.gap())
+                        .filter(gap -> lost instanceof LedgerLost && approved.covers(ApprovedGaps.of(lost))))
+                .map(gap -> CompletableFuture.completedFuture(new LogBatch(List.of(), gap.resumeAt())))
+                .orElseGet(() -> CompletableFuture.failedFuture(failure));
     }
 
     private void add(LogSummary summary, LogBatch batch) {

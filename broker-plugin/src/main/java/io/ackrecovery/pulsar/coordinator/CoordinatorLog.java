@@ -66,6 +66,20 @@ final class CoordinatorLog extends ForwardingLog {
         return includesDeleted(from) ? withDeleted.unavailableFrom(from) : super.unavailableFrom(from);
     }
 
+    /** A deleted entry can fail a read only while it is unavailable: see {@link #readWithDeleted}. */
+    @Override
+    public CompletionStage<Set<LogPosition>> unreadableFrom(
+            LogPosition entry, boolean orUnavailable, Duration patience) {
+        return (orUnavailable && includesDeleted(entry) ? withDeleted : log)
+                .unreadableFrom(entry, orUnavailable, patience);
+    }
+
+    @Override
+    public void omit(Set<LogPosition> entries) {
+        super.omit(entries);
+        withDeleted.omit(entries);
+    }
+
     @Override
     public boolean isQueued() {
         return super.isQueued() || withDeleted.isQueued();

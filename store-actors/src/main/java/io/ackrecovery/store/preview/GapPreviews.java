@@ -75,11 +75,14 @@ public final class GapPreviews implements LossPreviews {
                     + PreviewSettings.KEY_MAX_RUNNING + "); try again in a few seconds"));
         }
         GapSurvey.Limits limits = new GapSurvey.Limits(settings.maxEntries(), settings.timeout());
-        return GapSurvey.of(logs, id, gap, limits, executor).handle((survey, failure) -> {
-            running.decrementAndGet();
-            return Optional.of(
-                    failure == null ? preview(gap, mayHeal, survey) : unread(gap, mayHeal, Causes.unwrap(failure)));
-        });
+        return GapSurvey.of(logs, id, gap, losses.scattered(id), limits, executor)
+                .handle((survey, failure) -> {
+                    running.decrementAndGet();
+                    return Optional.of(
+                            failure == null
+                                    ? preview(gap, mayHeal, survey)
+                                    : unread(gap, mayHeal, Causes.unwrap(failure)));
+                });
     }
 
     private LossPreview preview(LogGap gap, boolean mayHeal, GapSurvey survey) {

@@ -1,6 +1,7 @@
 package io.ackrecovery.store.preview;
 
 import io.ackrecovery.log.LogGap;
+import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.PendingAckLogs;
 import io.ackrecovery.store.record.OpenTransaction;
@@ -50,14 +51,20 @@ record GapSurvey(
      * Reads the log except for the gap. Uses memory for open transactions and for those that ended after the gap.
      *
      * @param logs must not fence the owner of the log; the opened log is closed at the end
+     * @param scattered see {@link io.ackrecovery.log.LogException#scattered}
      * @param executor decodes entries, one batch per task
      */
     static CompletionStage<GapSurvey> of(
-            PendingAckLogs logs, String name, LogGap gap, Limits limits, Executor executor) {
+            PendingAckLogs logs,
+            String name,
+            LogGap gap,
+            Set<LogPosition> scattered,
+            Limits limits,
+            Executor executor) {
         CompletableFuture<PendingAckLog> opened =
                 logs.open(name, Set.of(gap.first().ledgerId())).toCompletableFuture();
         CompletableFuture<GapSurvey> surveyed = opened.thenComposeAsync(
-                log -> new GapSurveyReader(log, gap, limits.maxEntries(), executor).run(), executor);
+                log -> new GapSurveyReader(log, gap, scattered, limits.maxEntries(), executor).run(), executor);
         // Calls close() before the returned stage completes, unless the log is still being opened.
         return surveyed.copy()
                 .orTimeout(limits.timeout().toMillis(), TimeUnit.MILLISECONDS)

@@ -15,6 +15,7 @@ import io.ackrecovery.store.replay.DecodedBatch;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -30,6 +31,7 @@ final class GapSurveyReader {
 
     private final PendingAckLog log;
     private final LogGap gap;
+    private final Set<LogPosition> scattered;
     private final Executor executor;
     private final PendingAckState before = new PendingAckState();
     private final TreeSet<TxnId> ongoing = new TreeSet<>();
@@ -40,9 +42,10 @@ final class GapSurveyReader {
     private long entriesBefore;
     private long entriesAfter;
 
-    GapSurveyReader(PendingAckLog log, LogGap gap, long maxEntries, Executor executor) {
+    GapSurveyReader(PendingAckLog log, LogGap gap, Set<LogPosition> scattered, long maxEntries, Executor executor) {
         this.log = log;
         this.gap = gap;
+        this.scattered = scattered;
         this.remaining = maxEntries;
         this.executor = executor;
     }
@@ -105,6 +108,10 @@ final class GapSurveyReader {
                     return inGap ? batch.next() : at;
                 })
                 .exceptionallyCompose(failure -> {
+                    if (!scattered.isEmpty()) {
+                        log.omit(scattered);
+                        return CompletableFuture.completedFuture(at);
+                    }
                     LogGap found = gapOf(Causes.unwrap(failure), at);
                     return found != null
                             ? CompletableFuture.completedFuture(found.resumeAt())

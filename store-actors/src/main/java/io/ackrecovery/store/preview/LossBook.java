@@ -2,6 +2,7 @@ package io.ackrecovery.store.preview;
 
 import io.ackrecovery.log.LogException;
 import io.ackrecovery.log.LogGap;
+import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.supervisor.policy.Causes;
 import io.ackrecovery.supervisor.policy.Verdict;
@@ -11,18 +12,24 @@ import io.ackrecovery.supervisor.status.RecoveryPhase;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Remembers for each recovery the gap that its last failure reported. The supervisor's thread updates it; any thread may read it. */
 public final class LossBook implements RecoveryObserver {
 
-    private record Loss(LogGap gap, boolean mayHeal) {}
+    private record Loss(LogGap gap, Set<LogPosition> scattered, boolean mayHeal) {}
 
     private final Map<String, Loss> lost = new ConcurrentHashMap<>();
 
     /** The gap at which the recovery last failed, unless it has continued since. */
     public Optional<LogGap> of(String id) {
         return Optional.ofNullable(lost.get(id)).map(Loss::gap);
+    }
+
+    /** See {@link LogException#scattered}. */
+    Set<LogPosition> scattered(String id) {
+        return Optional.ofNullable(lost.get(id)).map(Loss::scattered).orElse(Set.of());
     }
 
     /** Whether that gap is unavailable rather than lost. */
@@ -34,7 +41,7 @@ public final class LossBook implements RecoveryObserver {
     @Override
     public void attemptFailed(String id, int attempt, RecoveryPhase phase, Throwable cause, Verdict verdict) {
         if (Causes.unwrap(cause) instanceof LogException loss && loss.gap() != null) {
-            lost.put(id, new Loss(loss.gap(), loss instanceof LogUnavailable));
+            lost.put(id, new Loss(loss.gap(), loss.scattered(), loss instanceof LogUnavailable));
         } else {
             lost.remove(id);
         }

@@ -1,6 +1,5 @@
 package io.ackrecovery.store.replay;
 
-import io.ackrecovery.log.LogGap;
 import io.ackrecovery.supervisor.RecoveryCommand;
 import io.ackrecovery.supervisor.RecoveryReport;
 import org.apache.pekko.actor.typed.Behavior;
@@ -49,10 +48,9 @@ class AwaitingPermit extends ReplayPhase {
     private Behavior<Message> begin(RecoveryCommand.BeginAttempt begin) {
         replay.beginAttempt();
         if (begin.skipLoss() && replay.canSkip()) {
-            boolean mayReturn = replay.mayReturn();
-            LogGap lost = replay.skip();
-            setup.records().onSkipped(lost, mayReturn);
-            setup.report(new RecoveryReport.Skipped(setup.id(), begin.attempt(), LogReplay.describe(lost)));
+            SkippableLoss lost = replay.skip();
+            lost.parts().forEach(part -> setup.records().onSkipped(part, lost.mayReturn()));
+            setup.report(new RecoveryReport.Skipped(setup.id(), begin.attempt(), LogReplay.describe(lost.gap())));
         }
         replay.clearSkippable();
         if (replay.slot().log() != null

@@ -5,6 +5,7 @@ import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.supervisor.RecoveryCommand;
 import java.util.Optional;
+import java.util.Set;
 
 /** The messages of a {@link LogReplay}: commands of its supervisor, and results of its own calls. */
 sealed interface Message {
@@ -63,6 +64,9 @@ sealed interface Message {
     record EvidenceGathered(int attempt, Optional<String> evidence) implements LogAnswer {}
 
     record GatheringFailed(int attempt, Throwable cause) implements AttemptAnswer {}
+
+    /** The set is empty if the measurement has failed. */
+    record GapMeasured(int attempt, Set<LogPosition> unreadable) implements AttemptAnswer {}
 
     record ApprovalStored(int attempt) implements LogAnswer {}
 

@@ -1,6 +1,8 @@
 package io.ackrecovery.store.replay;
 
+import io.ackrecovery.log.EntryLost;
 import io.ackrecovery.log.LogBatch;
+import io.ackrecovery.log.LogException;
 import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogLoss;
 import io.ackrecovery.log.LogUnavailable;
@@ -23,7 +25,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 final class Recovering<R> extends ReplayPhase {
 
     /** Well below the time after which an attempt counts as stalled. */
-    private static final Duration WAIT_REPORT_INTERVAL = Duration.ofMillis(200);
+    static final Duration WAIT_REPORT_INTERVAL = Duration.ofMillis(200);
 
     private final PendingAckLog log;
     private final RecordHandler<R> records;
@@ -302,6 +304,7 @@ final class Recovering<R> extends ReplayPhase {
             replay.suspectEntry().onHeldBack();
             return AwaitingVerdict.enter(setup, replay, attempt, failure);
         }
+        Throwable ofRead = failure;
         if (failure instanceof LogUnavailable unavailable) {
             failure =
                     replay.suspectEntry().onUnavailable(setup.logName(), reads.from(), reads.requested(), unavailable);
@@ -309,8 +312,12 @@ final class Recovering<R> extends ReplayPhase {
         if (failure instanceof LogLoss loss) {
             replay.onLossInRead(loss, reads.requested());
         } else if (failure instanceof LogUnavailable unavailable) {
-            replay.onUnavailableRead(log, reads.requested());
+            replay.onUnavailableRead(log, unavailable, reads.requested());
             failure = replay.onUnavailable(unavailable);
+        }
+        // Not for an entry that evidence has found lost: its neighbours are readable.
+        if (replay.skippableEntry().isPresent() && (ofRead instanceof EntryLost || failure instanceof LogUnavailable)) {
+            return MeasuringGap.enter(setup, replay, attempt, (LogException) ofRead);
         }
         return AwaitingVerdict.enter(setup, replay, attempt, failure);
     }

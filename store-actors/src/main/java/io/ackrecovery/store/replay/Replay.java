@@ -1,12 +1,16 @@
 package io.ackrecovery.store.replay;
 
 import io.ackrecovery.log.ApprovedGaps;
+import io.ackrecovery.log.EntryLost;
 import io.ackrecovery.log.LedgerLost;
+import io.ackrecovery.log.LogException;
 import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogLoss;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.PendingAckLog;
+import io.ackrecovery.log.internal.EntrySet;
+import io.ackrecovery.log.internal.bookie.LedgerSkip;
 import io.ackrecovery.supervisor.status.Gap;
 import io.ackrecovery.supervisor.status.Progress;
 import java.util.ArrayList;
@@ -17,19 +21,6 @@ import java.util.Set;
 
 /** The progress of one replay across its attempts. Used by its actor only. */
 final class Replay {
-
-    /**
-     * Lost data at which the last attempt failed and which the next attempt can skip.
-     *
-     * @param atOpen whether the log could not be opened: entries before the gap may be readable and not applied yet
-     */
-    private record SkippableLoss(LogGap gap, boolean isRange, boolean atOpen, boolean mayReturn) {
-
-        /** The approval with which a later replay skips the same loss without asking. */
-        ApprovedGaps approval() {
-            return isRange ? ApprovedGaps.ofRange(gap) : new ApprovedGaps(Set.of(), Set.of(gap.first()));
-        }
-    }
 
     private final LogSlot slot;
     private final SuspectEntry suspectEntry;
@@ -54,7 +45,10 @@ final class Replay {
     private SkippableLoss skippable;
 
     /** What the latest failed read has found unavailable; null if that is not known. */
-    private LogGap unavailable;
+    private SkippableLoss unavailable;
+
+    /** The scattered entries that were skipped, as far as the replay has not passed them. */
+    private EntrySet omitted = EntrySet.EMPTY;
 
     /** @param approved in addition to the approvals stored with the log */
     Replay(LogSlot slot, SuspectEntry suspectEntry, ApprovedGaps approved) {
@@ -116,11 +110,6 @@ final class Replay {
         return skippable != null;
     }
 
-    /** Whether the entries of that loss are only unavailable. */
-    boolean mayReturn() {
-        return canSkip() && skippable.mayReturn();
-    }
-
     /** Whether that loss may be skipped without asking. */
     boolean isApproved() {
         return canSkip() && approved.covers(skippable.approval());
@@ -147,6 +136,8 @@ final class Replay {
         end = end == null || log.end().isAfter(end) ? log.end() : end;
         expected = Math.max(expected, log.size());
         approved = approved.and(log.approved());
+        omitted = omitted.after(lastApplied);
+        log.omit(omitted);
     }
 
     void handedOver(int entries) {
@@ -197,12 +188,12 @@ final class Replay {
 
     /** The target has failed at exactly this entry, which has had no effect. */
     void onRejected(LogGap entry) {
-        skippable = new SkippableLoss(entry, false, false, false);
+        skippable = SkippableLoss.entry(entry);
     }
 
     void onLossAtOpen(LogLoss loss) {
         if (loss instanceof LedgerLost && loss.gap() != null) {
-            skippable = new SkippableLoss(loss.gap(), true, true, false);
+            skippable = SkippableLoss.atOpen(loss.gap());
         }
     }
 
@@ -212,22 +203,33 @@ final class Replay {
         if (gap == null || !gap.resumeAt().isAfter(next)) {
             return;
         }
+        Optional<LogGap> rest = LedgerSkip.beyond(gap, loss, slot.log(), approved);
+        if (rest.isPresent()) {
+            skippable = SkippableLoss.restOfLedger(
+                    rest.get(), loss instanceof LedgerLost ? gap.entries() : LogGap.UNKNOWN, false);
+            return;
+        }
         if (loss instanceof LedgerLost) {
-            skippable = new SkippableLoss(gap, true, false, false);
+            skippable = SkippableLoss.range(gap, false);
             return;
         }
         // Even if the loss is known to be a single entry: a larger read would report a range again.
         extendSingleReads(gap.resumeAt());
         if (gap.isSingleEntry() && (requested == 1 || gap.first().equals(next))) {
-            skippable = new SkippableLoss(gap, false, false, false);
+            skippable = SkippableLoss.entry(gap);
         }
     }
 
     /** A read of this many entries was unavailable. Finds out what a skip would leave out. */
-    void onUnavailableRead(PendingAckLog log, int requested) {
+    void onUnavailableRead(PendingAckLog log, LogUnavailable failure, int requested) {
         LogGap gap = log.unavailableFrom(next);
         boolean isVague = gap != null && gap.isWithinLedger() && gap.isSingleEntry() && requested > 1;
-        unavailable = isVague ? null : gap;
+        Optional<LogGap> rest = LedgerSkip.beyond(gap, failure, log, approved);
+        if (rest.isPresent()) {
+            unavailable = SkippableLoss.restOfLedger(rest.get(), isVague ? LogGap.UNKNOWN : gap.entries(), true);
+            return;
+        }
+        unavailable = isVague || gap == null ? null : SkippableLoss.range(gap, true);
         if (isVague && !approved.isEmpty()) {
             extendSingleReads(
                     new LogPosition(gap.first().ledgerId(), gap.first().entryId() + requested));
@@ -241,35 +243,73 @@ final class Replay {
      * skipped with the entries that share its fate, and the returned failure has that gap.
      */
     LogUnavailable onUnavailable(LogUnavailable failure) {
-        if (unavailable == null || !unavailable.resumeAt().isAfter(next)) {
+        if (unavailable == null || !unavailable.gap().resumeAt().isAfter(next)) {
             return failure;
         }
-        SkippableLoss range = new SkippableLoss(unavailable, true, false, true);
-        if (!suspectEntry.isPersistent() && !approved.covers(range.approval())) {
+        if (!suspectEntry.isPersistent() && !approved.covers(unavailable.approval())) {
             return failure;
         }
-        skippable = range;
-        String what = "ledger " + unavailable.first().ledgerId() + " stays unavailable: ";
-        return new LogUnavailable(what + failure.getMessage(), unavailable, failure.bookies(), failure.getCause());
+        skippable = unavailable;
+        LogGap gap = unavailable.gap();
+        boolean isScattered = unavailable.kind() == SkippableLoss.Kind.SCATTERED;
+        // An operator's skip names this text, so it must change with the extent.
+        String what = "ledger " + gap.first().ledgerId() + " stays unavailable: "
+                + (isScattered ? gap.entries() + " entries: " : "");
+        LogUnavailable offer =
+                new LogUnavailable(what + failure.getMessage(), gap, failure.bookies(), failure.getCause());
+        return isScattered ? offer.extendedTo(unavailable.approval().entries()) : offer;
+    }
+
+    /** The entry that the next attempt can skip, if that is a single one. */
+    Optional<LogPosition> skippableEntry() {
+        return Optional.ofNullable(skippable)
+                .map(SkippableLoss::gap)
+                .filter(LogGap::isSingleEntry)
+                .map(LogGap::first);
+    }
+
+    /**
+     * Extends the skip of {@link #skippableEntry} to the entries that share its fate, and returns the failure to report.
+     * An approved skip takes only approved entries with it, so that a later loss gets its own verdict.
+     */
+    LogException onMeasured(LogException failure, Set<LogPosition> unreadable) {
+        LogPosition first = skippable.gap().first();
+        EntrySet entries = EntrySet.copyOf(unreadable);
+        if (approved.entries().contains(first)) {
+            entries = entries.minus(entries.minus(approved.entries()));
+        }
+        boolean isMore = entries.size() > 1 && entries.span().first().equals(first);
+        skippable = isMore ? skippable.extendedTo(entries) : skippable;
+        if (failure instanceof LogUnavailable away) {
+            unavailable = skippable;
+            return onUnavailable(away);
+        }
+        return isMore && failure instanceof EntryLost lost ? lost.extendedTo(entries) : failure;
     }
 
     /** Skips the loss at which the last attempt failed and records the gap. */
-    LogGap skip() {
-        LogGap lost = skippable.gap();
-        skipped = skipped.and(skippable.approval());
-        if (skippable.isRange() && !lost.isWithinLedger()) {
+    SkippableLoss skip() {
+        SkippableLoss loss = skippable;
+        LogGap lost = loss.gap();
+        skipped = skipped.and(loss.approval());
+        if (!loss.approval().ledgers().isEmpty()) {
             Set<Long> more = new HashSet<>(abandonedLedgers);
             more.add(lost.first().ledgerId());
             abandonedLedgers = Set.copyOf(more);
         }
         boolean reached = next != null && !lost.first().isAfter(next);
-        if (reached || !skippable.atOpen()) {
+        if (loss.kind() == SkippableLoss.Kind.SCATTERED) {
+            omitted = omitted.plus(loss.approval().entries());
+            singleReadsUntil = LogPosition.EARLIEST;
+            unavailable = null;
+            next = lost.first().next();
+        } else if (reached || loss.kind() == SkippableLoss.Kind.REACHED) {
             next = lost.resumeAt();
         }
         progressed = true;
         skippable = null;
         remember(LogReplay.describe(lost));
-        return lost;
+        return loss;
     }
 
     /** The entries lost at the end of the log since an earlier attempt opened it, unless they were applied, skipped or trimmed. */

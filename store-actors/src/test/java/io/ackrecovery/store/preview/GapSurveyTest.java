@@ -16,6 +16,7 @@ import io.ackrecovery.store.record.OpenTransaction;
 import io.ackrecovery.store.record.PendingAckRecord;
 import io.ackrecovery.store.record.PendingAckRecordFormat;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
@@ -128,8 +129,8 @@ class GapSurveyTest {
         LogGap gap = lostLedger(ack(4, 13));
         append(commit(1));
 
-        GapSurvey survey =
-                await(GapSurvey.of(logs, LOG, gap, new GapSurvey.Limits(2, Duration.ofSeconds(10)), Runnable::run)
+        GapSurvey survey = await(
+                GapSurvey.of(logs, LOG, gap, Set.of(), new GapSurvey.Limits(2, Duration.ofSeconds(10)), Runnable::run)
                         .toCompletableFuture());
 
         assertThat(survey.entriesBefore() + survey.entriesAfter()).isEqualTo(2);
@@ -142,8 +143,8 @@ class GapSurveyTest {
             append(ack(i % 100, i));
         }
         LogGap gap = lostLedger(commit(1));
-        GapSurvey survey = await(
-                GapSurvey.of(logs, LOG, gap, LIMITS, ForkJoinPool.commonPool()).toCompletableFuture());
+        GapSurvey survey = await(GapSurvey.of(logs, LOG, gap, Set.of(), LIMITS, ForkJoinPool.commonPool())
+                .toCompletableFuture());
 
         assertThat(survey.entriesBefore()).isEqualTo(20_000);
         assertThat(survey.mayStayPending()).hasSize(100);
@@ -168,7 +169,13 @@ class GapSurveyTest {
         LogGap gap = lostLedger(ack(2, 11));
         logs.on(LOG, Call.READ, 1, Fault.stall());
 
-        assertThat(GapSurvey.of(logs, LOG, gap, new GapSurvey.Limits(10, Duration.ofMillis(50)), Runnable::run)
+        assertThat(GapSurvey.of(
+                                logs,
+                                LOG,
+                                gap,
+                                Set.of(),
+                                new GapSurvey.Limits(10, Duration.ofMillis(50)),
+                                Runnable::run)
                         .toCompletableFuture())
                 .failsWithin(Duration.ofSeconds(5))
                 .withThrowableThat()
@@ -197,7 +204,7 @@ class GapSurveyTest {
     }
 
     private CompletableFuture<GapSurvey> start(LogGap gap) {
-        return GapSurvey.of(logs, LOG, gap, LIMITS, Runnable::run).toCompletableFuture();
+        return GapSurvey.of(logs, LOG, gap, Set.of(), LIMITS, Runnable::run).toCompletableFuture();
     }
 
     private static GapSurvey await(CompletableFuture<GapSurvey> survey) {

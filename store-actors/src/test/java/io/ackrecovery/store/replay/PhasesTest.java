@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -36,6 +37,7 @@ class PhasesTest {
         PHASES.put("Recovering", () -> after(Call.READ, Fault.stall()).begin());
         PHASES.put(
                 "ConfirmingOwnership", () -> after(Call.CONFIRM, Fault.stall()).begin());
+        PHASES.put("MeasuringGap", PhasesTest::measuring);
         PHASES.put("StoringApprovals", PhasesTest::storing);
         PHASES.put(
                 "AwaitingVerdict", () -> after(Call.READ, Fault.fail(FAILURE)).begin());
@@ -124,7 +126,7 @@ class PhasesTest {
 
     @Test
     void coversEveryPhase() {
-        assertThat(phases()).hasSize(10);
+        assertThat(phases()).hasSize(11);
     }
 
     @Test
@@ -164,6 +166,7 @@ class PhasesTest {
                 new Message.ConfirmFailed(OTHER_ATTEMPT, FAILURE),
                 new Message.EvidenceGathered(OTHER_ATTEMPT, Optional.of("")),
                 new Message.GatheringFailed(OTHER_ATTEMPT, FAILURE),
+                new Message.GapMeasured(OTHER_ATTEMPT, Set.of()),
                 new Message.ApprovalStored(OTHER_ATTEMPT),
                 new Message.ApprovalFailed(OTHER_ATTEMPT, FAILURE),
                 new Message.Trimmed(1, position),
@@ -174,6 +177,12 @@ class PhasesTest {
         StoreDriver store = StoreDriver.create("suspect-after = 1").write(4);
         store.logs.on(LOG, Call.READ, 1, Fault.fail(FAILURE)).on(LOG, Call.EVIDENCE, 1, Fault.stall());
         return store.begin().begin();
+    }
+
+    private static StoreDriver measuring() {
+        MeasuringGapTest striped = new MeasuringGapTest();
+        striped.loseEveryThird();
+        return striped.store.begin();
     }
 
     private static StoreDriver storing() {

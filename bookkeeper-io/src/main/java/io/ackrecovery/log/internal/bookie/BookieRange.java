@@ -6,6 +6,7 @@ import com.google.common.collect.Lists;
 import io.ackrecovery.log.LogEntry;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.internal.Read;
+import io.ackrecovery.log.internal.Reply;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -17,6 +18,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 import org.apache.bookkeeper.client.BKException;
 import org.apache.bookkeeper.client.BKException.Code;
@@ -44,6 +46,7 @@ final class BookieRange implements EntrySource.Range {
 
     private final int[] failedCopies;
     private final int[] codes;
+    private boolean isLedgerDenied;
     private int receivedCount;
     private long receivedBytes;
 
@@ -76,6 +79,15 @@ final class BookieRange implements EntrySource.Range {
         return Lists.transform(bookies, BookieId::toString);
     }
 
+    /** Returns these entry ids as {@link EntrySource#OMITTED}, and asks no bookie for them. Only before parts are added. */
+    void omit(LongPredicate isOmitted) {
+        for (int offset = 0; offset < received.length; offset++) {
+            if (isOmitted.test(first + offset)) {
+                received[offset] = EntrySource.OMITTED;
+            }
+        }
+    }
+
     /**
      * Adds the entries at {@code offset}, {@code offset + step} and so on. Only before the range is read.
      *
@@ -83,7 +95,10 @@ final class BookieRange implements EntrySource.Range {
      * @param hasMoved whether the metadata name other bookies by now, so that the answers of these prove no loss
      */
     void addPart(int offset, int step, List<BookieId> bookies, Consumer<BookieId> onServed, BooleanSupplier hasMoved) {
-        parts.add(new Part(offset, step, bookies, onServed, hasMoved));
+        Part part = new Part(offset, step, bookies, onServed, hasMoved);
+        if (part.missing().length > 0) {
+            parts.add(part);
+        }
     }
 
     @Override
@@ -112,7 +127,7 @@ final class BookieRange implements EntrySource.Range {
         Part part = (Part) failed;
         for (int offset : part.missing()) {
             if (failedCopies[offset] >= part.bookies.size()) {
-                throw part.hasMoved.getAsBoolean() ? EntrySource.abandoned() : BKException.create(codes[offset]);
+                throw part.hasMoved.getAsBoolean() ? EntrySource.abandoned() : failureAt(offset);
             }
         }
         // A bookie that lacks the first entry of a batch has not been asked for the others.
@@ -120,6 +135,27 @@ final class BookieRange implements EntrySource.Range {
             throw EntrySource.abandoned();
         }
         return entries();
+    }
+
+    /** The failure of an entry. For {@link LedgerSkip}, it also shows whether any copy has denied the whole ledger. */
+    private BKException failureAt(int offset) {
+        BKException failure = BKException.create(codes[offset]);
+        if (isLedgerDenied && codes[offset] == Code.NoSuchEntryException) {
+            failure.addSuppressed(BKException.create(Code.NoSuchLedgerExistsException));
+        }
+        return failure;
+    }
+
+    /** What the bookies have replied for this entry so far. Throws if one was too busy, which says nothing. */
+    synchronized Reply replyFor(long entry) {
+        int offset = (int) (entry - first);
+        if (codes[offset] == Code.TooManyRequestsException || broken != null) {
+            throw EntrySource.abandoned();
+        }
+        if (received[offset] != null) {
+            return Reply.INTACT;
+        }
+        return failedCopies[offset] == 0 ? Reply.NONE : ReadCodes.replyOf(codes[offset]);
     }
 
     @Override
@@ -171,6 +207,7 @@ final class BookieRange implements EntrySource.Range {
             codes[offset] = code;
         }
         failedCopies[offset]++;
+        isLedgerDenied |= code == Code.NoSuchLedgerExistsException;
         if (code == Code.NoSuchEntryException || code == Code.DigestMatchException || code == Code.ReadException) {
             ledger.onHole(first + offset);
         }

@@ -1,12 +1,17 @@
 package io.ackrecovery.log.internal.bookie;
 
+import io.ackrecovery.log.internal.Read;
 import io.ackrecovery.log.internal.ReadWindows;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.apache.bookkeeper.client.BookiesHealthInfo;
@@ -49,6 +54,8 @@ public final class BookieSource implements EntrySource {
      * ledger is read entry by entry, until a whole range has none.
      */
     private volatile boolean hasHoles;
+
+    private volatile LongPredicate isOmitted = entry -> false;
 
     /** @param copy returns the needed bytes of a payload */
     public BookieSource(ReadHandle handle, BookieLedger.OfClient ledger, Function<ByteBuf, byte[]> copy) {
@@ -103,6 +110,9 @@ public final class BookieSource implements EntrySource {
                 && first + wanted - 1 <= handle.getLastAddConfirmed();
         int count = inEnsemble(metadata, first, mayBatch ? wanted : Math.min(wanted, MAX_SINGLE_READS));
         BookieRange range = new BookieRange(ledger, copy, first, count, mayBatch ? maxBatchBytes : 0, averageBytes);
+        if (isStriped(metadata)) {
+            range.omit(isOmitted);
+        }
         for (int offset = 0; offset < Math.min(count, stripes(metadata)); offset++) {
             Stripe stripe = stripe(metadata, first + offset);
             range.addPart(
@@ -113,6 +123,24 @@ public final class BookieSource implements EntrySource {
                     () -> !handle.getLedgerMetadata().getAllEnsembles().equals(metadata.getAllEnsembles()));
         }
         return range;
+    }
+
+    /** Only in a striped ledger, where reads that ended at each lost entry would have a few entries each. */
+    @Override
+    public boolean omit(LongPredicate entries) {
+        isOmitted = entries;
+        return isStriped(handle.getLedgerMetadata());
+    }
+
+    @Override
+    public Optional<GapScan.Questions> questions(long averageBytes, Function<Read, CompletableFuture<Void>> send) {
+        return Optional.of((bookie, entries) -> {
+            BookieRange range =
+                    new BookieRange(ledger, payload -> new byte[0], entries.get(0), MAX_SINGLE_READS, 0, averageBytes);
+            range.omit(entry -> Collections.binarySearch(entries, entry) < 0);
+            range.addPart(0, 1, List.of(bookie), served -> {}, () -> false);
+            return send.apply(range.parts().get(0)).thenApply(ended -> range::replyFor);
+        });
     }
 
     private static Stripe stripe(LedgerMetadata metadata, long entry) {

@@ -1,10 +1,15 @@
 package io.ackrecovery.log.internal.bookie;
 
 import io.ackrecovery.log.LogEntry;
+import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.internal.Read;
 import io.ackrecovery.log.internal.ReadWindows;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 
 /** Turns ranges of one ledger into reads for the {@link ReadWindows}. Thread-safe. */
@@ -12,9 +17,12 @@ public interface EntrySource {
     /** Only a batch read has a limit in bytes. Other reads request no more entries than Pulsar's own replays do. */
     int MAX_SINGLE_READS = ReadWindows.STOCK_ENTRIES_PER_THREAD;
 
+    /** Takes the place of an entry that was not requested, so that the entries of a range stay consecutive. */
+    LogEntry OMITTED = new LogEntry(LogPosition.EARLIEST, new byte[0]);
+
     /** A range of entries, and what has arrived of it. */
     interface Range {
-        /** One read for each set of bookies that stores a part of the range. */
+        /** One read for each set of bookies that stores a part of the range. None if all entries are omitted. */
         List<? extends Read> parts();
 
         /** The entries from the first one on, at least one, once all parts are complete. */
@@ -49,6 +57,20 @@ public interface EntrySource {
      * @param averageBytes the expected size of an entry
      */
     Range range(long first, int count, int maxBatchBytes, long averageBytes);
+
+    /** Lets later ranges return these entry ids as {@link #OMITTED}. Returns false if this source cannot do that. */
+    default boolean omit(LongPredicate isOmitted) {
+        return false;
+    }
+
+    /**
+     * Empty if this source cannot ask single bookies.
+     *
+     * @param send completes when the read has ended, or was given up
+     */
+    default Optional<GapScan.Questions> questions(long averageBytes, Function<Read, CompletableFuture<Void>> send) {
+        return Optional.empty();
+    }
 
     /** See {@link FailedRange#lastHole}; -1 if there is none, or the bookies are unknown. */
     default LongSupplier lastHole() {

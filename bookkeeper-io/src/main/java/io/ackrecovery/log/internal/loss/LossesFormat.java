@@ -1,12 +1,8 @@
 package io.ackrecovery.log.internal.loss;
 
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
+import io.ackrecovery.log.internal.BitSetText;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
@@ -14,13 +10,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.StringJoiner;
 import java.util.TreeMap;
-import java.util.zip.DeflaterInputStream;
-import java.util.zip.InflaterInputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stored form of {@link Losses}: the version, and then a line for each fact. Entries are a bit set, compressed and
- * in Base64, because a striped ledger loses every n-th entry.
+ * The stored form of {@link Losses}: the version, and then a line for each fact. Entries are a {@link BitSetText}.
  *
  * <pre>
  * 1
@@ -52,7 +45,7 @@ final class LossesFormat {
         if (losses.snapshotDiscarded()) {
             lines.add("snapshot-discarded");
         }
-        return within(MAX_BYTES, lines.toString().getBytes(StandardCharsets.US_ASCII));
+        return BitSetText.within(MAX_BYTES, lines.toString().getBytes(StandardCharsets.US_ASCII));
     }
 
     /** @throws IllegalArgumentException if the bytes are not in this format */
@@ -80,27 +73,10 @@ final class LossesFormat {
     }
 
     private static String encode(BitSet entries) {
-        try (InputStream compressed =
-                new DeflaterInputStream(new ByteArrayInputStream(within(MAX_BIT_SET_BYTES, entries.toByteArray())))) {
-            return Base64.getEncoder().encodeToString(compressed.readAllBytes());
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
-        }
+        return BitSetText.encode(entries, MAX_BIT_SET_BYTES);
     }
 
     private static BitSet decode(@Nullable String text) {
-        byte[] compressed = Base64.getDecoder().decode(Objects.requireNonNullElse(text, ""));
-        try (InputStream bits = new InflaterInputStream(new ByteArrayInputStream(compressed))) {
-            return BitSet.valueOf(within(MAX_BIT_SET_BYTES, bits.readNBytes(MAX_BIT_SET_BYTES + 1)));
-        } catch (IOException malformed) {
-            throw new IllegalArgumentException("a set of entries is malformed", malformed);
-        }
-    }
-
-    private static byte[] within(int limit, byte[] bytes) {
-        if (bytes.length > limit) {
-            throw new IllegalArgumentException("the lost entries need more than " + limit + " bytes");
-        }
-        return bytes;
+        return BitSetText.decode(Objects.requireNonNullElse(text, ""), MAX_BIT_SET_BYTES);
     }
 }
