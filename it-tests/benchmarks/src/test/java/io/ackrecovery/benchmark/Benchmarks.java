@@ -31,6 +31,8 @@ public final class Benchmarks {
             case "profile" -> Profile.print(options);
             case "heap" -> HeapBenchmark.run(options);
             case "heap-child" -> HeapBenchmark.child(options);
+            case "skip" -> SkipBenchmark.run(options);
+            case "skip-child" -> SkipBenchmark.child(options);
             case "hanging" -> HangingBenchmark.run(options);
             case "gather" -> GatherBenchmark.run(options);
             case "idle" -> IdleBenchmark.run(options);

@@ -33,28 +33,34 @@ final class HeapBenchmark {
                         .metadataUrl(zooKeeper.url("/heap"))
                         .start()) {
             LongLog log = LongLog.write(bookKeeper, entries);
-            int exit = child(heap, zooKeeper.url("/heap"), log);
+            int exit = child(
+                    heap,
+                    "heap-child",
+                    "--metadata",
+                    zooKeeper.url("/heap"),
+                    "--entries",
+                    "" + entries,
+                    "--log",
+                    log.name());
             System.out.printf("%,d entries with a heap of %d MiB: %s%n", entries, heap, exit == 0 ? "ran" : "FAILED");
         }
     }
 
-    private static int child(int heap, String metadata, LongLog log) throws Exception {
+    /** Runs a benchmark program with this many MiB of heap, and returns its exit code. */
+    static int child(int heap, String... arguments) throws Exception {
         List<String> command = new ArrayList<>();
         command.add(System.getProperty("java.home") + "/bin/java");
         command.add("-Xmx" + heap + "m");
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .filter(argument -> argument.startsWith("--add-opens") || argument.startsWith("-D"))
                 .forEach(command::add);
-        Stream.of("-cp", System.getProperty("java.class.path"), Benchmarks.class.getName(), "heap-child")
+        Stream.of("-cp", System.getProperty("java.class.path"), Benchmarks.class.getName())
                 .forEach(command::add);
-        Stream.of("--metadata", metadata, "--entries", "" + log.entries(), "--log", log.name())
-                .forEach(command::add);
+        command.addAll(List.of(arguments));
         return new ProcessBuilder(command).inheritIO().start().waitFor();
     }
 
-    static void child(Options options) throws Exception {
-        String url = options.text("--metadata", "");
-        LongLog log = new LongLog(options.text("--log", ""), List.of(), options.number("--entries", 0));
+    static ManagedLedgerLogs connect(String url) throws Exception {
         System.setProperty("bookkeeper.metadata.client.drivers", PulsarMetadataClientDriver.class.getName());
         MetadataStoreExtended metadata =
                 MetadataStoreExtended.create(url, MetadataStoreConfig.builder().build());
@@ -69,12 +75,17 @@ final class HeapBenchmark {
                 .setEnsembleSize(1)
                 .setWriteQuorumSize(1)
                 .setAckQuorumSize(1);
-        ManagedLedgerLogs logs = new ManagedLedgerLogs(
+        return new ManagedLedgerLogs(
                 factory,
                 client,
                 name -> config,
                 RecoverySettings.create(ConfigFactory.load()).log());
-        double rate = Replay.run(logs, log);
+    }
+
+    static void child(Options options) throws Exception {
+        String url = options.text("--metadata", "");
+        LongLog log = new LongLog(options.text("--log", ""), List.of(), options.number("--entries", 0));
+        double rate = Replay.run(connect(url), log);
         long peak = ManagementFactory.getMemoryPoolMXBeans().stream()
                 .filter(pool -> Set.of("HEAP").contains(pool.getType().name()))
                 .mapToLong(pool -> pool.getPeakUsage().getUsed())

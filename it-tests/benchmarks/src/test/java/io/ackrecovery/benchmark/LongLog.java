@@ -30,10 +30,19 @@ record LongLog(String name, List<Long> ledgers, long entries) {
     }
 
     static LongLog write(EmbeddedBookKeeper bookKeeper, int entries) throws Exception {
-        String name = "benchmark/ns/persistent/long-sub__transaction_pending_ack";
+        return write(bookKeeper, config(bookKeeper), "long", entries);
+    }
+
+    static String nameOf(String topic) {
+        return "benchmark/ns/persistent/" + topic + "-sub__transaction_pending_ack";
+    }
+
+    static LongLog write(EmbeddedBookKeeper bookKeeper, ManagedLedgerConfig config, String topic, int entries)
+            throws Exception {
+        String name = nameOf(topic);
         BookKeeper client = bookKeeper.newClient();
         ManagedLedgerFactoryImpl factory = bookKeeper.newManagedLedgerFactory(client);
-        ManagedLedger ledger = factory.open(name, config(bookKeeper));
+        ManagedLedger ledger = factory.open(name, config);
         ledger.openCursor(ManagedLedgerLogs.CURSOR, InitialPosition.Earliest);
         Semaphore permits = new Semaphore(MAX_PENDING);
         AddEntryCallback callback = new AddEntryCallback() {
@@ -53,7 +62,7 @@ record LongLog(String name, List<Long> ledgers, long entries) {
         }
         permits.acquire(MAX_PENDING);
         ledger.close();
-        ManagedLedger reopened = factory.open(name, config(bookKeeper));
+        ManagedLedger reopened = factory.open(name, config);
         List<Long> ledgers = reopened.getLedgersInfo().values().stream()
                 .filter(info -> info.getEntries() > 0)
                 .map(info -> info.getLedgerId())

@@ -14,6 +14,8 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.awaitility.Awaitility;
 
 /** One recovery in the admin API of a broker. Blocking. */
@@ -69,8 +71,34 @@ public final class RecoveryResource {
 
     /** Skips what the preview shows. */
     public void skip() throws Exception {
-        String seen = "{\"preview\": " + preview().get("preview") + "}";
+        skip(preview());
+    }
+
+    private void skip(JsonNode preview) throws Exception {
+        String seen = "{\"preview\": " + preview.get("preview") + "}";
         json(HttpRequest.newBuilder(URI.create(url + "/skip")).POST(BodyPublishers.ofString(seen)), 202);
+    }
+
+    /** Skips each loss that the recovery offers, until it has recovered. Returns the entries of each preview. */
+    public List<Integer> skipAll() {
+        List<Integer> previewed = new ArrayList<>();
+        // A skip is accepted only between two attempts.
+        Awaitility.await()
+                .atMost(Pause.TIMEOUT)
+                .pollInterval(Duration.ofMillis(20))
+                .untilAsserted(() -> {
+                    JsonNode status = get();
+                    String phase = status.path("phase").asText();
+                    if (status.path("skippable").asBoolean()
+                            && (phase.equals("stopped")
+                                    || status.path("lastCause").asText().contains("stays unavailable"))) {
+                        JsonNode preview = preview();
+                        skip(preview);
+                        previewed.add(preview.at("/gap/entries").asInt());
+                    }
+                    assertThat(phase).as("%s", status).isEqualTo("recovered");
+                });
+        return previewed;
     }
 
     /** @param command {@code commit} or {@code abort} */

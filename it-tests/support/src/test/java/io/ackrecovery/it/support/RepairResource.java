@@ -16,9 +16,13 @@ import java.net.http.HttpResponse.BodyHandlers;
  * @param bookies their ids, separated by commas
  * @param namespace empty for all
  */
-public record RepairResource(RunningBroker broker, String bookies, String namespace) {
+public record RepairResource(String api, String bookies, String namespace) {
 
     private static final HttpClient HTTP = HttpClient.newHttpClient();
+
+    public RepairResource(RunningBroker broker, String bookies, String namespace) {
+        this(broker.api(), bookies, namespace);
+    }
 
     public JsonNode preview() throws Exception {
         return run(false, "previewed");
@@ -43,7 +47,7 @@ public record RepairResource(RunningBroker broker, String bookies, String namesp
     }
 
     private JsonNode send(String method, String rest) throws Exception {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(broker.api() + "/api/v1/repairs" + rest))
+        HttpRequest request = HttpRequest.newBuilder(URI.create(api + "/api/v1/repairs" + rest))
                 .method(method, BodyPublishers.noBody())
                 .build();
         return new ObjectMapper()

@@ -215,8 +215,13 @@ public final class TransactionClient implements AutoCloseable {
     /** Sends one more message, and returns what the topic's only consumer receives before it. */
     public List<Integer> deliveredBeforeNext(Consumer<Integer> consumer) throws PulsarClientException {
         produce(consumer.getTopic(), NEXT, 1);
+        return deliveredBefore(consumer, NEXT);
+    }
+
+    /** Receives until this number arrives, and returns the others. */
+    public List<Integer> deliveredBefore(Consumer<Integer> consumer, int end) throws PulsarClientException {
         List<Integer> delivered = new ArrayList<>();
-        for (int value = receiveValue(consumer); value != NEXT; value = receiveValue(consumer)) {
+        for (int value = receiveValue(consumer); value != end; value = receiveValue(consumer)) {
             delivered.add(value);
         }
         return delivered;
