@@ -65,8 +65,7 @@ public record ApprovedGaps(Set<Long> ledgers, Set<LogPosition> entries) {
     /** Whether this contains every gap of {@code other}. A ledger covers its entries. */
     public boolean covers(ApprovedGaps other) {
         return ledgers.containsAll(other.ledgers)
-                && ledgers.containsAll(
-                        EntrySet.copyOf(other.entries).minus(entries).byLedger().keySet());
+                && EntrySet.copyOf(other.entries).coveredBy(this).size() == other.entries.size();
     }
 
     public ApprovedGaps and(ApprovedGaps other) {

@@ -5,6 +5,7 @@ import io.ackrecovery.log.ForwardingLog;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.PendingAckLog;
+import io.ackrecovery.log.internal.EntrySet;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Ledger;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -16,7 +17,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.bookkeeper.mledger.impl.MetaStore;
 import org.apache.pulsar.metadata.api.GetResult;
 import org.apache.pulsar.metadata.api.MetadataStore;
@@ -92,17 +92,14 @@ public final class TopicApprovals {
     private static ApprovedGaps retain(String topic, ApprovedGaps claimed, ApprovedGaps allowed) {
         ApprovedGaps confirmed = new ApprovedGaps(
                 claimed.ledgers().stream().filter(allowed.ledgers()::contains).collect(Collectors.toSet()),
-                Stream.concat(claimed.entries().stream(), allowed.entries().stream())
-                        .filter(entry -> covers(claimed, entry) && covers(allowed, entry))
-                        .collect(Collectors.toSet()));
+                EntrySet.copyOf(claimed.entries())
+                        .plus(allowed.entries())
+                        .coveredBy(claimed)
+                        .coveredBy(allowed));
         if (!confirmed.covers(claimed)) {
             LOG.info("Ignoring approved gaps that no broker has confirmed: log={}", topic);
         }
         return confirmed;
-    }
-
-    private static boolean covers(ApprovedGaps gaps, LogPosition entry) {
-        return gaps.ledgers().contains(entry.ledgerId()) || gaps.entries().contains(entry);
     }
 
     private static ApprovedGaps gaps(Optional<GetResult> record) {

@@ -1,5 +1,6 @@
 package io.ackrecovery.log.internal;
 
+import io.ackrecovery.log.ApprovedGaps;
 import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogPosition;
 import java.util.AbstractSet;
@@ -62,11 +63,13 @@ public final class EntrySet extends AbstractSet<LogPosition> {
         return new EntrySet(all);
     }
 
-    public EntrySet minus(Set<LogPosition> other) {
-        Map<LogPosition, Long> removed = copyOf(other).words;
-        NavigableMap<LogPosition, Long> rest = new TreeMap<>(words);
-        rest.replaceAll((key, word) -> word & ~removed.getOrDefault(key, 0L));
-        return new EntrySet(rest);
+    /** The entries that these approvals cover. */
+    public EntrySet coveredBy(ApprovedGaps approved) {
+        Map<LogPosition, Long> listed = copyOf(approved.entries()).words;
+        NavigableMap<LogPosition, Long> covered = new TreeMap<>(words);
+        covered.replaceAll((key, word) ->
+                approved.ledgers().contains(key.ledgerId()) ? word : word & listed.getOrDefault(key, 0L));
+        return new EntrySet(covered);
     }
 
     public EntrySet after(LogPosition position) {

@@ -13,6 +13,7 @@ import io.ackrecovery.log.LogLoss;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.PendingAckLog;
+import io.ackrecovery.log.internal.EntrySet;
 import io.ackrecovery.log.internal.bookie.LedgerSkip;
 import java.time.Duration;
 import java.util.Optional;
@@ -22,6 +23,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
  * Reads what is left of a range of a log, and omits what is lost.
@@ -101,7 +103,7 @@ record LogHistory(
         return loss instanceof EntryLost lost
                 ? pass(gap, false, at, more -> {
                     losses.accept(lost.extendedTo(more));
-                    return true;
+                    return more;
                 })
                 : completedFuture(at.moveTo(gap.resumeAt()));
     }
@@ -115,13 +117,13 @@ record LogHistory(
             return completedFuture(Optional.of(new Next(at.from(), end)));
         }
         return approved.covers(ApprovedGaps.ofRange(gap))
-                ? pass(gap, true, at, more -> approved.covers(new ApprovedGaps(Set.of(), more)))
+                ? pass(gap, true, at, more -> EntrySet.copyOf(more).coveredBy(approved))
                 : failedFuture(failure);
     }
 
-    /** Continues after the gap. If it is one entry, also omits those that share its fate, if they are accepted. */
+    /** Continues after the gap. If it is one entry, also omits those that share its fate, as far as accepted. */
     private CompletionStage<Optional<Next>> pass(
-            LogGap gap, boolean isUnavailable, Next at, Predicate<Set<LogPosition>> accept) {
+            LogGap gap, boolean isUnavailable, Next at, UnaryOperator<Set<LogPosition>> accept) {
         if (!gap.isSingleEntry()) {
             return completedFuture(at.moveTo(gap.resumeAt()));
         }
@@ -129,10 +131,10 @@ record LogHistory(
                 .exceptionally(unknown -> Set.of())
                 .thenApplyAsync(
                         found -> {
-                            if (found.size() <= 1 || !accept.test(found)) {
+                            if (found.size() <= 1) {
                                 return at.moveTo(gap.resumeAt());
                             }
-                            log.omit(found);
+                            log.omit(accept.apply(found));
                             return new Next(at.from(), at.from()).moveTo(gap.resumeAt());
                         },
                         executor);

@@ -3,10 +3,12 @@ package io.ackrecovery.log.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Sets;
+import io.ackrecovery.log.ApprovedGaps;
 import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogPosition;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -24,7 +26,8 @@ class EntrySetTest {
 
             assertThat(List.copyOf(set)).isEqualTo(List.copyOf(one));
             assertThat(set.plus(other)).isEqualTo(Sets.union(one, other));
-            assertThat(set.minus(other)).isEqualTo(Sets.difference(one, other));
+            assertThat(set.coveredBy(new ApprovedGaps(Set.of(1L), other)))
+                    .isEqualTo(Sets.filter(one, entry -> entry.ledgerId() == 1 || other.contains(entry)));
             assertThat(set.after(position)).isEqualTo(one.tailSet(position, false));
             assertThat(set.contains(position)).isEqualTo(one.contains(position));
             assertThat(set.span()).isEqualTo(new LogGap(one.first(), one.last().next(), one.size()));

@@ -6,6 +6,7 @@ import io.ackrecovery.log.bookkeeper.FailureContext;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.hanging.evidence.StoredDecisions;
 import io.ackrecovery.store.CoordinatorTransactions;
+import io.ackrecovery.store.hanging.Decision;
 import io.ackrecovery.store.record.TxnId;
 import java.util.List;
 import java.util.Set;
@@ -14,7 +15,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The replayed transactions of one coordinator that an operator has committed. Their records can return with their
+ * The transactions of one coordinator that an operator has committed. Their records can return with their
  * bookies, and show them as open or aborting. An abort would then hide the committed messages. Thread-safe.
  */
 final class StoredCommits {
@@ -41,6 +42,14 @@ final class StoredCommits {
                         FailureContext.of(name(), "read the operators' decisions"));
             }
         };
+    }
+
+    void update(TxnId transaction, Decision decision) {
+        if (decision == Decision.COMMIT) {
+            committed.add(transaction);
+        } else {
+            committed.remove(transaction);
+        }
     }
 
     boolean contains(TxnId transaction) {

@@ -1,6 +1,8 @@
 package io.ackrecovery.pulsar.coordinator;
 
+import io.ackrecovery.pulsar.hanging.evidence.StoredDecisions;
 import io.ackrecovery.pulsar.logs.TxnIds;
+import io.ackrecovery.store.hanging.Decision;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -18,7 +20,7 @@ import org.apache.pulsar.transaction.coordinator.proto.TxnStatus;
  * Pulsar's own store of a coordinator's transactions, which reports each one that the broker reads,
  * and aborts none of the {@link StoredCommits}.
  */
-final class TransactionStore extends MLTransactionMetadataStore {
+final class TransactionStore extends MLTransactionMetadataStore implements StoredDecisions.Listener {
 
     private final StoredCommits commits;
     private final Consumer<TxnID> onRead;
@@ -49,6 +51,11 @@ final class TransactionStore extends MLTransactionMetadataStore {
                 ? CompletableFuture.failedFuture(new InvalidTxnStatusException(
                         "An operator has committed transaction " + transaction + "; end it as find-hanging says"))
                 : super.updateTxnStatus(transaction, next, expected, isTimeout);
+    }
+
+    @Override
+    public void onStored(TxnID transaction, Decision decision) {
+        commits.update(TxnIds.fromPulsar(transaction), decision);
     }
 
     /** The transactions that have not ended. */

@@ -28,7 +28,7 @@ public final class LossBook implements RecoveryObserver {
     }
 
     /** See {@link LogException#scattered}. */
-    Set<LogPosition> scattered(String id) {
+    public Set<LogPosition> scattered(String id) {
         return Optional.ofNullable(lost.get(id)).map(Loss::scattered).orElse(Set.of());
     }
 

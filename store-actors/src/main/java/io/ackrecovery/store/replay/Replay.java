@@ -260,12 +260,17 @@ final class Replay {
         return isScattered ? offer.extendedTo(unavailable.approval().entries()) : offer;
     }
 
-    /** The entry that the next attempt can skip, if that is a single one. */
+    /** The single entry that the next attempt can skip, if its skip could take others with it. */
     Optional<LogPosition> skippableEntry() {
         return Optional.ofNullable(skippable)
                 .map(SkippableLoss::gap)
                 .filter(LogGap::isSingleEntry)
-                .map(LogGap::first);
+                .map(LogGap::first)
+                .filter(entry -> !approved.entries().contains(entry)
+                        || EntrySet.copyOf(approved.entries())
+                                .after(entry)
+                                .byLedger()
+                                .containsKey(entry.ledgerId()));
     }
 
     /**
@@ -275,8 +280,8 @@ final class Replay {
     LogException onMeasured(LogException failure, Set<LogPosition> unreadable) {
         LogPosition first = skippable.gap().first();
         EntrySet entries = EntrySet.copyOf(unreadable);
-        if (approved.entries().contains(first)) {
-            entries = entries.minus(entries.minus(approved.entries()));
+        if (isApproved()) {
+            entries = entries.coveredBy(approved);
         }
         boolean isMore = entries.size() > 1 && entries.span().first().equals(first);
         skippable = isMore ? skippable.extendedTo(entries) : skippable;

@@ -26,7 +26,8 @@ public sealed interface Outcome extends io.ackrecovery.supervisor.Outcome {
     }
 
     /**
-     * A failure stopped the recovery. {@code cause} is the exception as reported. Until the recovery is closed, it can be continued with
+     * A failure stopped the recovery. {@code cause} is the exception as reported, which for a handler's exception
+     * without a row is a {@code ReplayTargetFailed} around it. Until the recovery is closed, it can be continued with
      * Retry or Skip, unless the state of its target is unknown.
      */
     record Stopped(String id, Progress progress, List<Gap> gaps, Throwable cause)

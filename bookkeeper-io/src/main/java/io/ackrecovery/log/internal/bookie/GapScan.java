@@ -53,7 +53,10 @@ public final class GapScan {
         this.questions = questions;
     }
 
-    /** Returns the ids of the unreadable entries from {@code first} on, and before {@code end}. */
+    /**
+     * Returns the ids of the unreadable entries from {@code first} on, and before {@code end}. If a bookie stops answering
+     * or is too busy, returns those that were found until then.
+     */
     public CompletableFuture<BitSet> run(long first, long end) {
         // Without stripes, each further fragment is a gap with its own approval.
         Long next =
@@ -68,7 +71,7 @@ public final class GapScan {
             long start = from;
             scanned = scanned.thenCompose(before -> scan(start, Math.min(until, start + EntrySource.MAX_SINGLE_READS)));
         }
-        return scanned.thenApply(all -> unreadable);
+        return scanned.handle((all, failure) -> unreadable);
     }
 
     private CompletableFuture<Void> scan(long first, long end) {

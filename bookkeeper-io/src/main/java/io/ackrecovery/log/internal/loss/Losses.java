@@ -162,8 +162,14 @@ public record Losses(
         });
         for (LogGap gap : skipped) {
             long first = gap.first().entryId();
-            still.computeIfAbsent(gap.first().ledgerId(), ledger -> new BitSet())
-                    .set(index(first), index(first + Math.max(0, gap.entries())));
+            BitSet hidden = still.computeIfAbsent(gap.first().ledgerId(), ledger -> new BitSet());
+            hidden.set(index(first), index(first + Math.max(0, gap.entries())));
+            if (!gap.isWithinLedger()) {
+                // The skip of a whole ledger can pass more than it counts. What was hidden there is still unread.
+                unread.getOrDefault(gap.first().ledgerId(), NO_ENTRIES).stream()
+                        .filter(entry -> entry >= first)
+                        .forEach(hidden::set);
+            }
         }
         return new Losses(gone, ends, still, snapshotDiscarded);
     }

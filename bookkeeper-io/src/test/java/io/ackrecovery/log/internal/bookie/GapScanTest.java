@@ -69,12 +69,13 @@ class GapScanTest {
     }
 
     @Test
-    void failsIfABookieWithCopiesFallsSilent() {
+    void endsEarlyIfABookieWithCopiesFallsSilent() {
         GapScan.Questions questions = (bookie, entries) ->
                 entries.get(0) > 0 ? CompletableFuture.completedFuture(entry -> Reply.NONE) : ask(bookie, entries);
 
-        assertThat(new GapScan(ledger(3, "ggh"), entry -> true, true, questions).run(0, ENTRIES))
-                .isCompletedExceptionally();
+        assertThat(new GapScan(ledger(3, "ggh"), entry -> true, true, questions).run(0, ENTRIES).join().stream())
+                .hasSize(20)
+                .endsWith(99);
     }
 
     /** Each fragment but the last has ten entries. */

@@ -76,5 +76,9 @@ class LossesTest {
                 .isEqualTo(Map.of(5L, entries(0), 7L, entries(2, 3)));
         assertThat(skipped.afterReplay(new LogPosition(5, -1), List.of())).isEqualTo(Losses.NONE);
         assertThat(skipped.afterReplay(LogPosition.EARLIEST, List.of())).isEqualTo(skipped);
+        LogGap wholeLedger = new LogGap(new LogPosition(7, 3), new LogPosition(9, 0), LogGap.UNKNOWN);
+        assertThat(skipped.afterReplay(new LogPosition(5, -1), List.of(wholeLedger))
+                        .unread())
+                .isEqualTo(Map.of(7L, entries(3, 4)));
     }
 }

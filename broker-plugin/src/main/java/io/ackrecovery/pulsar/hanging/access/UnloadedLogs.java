@@ -155,13 +155,20 @@ public record UnloadedLogs(PulsarService broker, Calls calls) {
                 .max(Comparator.naturalOrder());
     }
 
-    /** The transactions of a coordinator that are open where a gap begins. Fails after the timeout. */
-    public CompletableFuture<List<TxnId>> openAt(String coordinator, LogGap gap, Duration timeout) {
-        LogPosition end = gap.first();
+    /**
+     * The transactions of a coordinator that are open where a gap begins, or after the last of its scattered
+     * entries. Fails after the timeout.
+     */
+    public CompletableFuture<List<TxnId>> openAt(
+            String coordinator, LogGap gap, Set<LogPosition> scattered, Duration timeout) {
+        LogPosition end = scattered.isEmpty() ? gap.first() : gap.resumeAt();
         return new Calls(calls.thread(), timeout)
                 .read(isAwaited -> open().thenCompose(logs -> logs.open(coordinator, Set.of(end.ledgerId()))
-                        .thenCompose(log -> openBefore(
-                                logs, log, end, entry -> isAwaited.getAsBoolean() && end.isAfter(entry.position())))
+                        .thenCompose(log -> {
+                            log.omit(scattered);
+                            return openBefore(
+                                    logs, log, end, entry -> isAwaited.getAsBoolean() && end.isAfter(entry.position()));
+                        })
                         .thenApply(Open::earlier)));
     }
 

@@ -13,6 +13,7 @@ import io.ackrecovery.pulsar.hanging.access.LoadedParticipant;
 import io.ackrecovery.pulsar.hanging.access.LoadedSubscription;
 import io.ackrecovery.pulsar.hanging.evidence.EvidenceSearch;
 import io.ackrecovery.pulsar.hanging.evidence.Examination;
+import io.ackrecovery.pulsar.hanging.evidence.StoredDecisions;
 import io.ackrecovery.store.hanging.Decision;
 import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.hanging.Ruling;
@@ -25,6 +26,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.api.proto.TxnAction;
+import org.apache.pulsar.transaction.coordinator.TransactionCoordinatorID;
+import org.apache.pulsar.transaction.coordinator.TransactionMetadataStore;
 import org.apache.pulsar.transaction.coordinator.proto.TxnStatus;
 
 /**
@@ -92,7 +95,21 @@ public record Ending(
                         throw contradiction("an operator has decided to " + first + " it");
                     }
                     return calls().make(() -> search.decisions().replace(id(), decision));
-                });
+                })
+                .thenRun(this::notifyCoordinator);
+    }
+
+    /** Keeps a timeout or a client from aborting a committed transaction, even if this command gets no further. */
+    private void notifyCoordinator() {
+        TransactionMetadataStore store = coordinators
+                .broker()
+                .getTransactionMetadataStoreService()
+                .getStores()
+                .get(TransactionCoordinatorID.get(id().getMostSigBits()));
+        if (found.coordinatorAnswer() instanceof CoordinatorAnswer.Here
+                && store instanceof StoredDecisions.Listener ours) {
+            ours.onStored(id(), decision);
+        }
     }
 
     void refuseIfRuledOut() {

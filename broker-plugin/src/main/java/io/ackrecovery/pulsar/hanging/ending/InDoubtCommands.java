@@ -59,7 +59,10 @@ public record InDoubtCommands(
         return search.doubts().inDoubt(id);
     }
 
-    /** Reads a coordinator's log if its replay names no transaction, as in backoff or without the last ledger. */
+    /**
+     * Reads a coordinator's log if its replay names no transaction, as in backoff or without the last ledger, or has not
+     * read the records between the lost ones.
+     */
     @Override
     public CompletionStage<Optional<LossPreview>> of(String id) {
         Optional<LogGap> gap = losses.of(id).filter(any -> LogKind.of(id) == LogKind.COORDINATOR);
@@ -67,7 +70,8 @@ public record InDoubtCommands(
                 .of(id)
                 .thenCompose(preview -> gap.isPresent()
                                 && preview.isPresent()
-                                && preview.get().transactions().isEmpty()
+                                && (preview.get().transactions().isEmpty()
+                                        || !losses.scattered(id).isEmpty())
                         ? counted(id, gap.get(), preview.get()).thenApply(Optional::of)
                         : CompletableFuture.completedFuture(preview));
     }
@@ -75,7 +79,7 @@ public record InDoubtCommands(
     private CompletableFuture<LossPreview> counted(String id, LogGap gap, LossPreview empty) {
         return search.participants()
                 .unloaded()
-                .openAt(id, gap, previewTimeout)
+                .openAt(id, gap, losses.scattered(id), previewTimeout)
                 .thenApply(
                         open -> TransactionDoubts.preview(LogKind.COORDINATOR, losses.mayHeal(id), empty.gap(), open))
                 .exceptionally(

@@ -36,6 +36,11 @@ public record StoredDecisions(MetadataStore store, int max) {
             .thenComparingInt(stat -> stat.getPath().length())
             .thenComparing(Stat::getPath);
 
+    /** The store of a loaded coordinator, which has read the earlier decisions during its replay. */
+    public interface Listener {
+        void onStored(TxnID transaction, Decision decision);
+    }
+
     public static StoredDecisions of(PulsarService broker) {
         return new StoredDecisions(broker.getLocalMetadataStore(), MAX_DECISIONS);
     }

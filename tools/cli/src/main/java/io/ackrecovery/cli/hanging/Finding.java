@@ -94,6 +94,10 @@ record Finding(
                                 ? Fact.FORGOTTEN
                                 : Fact.NEVER_ASSIGNED));
         ofOperator.map(Fact::ofOperator).ifPresent(facts::add);
+        if (facts.contains(Fact.OPERATOR_COMMIT) && facts.removeAll(Set.of(Fact.TIMED_OUT, Fact.ABORTING))) {
+            // As a coordinator loads it.
+            facts.add(Fact.IN_DOUBT);
+        }
         facts.addAll(scalable);
         if ((logged.isEmpty() && absence == Absence.ERASED)
                 || participants.values().stream().anyMatch(state -> state instanceof Read read && read.hasGap())) {
