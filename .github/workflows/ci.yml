@@ -18,7 +18,7 @@ jobs:
           ${{ fromJSON(github.event_name == 'pull_request' && '["run"]' || '["run",
           "long install build compatibility tagged seeds peer", "long install build pulsar-4.0 pulsar-4.2 pulsar-5.0",
           "long install build faults-4.0 faults-4.2 faults-5.0 applications upgrade", "long install build drills",
-          "long install build volumes"]') }}
+          "long install build volumes damaged-upgrade"]') }}
     runs-on: ubuntu-24.04
     # The scripts install what they need from Debian's packages.
     container:

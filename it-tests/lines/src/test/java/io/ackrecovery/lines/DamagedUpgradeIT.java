@@ -93,9 +93,13 @@ class DamagedUpgradeIT {
         disks = new LostDisks();
         logs = new LogsOnLostDisks(disks);
         for (Loss loss : Loss.all().toList()) {
-            subscriptions.add(logs.subscription("large/inputs", loss, 4_001, false));
-            subscriptions.add(logs.subscription("default/inputs", loss, 7, true));
-            topics.add(logs.topic("large/topic", loss, 2_000));
+            subscriptions.add(
+                    logs.subscription("large/inputs", loss, loss.copies() == loss.ensemble() ? 1_000 : 4_001, false));
+            // 1.2.0 needs a skip for each lost entry of a striped ledger, and takes only those of wiped bookies by
+            // itself.
+            int entries = loss.copies() == loss.ensemble() ? 2_000 : loss.isWiped() ? 150 : 7;
+            subscriptions.add(logs.subscription("default/inputs", loss, entries, true));
+            topics.add(logs.topic("large/topic", loss, 1_000));
             topics.add(logs.topic("default/topic", loss, 7));
             coordinators.add(logs.coordinator("default/results", loss, 6));
         }
@@ -107,6 +111,7 @@ class DamagedUpgradeIT {
                 transactionBufferProviderClassName=io.ackrecovery.pulsar.ActorTransactionBufferProvider
                 additionalServletDirectory=brokerAdditionalServlet
                 additionalServlets=ack-recovery
+                ackRecoverySkipLostData=true
                 ackRecoveryStoreSuspectAfter=2
                 ackRecoverySupervisorBackoffMax=300ms
                 """.lines().toList());

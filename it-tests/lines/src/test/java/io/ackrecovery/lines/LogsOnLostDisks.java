@@ -18,13 +18,13 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.bookkeeper.mledger.ManagedLedger;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.pulsar.client.admin.Namespaces;
 import org.apache.pulsar.client.admin.PulsarAdmin;
+import org.apache.pulsar.client.admin.PulsarAdminException;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.Producer;
 import org.apache.pulsar.client.api.TypedMessageBuilder;
@@ -195,12 +195,11 @@ final class LogsOnLostDisks {
             later.add(ofAll.begin(Duration.ofMillis(left).plusSeconds(1)).getTxnID());
         }
         for (TxnID id : later) {
-            Pause.until(() -> admin
-                    .transactions()
-                    .getSlowTransactionsByCoordinatorId((int) id.getMostSigBits(), 0, TimeUnit.SECONDS)
-                    .values()
-                    .stream()
-                    .noneMatch(known -> known.txnId.equals(id.toString()) || known.status.equals("ABORTING")));
+            Pause.until(() -> admin.transactions()
+                    .getTransactionMetadataAsync(id)
+                    .handle((known, failure) -> FutureUtil.unwrapCompletionException(failure)
+                            instanceof PulsarAdminException.NotFoundException)
+                    .get());
         }
     }
 

@@ -57,7 +57,7 @@ class StoredSkipsIT {
     private static final List<Log> OLD_SUBSCRIPTIONS = new ArrayList<>();
     private static final List<Log> OLD_TOPICS = new ArrayList<>();
     private static final List<Log> OLD_COORDINATORS = new ArrayList<>();
-    private static final Map<Log, List<Integer>> PREVIEWS = new HashMap<>();
+    private static final Map<Log, JsonNode> PREVIEWS = new HashMap<>();
 
     @AutoClose
     private static LostDisks disks;
@@ -99,7 +99,8 @@ class StoredSkipsIT {
         // No client connects before all coordinators are loaded.
         for (Log log : STRIPED_COORDINATORS) {
             coordinators.connect(idOf(log));
-            PREVIEWS.put(log, recovery(log).skipAll());
+            PREVIEWS.put(log, recovery(log).awaitPreview());
+            recovery(log).skipAll();
         }
         client = new TransactionClient(service, Pause.TIMEOUT);
     }
@@ -175,7 +176,10 @@ class StoredSkipsIT {
         List<Integer> lost = withoutCopy(log);
         reload(log);
 
-        assertThat(PREVIEWS.get(log)).containsOnly(lost.size());
+        assertThat(PREVIEWS.get(log).at("/gap/entries").asInt()).isEqualTo(lost.size());
+        assertThat(PREVIEWS.get(log).get("transactions"))
+                .isNotEmpty()
+                .hasSameSizeAs(recovery(log).get().get("inDoubt"));
         assertOneGap(log, lost.size());
         assertThat(coordinators.unfinished(idOf(log)).stream()
                         .filter(number -> number < log.entries())

@@ -65,6 +65,10 @@ public final class RecoveryResource {
         return json(HttpRequest.newBuilder(URI.create(url + "/preview")).GET(), 200);
     }
 
+    public JsonNode awaitPreview() {
+        return Awaitility.await().atMost(Pause.TIMEOUT).ignoreExceptions().until(this::preview, preview -> true);
+    }
+
     public void retry() throws Exception {
         json(HttpRequest.newBuilder(URI.create(url + "/retry")).POST(BodyPublishers.noBody()), 202);
     }
