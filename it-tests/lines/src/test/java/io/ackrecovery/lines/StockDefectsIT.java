@@ -1,5 +1,8 @@
 package io.ackrecovery.lines;
 
+import static io.ackrecovery.lines.CompactedKeys.COMPACTED;
+import static io.ackrecovery.lines.CompactedKeys.RECEIVER_QUEUE;
+import static io.ackrecovery.lines.CompactedKeys.RECENT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -23,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.bookkeeper.mledger.ManagedLedgerException;
 import org.apache.bookkeeper.mledger.Position;
@@ -33,6 +37,7 @@ import org.apache.pulsar.broker.service.BrokerServiceException.ServiceUnitNotRea
 import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.Message;
+import org.apache.pulsar.client.api.MessageId;
 import org.apache.pulsar.client.api.PulsarClient;
 import org.apache.pulsar.client.api.PulsarClientException;
 import org.apache.pulsar.client.api.SubscriptionType;
@@ -53,6 +58,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Shows defects of Pulsar that fault tests have found. They do not need the plug-in. If one of
@@ -75,7 +81,7 @@ class StockDefectsIT {
     @BeforeAll
     static void start() throws Exception {
         cluster = new BrokerCluster();
-        stock = cluster.run(BrokerCluster.STOCK);
+        stock = cluster.run(BrokerCluster.STOCK, CompactedKeys::postponeFlush);
     }
 
     @AfterAll
@@ -200,6 +206,67 @@ class StockDefectsIT {
             assertThat(TransactionClient.receive(consumer, 1))
                     .map(Message::getValue)
                     .containsExactly(2);
+        }
+    }
+
+    /** The flush repeats the last mark-delete, which moves the read position after the mark-delete position. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void skipsCompactedKeysIfADirtyCursorIsFlushedAfterASeek(boolean wasRateLimited) throws Exception {
+        String topic = "persistent://public/default/flushed-compacted-" + wasRateLimited;
+        CompactedKeys.write(stock, topic);
+        try (Consumer<Integer> consumer = CompactedKeys.subscribe(stock, topic)) {
+            ManagedCursor cursor = Cursors.withLedger(stock.subscription(topic).getCursor());
+            CompactedKeys.seekToEarliest(consumer);
+            TransactionClient.receive(consumer, COMPACTED + RECENT);
+            cursor.setThrottleMarkDelete(wasRateLimited ? 0.001 : 0);
+            for (int entry = 0; entry < RECENT; entry++) {
+                cursor.markDelete(PositionFactory.create(stock.ledgersOf(topic).get(0), entry));
+            }
+            CompactedKeys.seekToEarliest(consumer);
+
+            CompactedKeys.flush(cursor);
+
+            assertThat(stock.client().deliveredBeforeNext(consumer))
+                    .hasSize((wasRateLimited ? RECEIVER_QUEUE : COMPACTED) + RECENT);
+            consumer.seek(MessageId.earliest);
+            assertThat(TransactionClient.receive(consumer, COMPACTED))
+                    .map(Message::getValue)
+                    .isEqualTo(IntStream.range(0, COMPACTED).boxed().toList());
+        }
+    }
+
+    /** Since 5.0, a cursor that was stored without consumers becomes dirty when one connects. */
+    @Test
+    void skipsCompactedKeysAtTheFirstFlushOfACursorThatWasIdle() throws Exception {
+        String topic = "persistent://public/default/idle-compacted";
+        CompactedKeys.write(stock, topic);
+        CompactedKeys.subscribe(stock, topic).close();
+        stock.unload(topic);
+        try (Consumer<Integer> consumer = CompactedKeys.subscribe(stock, topic)) {
+            CompactedKeys.seekToEarliest(consumer);
+
+            CompactedKeys.flush(stock.subscription(topic).getCursor());
+
+            assertThat(stock.client().deliveredBeforeNext(consumer))
+                    .hasSize((Release.isAtLeast("5.0.0") ? RECEIVER_QUEUE : COMPACTED) + RECENT);
+        }
+    }
+
+    /** A redelivery starts after the mark-delete position. */
+    @Test
+    void skipsCompactedKeysIfARedeliveryIsRequestedAfterASeek() throws Exception {
+        String topic = "persistent://public/default/redelivered-compacted";
+        CompactedKeys.write(stock, topic);
+        try (Consumer<Integer> consumer = CompactedKeys.subscribe(stock, topic)) {
+            CompactedKeys.seekToEarliest(consumer);
+            assertThat(TransactionClient.receive(consumer, 1))
+                    .map(Message::getValue)
+                    .containsExactly(0);
+
+            stock.subscription(topic).getConsumers().get(0).redeliverUnacknowledgedMessages(0);
+
+            assertThat(stock.client().deliveredBeforeNext(consumer)).hasSize(RECEIVER_QUEUE - 1 + RECENT);
         }
     }
 
