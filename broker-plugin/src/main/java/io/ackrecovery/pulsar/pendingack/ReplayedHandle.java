@@ -85,13 +85,13 @@ final class ReplayedHandle {
     /** Acknowledges entries as the commit of a transaction does, except those that an open transaction holds. */
     void acknowledge(List<Position> entries) {
         Map<Position, ?> held = handle.getIndividualAckPositions();
-        Cursors.delete(
-                cursor,
-                held == null || held.isEmpty()
-                        ? entries
-                        : entries.stream()
-                                .filter(entry -> !held.containsKey(entry))
-                                .toList());
+        List<Position> free = held == null || held.isEmpty()
+                ? entries
+                : entries.stream().filter(entry -> !held.containsKey(entry)).toList();
+        // Even a delete that changes nothing can leave the cursor dirty, and its flush skips compacted keys.
+        if (!free.stream().allMatch(cursor::isMessageDeleted)) {
+            Cursors.delete(cursor, free);
+        }
     }
 
     /**

@@ -92,6 +92,21 @@ class SeekIT {
         assertThat(deliveredAfterUnload(topic)).containsExactly(0, 1);
     }
 
+    /** A rate-limited write would leave the cursor dirty, and its flush skips compacted keys after the next seek. */
+    @Test
+    void theReplayOfACheckpointDoesNotWriteACursorThatHasItsAcknowledgements() throws Exception {
+        DirectSubscription orders = new DirectSubscription(broker, "covered-checkpoint", 3, 1);
+        orders.commit(orders.acknowledgeEach(1, 3));
+        DirectSubscription.await(orders.subscription().resetCursor(orders.entry(0)));
+        orders.commit(orders.acknowledgeEach(2, 3));
+
+        orders.reload();
+
+        assertThat(broker.loaded(orders.topic()).getManagedLedger().getStats().getMarkDeleteTotal())
+                .isZero();
+        assertThat(orders.delivered()).containsExactly(0, 1);
+    }
+
     @Test
     void theAcknowledgementsWereReplayed() throws Exception {
         String topic = "persistent://public/default/replayed";
