@@ -27,10 +27,22 @@ final class CommitBehindCursor extends AppendGuard {
     private void catchUp(TxnID txn) {
         Pair<TxnID, Position> held = subscription.cumulativeAck();
         ManagedCursor cursor = subscription.owner().getCursor();
-        if (held != null && held.getKey().equals(txn) && subscription.isBehindCursor(held.getValue())) {
+        if (held != null
+                && held.getKey().equals(txn)
+                && subscription.isBehindCursor(held.getValue())
+                && !isReadingCompactedKeys(cursor)) {
             // Only a part of the first batch in a ledger can be left.
             Cursors.delete(cursor, List.of(held.getValue()));
             held.setValue(cursor.getMarkDeletedPosition());
         }
+    }
+
+    /**
+     * Whether a consumer reads before the mark-delete position, which only the compacted ledger allows. A mark-delete
+     * would make it skip the remaining keys, so the commit is left to Pulsar.
+     */
+    private static boolean isReadingCompactedKeys(ManagedCursor cursor) {
+        Position markDelete = cursor.getMarkDeletedPosition();
+        return cursor.getReadPosition().compareTo(markDelete) < 0;
     }
 }

@@ -43,6 +43,7 @@ final class FakeSubscription implements Appends {
         PersistentSubscription owner = mock();
         when(owner.getCursor()).thenReturn(cursor);
         when(cursor.getMarkDeletedPosition()).thenReturn(entry(5));
+        when(cursor.getReadPosition()).thenReturn(entry(6));
         when(guarded.owner()).thenReturn(owner);
         when(guarded.thread()).thenReturn(Runnable::run);
         when(guarded.cumulativeAck()).thenAnswer(call -> held);

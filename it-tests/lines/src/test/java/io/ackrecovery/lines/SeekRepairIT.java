@@ -1,6 +1,8 @@
 package io.ackrecovery.lines;
 
 import static io.ackrecovery.it.support.DirectSubscription.await;
+import static io.ackrecovery.lines.CompactedKeys.COMPACTED;
+import static io.ackrecovery.lines.CompactedKeys.RECENT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ackrecovery.it.support.BrokerCluster;
@@ -15,21 +17,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import org.apache.bookkeeper.mledger.ManagedCursor;
-import org.apache.bookkeeper.mledger.ManagedLedger;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.bookkeeper.mledger.PositionFactory;
 import org.apache.bookkeeper.mledger.impl.ManagedCursorImpl;
 import org.apache.commons.lang3.tuple.MutablePair;
 import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
-import org.apache.pulsar.client.admin.LongRunningProcessStatus.Status;
-import org.apache.pulsar.client.admin.Topics;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.MessageId;
-import org.apache.pulsar.client.api.Producer;
-import org.apache.pulsar.client.api.Schema;
-import org.apache.pulsar.client.api.SubscriptionInitialPosition;
+import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.api.proto.TxnAction;
 import org.junit.jupiter.api.AutoClose;
@@ -40,13 +36,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** With the default settings, the repair of a seek changes nothing but the log. */
+/** After a seek, the plug-in changes nothing but the log. */
 @ExtendWith(SharedCluster.class)
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 class SeekRepairIT {
-    private static final int COMPACTED = 200;
-    private static final int RECENT = 5;
-
     @AutoClose
     private static RunningBroker broker;
 
@@ -54,37 +47,68 @@ class SeekRepairIT {
     static void start(BrokerCluster cluster) throws Exception {
         broker = cluster.run(BrokerCluster.OURS, conf -> {
             BrokerCluster.keepMessages(conf);
+            CompactedKeys.postponeFlush(conf);
             conf.setManagedLedgerMaxEntriesPerLedger(COMPACTED);
             conf.setManagedLedgerDefaultMarkDeleteRateLimit(0);
         });
     }
 
-    @Test
-    void aConsumerGetsTheKeysThatOnlyTheCompactedLedgerHas() throws Exception {
-        String topic = "persistent://public/default/repair-compacted";
-        compactFirstLedger(topic);
-        try (Consumer<Integer> consumer = broker.broker()
-                .getClient()
-                .newConsumer(Schema.INT32)
-                .topic(topic)
-                .subscriptionName(TransactionClient.SUBSCRIPTION)
-                .subscriptionInitialPosition(SubscriptionInitialPosition.Earliest)
-                .readCompacted(true)
-                .receiverQueueSize(10)
-                .subscribe()) {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aConsumerGetsTheKeysThatOnlyTheCompactedLedgerHas(boolean isCumulative) throws Exception {
+        String topic = "persistent://public/default/repair-compacted-" + isCumulative;
+        CompactedKeys.write(broker, topic);
+        try (Consumer<Integer> consumer = CompactedKeys.subscribe(broker, topic)) {
             PersistentSubscription subscription = broker.subscription(topic);
             Position last = broker.loaded(topic).getManagedLedger().getLastConfirmedEntry();
             // The first repair can be faster than the consumer. The second comes a whole interval later.
             for (int round = 0; round < 2; round++) {
                 TxnID transaction = new TxnID(0, 1_000_000L + round);
-                await(subscription.transactionIndividualAcknowledge(transaction, List.of(MutablePair.of(last, 0))));
+                await(
+                        isCumulative
+                                ? subscription.transactionCumulativeAcknowledge(transaction, List.of(last))
+                                : subscription.transactionIndividualAcknowledge(
+                                        transaction, List.of(MutablePair.of(last, 0))));
                 await(SubscriptionRequests.end(subscription, transaction, TxnAction.COMMIT));
+                Pause.until(() -> subscription.getCursor().isMessageDeleted(last));
+                if (isCumulative) {
+                    CursorLedgers.awaitPersisted(subscription.getCursor());
+                }
                 Position logEnd = logEnd(topic);
-                consumer.seek(MessageId.earliest);
+                CompactedKeys.seekToEarliest(consumer);
                 awaitTrim(topic, logEnd);
             }
+            CompactedKeys.flush(subscription.getCursor());
 
             assertThat(broker.client().deliveredBeforeNext(consumer)).hasSize(COMPACTED + RECENT);
+        }
+    }
+
+    /** The last seek puts the mark-delete position after all compacted keys, and so after the acknowledged one. */
+    @Test
+    void aCommitBehindTheCursorSkipsNoCompactedKeys() throws Exception {
+        String topic = "persistent://public/default/commit-compacted";
+        CompactedKeys.write(broker, topic);
+        try (Consumer<Integer> consumer = CompactedKeys.subscribe(broker, topic)) {
+            CompactedKeys.seekToEarliest(consumer);
+            MessageId key = TransactionClient.receive(consumer, COMPACTED + RECENT)
+                    .get(50)
+                    .getMessageId();
+            consumer.seek(key);
+            Transaction transaction = broker.client().begin();
+            await(consumer.acknowledgeCumulativeAsync(
+                    TransactionClient.receive(consumer, 1).get(0).getMessageId(), transaction));
+            CompactedKeys.seekToEarliest(consumer);
+
+            CompletableFuture<Void> commit = transaction.commit();
+            Pause.until(commit::isDone);
+
+            assertThat(broker.client().deliveredBeforeNext(consumer)).hasSize(COMPACTED + RECENT);
+            // A stock 5.0 fails this commit too, and also each repetition.
+            assertThat(commit.isCompletedExceptionally()).isEqualTo(Release.isAtLeast("5.0.0"));
+            if (commit.isCompletedExceptionally()) {
+                broker.client().end(transaction.getTxnID(), true);
+            }
         }
     }
 
@@ -138,25 +162,6 @@ class SeekRepairIT {
         orders.reload();
 
         assertThat(orders.delivered()).containsExactly(5, 6, 7, 8, 9);
-    }
-
-    private static void compactFirstLedger(String topic) throws Exception {
-        try (Producer<Integer> producer = broker.client().producer(topic)) {
-            await(CompletableFuture.allOf(IntStream.range(0, COMPACTED)
-                    .mapToObj(key ->
-                            producer.newMessage().key("key-" + key).value(key).sendAsync())
-                    .toArray(CompletableFuture<?>[]::new)));
-        }
-        Topics topics = broker.broker().getAdminClient().topics();
-        topics.triggerCompaction(topic);
-        Pause.until(() -> topics.compactionStatus(topic).status == Status.SUCCESS);
-        broker.client().produce(topic, COMPACTED, RECENT);
-        ManagedLedger ledgers = broker.loaded(topic).getManagedLedger();
-        Pause.until(() -> {
-            ledgers.getConfig().setRetentionTime(0, TimeUnit.SECONDS).setRetentionSizeInMB(0);
-            ledgers.trimConsumedLedgersInBackground(new CompletableFuture<>());
-            return ledgers.getNumberOfEntries() == RECENT;
-        });
     }
 
     private static List<Object> stateOf(ManagedCursor cursor) {
