@@ -1,5 +1,7 @@
 package io.ackrecovery.pulsar.buffer;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.ackrecovery.pulsar.guard.Guard;
 import io.ackrecovery.pulsar.guard.IgnoredAbort;
 import io.ackrecovery.pulsar.guard.LateMessage;
@@ -10,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
 import org.apache.pulsar.broker.transaction.buffer.AbortedTxnProcessor.SnapshotType;
@@ -41,10 +44,31 @@ final class GuardedBuffer extends SupervisedTransactionBuffer implements Skipped
                 : Optional.empty();
     }
 
+    /** Dispatchers ask this before each read. */
+    @Override
+    public Position getMaxReadPosition() {
+        Position max = super.getMaxReadPosition();
+        TopicReaders readers = losses.readers();
+        return readers.canMeetLoss() ? readers.prepareRead(max) : max;
+    }
+
+    @Override
+    public boolean passes(ManagedCursor cursor, Position entry) {
+        return losses.readers().passes(cursor, entry);
+    }
+
+    /** The broker asks this before it looks for the topic's last message. */
+    @Override
+    public CompletableFuture<Void> checkIfTBRecoverCompletely() {
+        return super.checkIfTBRecoverCompletely()
+                .thenCompose(recovered ->
+                        losses.readers().canMeetLoss() ? losses.readers().findLastMessage() : completedFuture(null));
+    }
+
     /** Dispatchers and replicators ask this for each message of a transaction. */
     @Override
     public synchronized boolean isTxnAborted(TxnID txn, @Nullable Position message) {
-        return (message != null && losses.hides(message)) || super.isTxnAborted(txn, message);
+        return (message != null && losses.readers().hides(message)) || super.isTxnAborted(txn, message);
     }
 
     @Override

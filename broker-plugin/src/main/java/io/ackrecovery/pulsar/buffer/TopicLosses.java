@@ -7,43 +7,20 @@ import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.bookkeeper.FailureContext;
-import io.ackrecovery.log.bookkeeper.Positions;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.internal.loss.Losses;
 import io.ackrecovery.log.internal.loss.StoredLosses;
-import io.ackrecovery.supervisor.policy.Causes;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
-import org.apache.bookkeeper.mledger.AsyncCallbacks.DeleteCallback;
-import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.bookkeeper.mledger.ManagedLedger;
-import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
-import org.apache.bookkeeper.mledger.ManagedLedgerException;
-import org.apache.bookkeeper.mledger.Position;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
-import org.apache.pulsar.compaction.Compactor;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** The {@link Losses} of one loaded topic, and what follows from them for its consumers. Thread-safe. */
+/** The {@link Losses} of one loaded topic. Thread-safe. */
 final class TopicLosses {
-
-    private static final Logger LOG = LoggerFactory.getLogger(TopicLosses.class);
-
-    private static final DeleteCallback LOG_FAILURE = new DeleteCallback() {
-        @Override
-        public void deleteComplete(Object cursor) {}
-
-        @Override
-        public void deleteFailed(ManagedLedgerException failure, Object cursor) {
-            LOG.warn("Cannot move a cursor past entries that are gone: cursor={}: {}", cursor, Causes.text(failure));
-        }
-    };
 
     private final PersistentTopic topic;
     private final ManagedLedger ledgers;
@@ -63,7 +40,8 @@ final class TopicLosses {
         this.recent = recent;
         ledgers = topic.getManagedLedger();
         stored = new StoredLosses(topic.getBrokerService().getPulsar().getLocalMetadataStore());
-        Optional.ofNullable(recent.get(ledgers.getName())).ifPresent(this::acknowledgeGone);
+        Optional.ofNullable(recent.get(ledgers.getName()))
+                .ifPresent(known -> new TopicReaders(topic, known).acknowledgeInAdvance());
     }
 
     /** Must succeed before the buffer becomes ready. Reads once, so a repair reloads the topic. */
@@ -75,53 +53,13 @@ final class TopicLosses {
                     isLoaded = true;
                     if (!found.gone().isEmpty()) {
                         recent.put(ledgers.getName(), found);
-                        acknowledgeGone(found);
+                        readers().acknowledgeInAdvance();
                     }
                 });
     }
 
-    /**
-     * A cursor reads no acknowledged entry, and would otherwise stand at the first that is gone. Subscriptions of a
-     * replicated topic are left alone: Pulsar may pass their position to a Pulsar cluster that still has the messages.
-     */
-    private void acknowledgeGone(Losses known) {
-        readNoAcknowledgedEntries();
-        String replicators =
-                topic.getBrokerService().getPulsar().getConfiguration().getReplicatorPrefix();
-        List<ManagedCursor> cursors = new ArrayList<>();
-        ledgers.getCursors().forEach(cursors::add);
-        if (cursors.stream().anyMatch(cursor -> cursor.getName().startsWith(replicators))) {
-            cursors.removeIf(cursor ->
-                    !cursor.getName().startsWith(replicators) && !PersistentTopic.isDedupCursorName(cursor.getName()));
-        }
-        cursors.removeIf(cursor -> cursor.getName().equals(Compactor.COMPACTION_SUBSCRIPTION));
-        for (ManagedCursor cursor : cursors) {
-            long from = cursor.getMarkDeletedPosition().getLedgerId();
-            ledgers.getLedgersInfo().tailMap(from).keySet().stream()
-                    .filter(known.gone()::containsKey)
-                    .forEach(ledger -> cursor.asyncDelete(
-                            known.goneEntries(ledger)
-                                    .map(Positions::toManagedLedger)
-                                    .toList(),
-                            LOG_FAILURE,
-                            cursor));
-        }
-    }
-
-    /** With batch reads, Pulsar 5.0.2 also reads short runs of acknowledged entries. Earlier lines lack the setting. */
-    private void readNoAcknowledgedEntries() {
-        try {
-            ManagedLedgerConfig.class
-                    .getMethod("setBatchReadEnabled", boolean.class)
-                    .invoke(ledgers.getConfig(), false);
-        } catch (ReflectiveOperationException absent) {
-            LOG.debug("This version of Pulsar has no batch reads", absent);
-        }
-    }
-
-    /** Whether a message of a transaction must not be delivered, because its recovery has not seen it. */
-    boolean hides(Position message) {
-        return losses.isUnknown(Positions.fromManagedLedger(message));
+    TopicReaders readers() {
+        return new TopicReaders(topic, losses);
     }
 
     boolean isSnapshotDiscarded() {
@@ -173,9 +111,10 @@ final class TopicLosses {
                 .thenAccept(changed -> losses = changed);
     }
 
-    /** Nothing waits for this. Losses that stay behind are harmless, because ledger ids are not used again. */
+    /** Deletes the losses, also before they are read. Nothing waits for this, because ledger ids are not used again. */
     void onTopicDeleted() {
-        if (!losses.equals(Losses.NONE)) {
+        recent.remove(ledgers.getName());
+        if (!isLoaded || !losses.equals(Losses.NONE)) {
             stored.delete(ledgers.getName());
         }
     }

@@ -6,6 +6,7 @@ import io.ackrecovery.log.bookkeeper.LogParts;
 import io.ackrecovery.log.bookkeeper.ManagedLedgerLog;
 import io.ackrecovery.log.bookkeeper.Positions;
 import io.ackrecovery.log.bookkeeper.StoredMetadata;
+import io.ackrecovery.log.internal.loss.Losses;
 import io.ackrecovery.store.record.TopicPosition;
 import io.netty.buffer.ByteBuf;
 import java.util.Map;
@@ -14,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.bookkeeper.mledger.AsyncCallbacks.AddEntryCallback;
@@ -30,13 +32,15 @@ import org.jspecify.annotations.Nullable;
  * @param maxMessageSize the broker's, from which it derives the frame size for bookies
  * @param trimIndex that of Pulsar's store, from positions in the topic to positions in the log
  * @param beforeTrim see {@link ManagedLedgerLog#over}
+ * @param losses the entries that the replay has left out
  */
 public record ManagedLogStorage(
         LogParts log,
         ManagedCursor subscription,
         int maxMessageSize,
         Map<Position, Position> trimIndex,
-        Consumer<LogPosition> beforeTrim)
+        Consumer<LogPosition> beforeTrim,
+        Supplier<Losses> losses)
         implements LogStorage {
     private static final int MAX_ENTRY_BYTES = 1024 * 1024;
 
@@ -67,7 +71,7 @@ public record ManagedLogStorage(
 
     @Override
     public PendingAckLog reader() {
-        return ManagedLedgerLog.over(log, Set.of(), beforeTrim);
+        return losses.get().applyTo(ManagedLedgerLog.over(log, Set.of(), beforeTrim));
     }
 
     @Override

@@ -39,7 +39,9 @@ record WaitingCursor(PersistentTopic topic, String name, Role role, ManagedCurso
     CompletableFuture<Optional<Unreadable>> unreadable(EntryReads reads) {
         ManagedLedger log = topic.getManagedLedger();
         Position entry = awaited();
-        if (entry.compareTo(log.getLastConfirmedEntry()) > 0) {
+        if (entry.compareTo(log.getLastConfirmedEntry()) > 0
+                || (topic.getTransactionBuffer() instanceof SupervisedTransactionBuffer ours
+                        && ours.passes(cursor, entry))) {
             return completedFuture(Optional.empty());
         }
         return reads.failure(log, entry)

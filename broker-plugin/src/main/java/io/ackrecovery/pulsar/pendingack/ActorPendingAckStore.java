@@ -1,6 +1,9 @@
 package io.ackrecovery.pulsar.pendingack;
 
+import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.bookkeeper.LogParts;
+import io.ackrecovery.log.bookkeeper.ManagedLedgerLog;
+import io.ackrecovery.log.internal.loss.Losses;
 import io.ackrecovery.pulsar.checkpoint.CheckpointedLog;
 import io.ackrecovery.pulsar.checkpoint.LogStorage;
 import io.ackrecovery.pulsar.checkpoint.ManagedLogStorage;
@@ -14,6 +17,7 @@ import io.ackrecovery.pulsar.logs.HandleExceptions;
 import io.ackrecovery.pulsar.logs.TxnIds;
 import io.ackrecovery.supervisor.policy.Ticker;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.function.UnaryOperator;
@@ -34,6 +38,7 @@ import org.apache.pulsar.transaction.coordinator.impl.TxnLogBufferedWriterConfig
  */
 final class ActorPendingAckStore extends MLPendingAckStore {
     private final LogParts parts;
+    private volatile Losses losses = Losses.NONE;
     private final ManagedCursor subscriptionCursor;
     private final LogTrimming trimming;
     private final SubscriptionLoadRequest load;
@@ -87,11 +92,22 @@ final class ActorPendingAckStore extends MLPendingAckStore {
     public void replayAsync(PendingAckHandleImpl handle, ExecutorService executor) {
         int maxMessageSize = load.subscription().broker().getConfiguration().getMaxMessageSize();
         LogStorage storage = new ManagedLogStorage(
-                parts, subscriptionCursor, maxMessageSize, StockInternals.trimIndex(this), trimming::beforeTrim);
+                parts,
+                subscriptionCursor,
+                maxMessageSize,
+                StockInternals.trimIndex(this),
+                trimming::beforeTrim,
+                () -> losses);
         checkpoints = load.checkpoints()
                 .newLog(storage, subscriptionCursor, new CheckpointedHandle(handle, subscriptionCursor), executor);
         guarded = guard(handle, executor);
         load.replayInto(handle, executor, this);
+    }
+
+    /** Opens the log for its replay. Checkpoints then leave out the same entries. */
+    PendingAckLog read(Set<Long> abandoned, Losses givenUp) {
+        losses = givenUp;
+        return givenUp.applyTo(ManagedLedgerLog.over(parts, abandoned, trimming::beforeTrim));
     }
 
     private Appends guard(PendingAckHandleImpl handle, ExecutorService executor) {

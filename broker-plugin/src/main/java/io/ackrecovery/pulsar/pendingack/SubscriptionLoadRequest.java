@@ -3,7 +3,6 @@ package io.ackrecovery.pulsar.pendingack;
 import io.ackrecovery.log.ApprovedGaps;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.bookkeeper.LogParts;
-import io.ackrecovery.log.bookkeeper.ManagedLedgerLog;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.internal.loss.LastLedgerRecovery;
 import io.ackrecovery.log.internal.loss.StoredLosses;
@@ -283,7 +282,8 @@ final class SubscriptionLoadRequest implements LoadRequest {
         @Override
         public CompletionStage<PendingAckLog> read(Set<Long> abandoned) {
             return new StoredLosses(subscription.broker().getLocalMetadataStore())
-                    .applyTo(ManagedLedgerLog.over(parts, abandoned, store.trimming()::beforeTrim));
+                    .of(parts.managedLedger().getName())
+                    .thenApply(losses -> store.read(abandoned, losses));
         }
 
         @Override

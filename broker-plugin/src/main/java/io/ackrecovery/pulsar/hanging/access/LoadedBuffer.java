@@ -39,7 +39,9 @@ public record LoadedBuffer(PersistentTopic topic, TopicTransactionBuffer buffer)
 
     @Override
     public CompletableFuture<?> recovered() {
-        return buffer.checkIfTBRecoverCompletely();
+        return buffer instanceof SupervisedTransactionBuffer ours
+                ? ours.whenRecovered()
+                : buffer.checkIfTBRecoverCompletely();
     }
 
     @Override

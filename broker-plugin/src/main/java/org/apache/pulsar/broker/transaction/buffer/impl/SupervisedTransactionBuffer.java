@@ -11,6 +11,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.pulsar.broker.service.BrokerServiceException.ServiceUnitNotReadyException;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
@@ -142,6 +143,11 @@ public class SupervisedTransactionBuffer extends TopicTransactionBuffer {
     /** Clients ask this before they ask for the last message, and would get no answer. */
     @Override
     public CompletableFuture<Void> checkIfTBRecoverCompletely() {
+        return whenRecovered();
+    }
+
+    /** Completes when the buffer is recovered, and fails while the recovery has stopped. Reads nothing. */
+    public final CompletableFuture<Void> whenRecovered() {
         return stopped == null ? super.checkIfTBRecoverCompletely() : notReady();
     }
 
@@ -182,6 +188,11 @@ public class SupervisedTransactionBuffer extends TopicTransactionBuffer {
         if (inDoubt.remove(transaction) && inDoubt.isEmpty()) {
             decided.complete(null);
         }
+    }
+
+    /** Whether the next read of this cursor leaves out this entry, because a repair has given it up. */
+    public boolean passes(ManagedCursor cursor, Position entry) {
+        return false;
     }
 
     /** The transactions in doubt, for an operator's decision. */

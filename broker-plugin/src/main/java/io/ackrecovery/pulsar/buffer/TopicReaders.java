@@ -1,0 +1,281 @@
+package io.ackrecovery.pulsar.buffer;
+
+import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.bookkeeper.Positions;
+import io.ackrecovery.log.internal.loss.Losses;
+import io.ackrecovery.pulsar.compat.StockInternals;
+import io.ackrecovery.pulsar.logs.Cursors;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import org.apache.bookkeeper.mledger.AsyncCallbacks.ReadEntryCallback;
+import org.apache.bookkeeper.mledger.Entry;
+import org.apache.bookkeeper.mledger.ManagedCursor;
+import org.apache.bookkeeper.mledger.ManagedLedger;
+import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
+import org.apache.bookkeeper.mledger.ManagedLedgerException;
+import org.apache.bookkeeper.mledger.Position;
+import org.apache.bookkeeper.mledger.PositionFactory;
+import org.apache.pulsar.broker.service.Consumer;
+import org.apache.pulsar.broker.service.Dispatcher;
+import org.apache.pulsar.broker.service.persistent.PersistentDispatcherSingleActiveConsumer;
+import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
+import org.apache.pulsar.broker.service.persistent.PersistentTopic;
+import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.common.api.proto.MessageMetadata;
+import org.apache.pulsar.common.protocol.Commands;
+import org.apache.pulsar.common.protocol.Markers;
+import org.apache.pulsar.compaction.Compactor;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Leads the readers of one topic past the entries that a repair has given up. Thread-safe.
+ *
+ * <p>Before each read, a dispatcher asks the transaction buffer how far it may read, and holds its own lock. That lock
+ * shows which cursor is about to read, so new subscriptions, seeks and the compactor are covered too. Under it, this
+ * class takes only the locks of that cursor, as the dispatcher does when it acknowledges a marker.
+ */
+record TopicReaders(PersistentTopic topic, Losses losses) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(TopicReaders.class);
+
+    /** A subscription stores a limited number of acknowledged ranges, and can pause at that limit. */
+    private static final int MAX_RANGES_IN_ADVANCE = 100;
+
+    private ManagedLedger ledgers() {
+        return topic.getManagedLedger();
+    }
+
+    /** Whether the topic still lists a ledger with entries that are gone. */
+    boolean canMeetLoss() {
+        return !losses.gone().isEmpty() && damagedLedgers().findAny().isPresent();
+    }
+
+    private Stream<Long> damagedLedgers() {
+        return losses.gone().keySet().stream().filter(ledgers().getLedgersInfo()::containsKey);
+    }
+
+    /**
+     * Acknowledges the lost entries for deduplication and replicators, which read without a dispatcher. Where it is
+     * harmless, it does so for subscriptions too, so that their backlog and expiry do not wait for a consumer.
+     */
+    void acknowledgeInAdvance() {
+        readNoAcknowledgedEntries();
+        boolean includesSubscriptions = cursors().noneMatch(cursor -> isReplicator(cursor) || isCompactor(cursor))
+                && damagedLedgers()
+                                .flatMap(losses::goneEntries)
+                                .filter(entry -> !losses.isGone(entry.next()))
+                                .count()
+                        <= MAX_RANGES_IN_ADVANCE;
+        cursors()
+                .filter(cursor -> includesSubscriptions
+                        || isReplicator(cursor)
+                        || PersistentTopic.isDedupCursorName(cursor.getName()))
+                .toList()
+                .forEach(cursor -> damagedLedgers()
+                        .filter(ledger ->
+                                ledger >= cursor.getMarkDeletedPosition().getLedgerId())
+                        .sorted()
+                        .forEach(ledger -> Cursors.delete(
+                                cursor,
+                                losses.goneEntries(ledger)
+                                        .map(Positions::toManagedLedger)
+                                        .toList())));
+    }
+
+    /** Turns off batch reads, with which Pulsar 5.0.2 also reads short runs of acknowledged entries. */
+    private void readNoAcknowledgedEntries() {
+        try {
+            ManagedLedgerConfig.class
+                    .getMethod("setBatchReadEnabled", boolean.class)
+                    .invoke(ledgers().getConfig(), false);
+        } catch (ReflectiveOperationException absent) {
+            LOG.debug("This version of Pulsar has no batch reads", absent);
+        }
+    }
+
+    /**
+     * Moves the cursor of the calling dispatcher past the lost entries at which it stands, and returns how far it can
+     * read without meeting others. Returns {@code max} to any other caller.
+     */
+    Position prepareRead(Position max) {
+        return caller().filter(subscription -> mayPass(subscription.getCursor()))
+                .flatMap(subscription -> nextGone(pass(subscription)))
+                .map(ledgers()::getPreviousPosition)
+                .filter(last -> last.compareTo(max) < 0)
+                .orElse(max);
+    }
+
+    boolean passes(ManagedCursor cursor, Position entry) {
+        return isGone(entry) && mayPass(cursor);
+    }
+
+    private Optional<PersistentSubscription> caller() {
+        return topic.getSubscriptions().values().stream()
+                .filter(subscription -> {
+                    Dispatcher dispatcher = StockInternals.dispatcher(subscription);
+                    return dispatcher != null && Thread.holdsLock(dispatcher);
+                })
+                .findAny();
+    }
+
+    /** False if Pulsar may pass the subscription's position to a Pulsar cluster that still has the messages. */
+    private boolean mayPass(ManagedCursor cursor) {
+        return !cursor.isDurable() || isCompactor(cursor) || cursors().noneMatch(this::isReplicator);
+    }
+
+    /** Returns the position from which the subscription next reads the topic's own ledgers. */
+    private Position pass(PersistentSubscription subscription) {
+        ManagedCursor cursor = subscription.getCursor();
+        Optional<Position> horizon = horizon().filter(any -> readsCompacted(subscription));
+        if (horizon.isPresent() && cursor.getReadPosition().compareTo(horizon.get()) <= 0) {
+            return horizon.get().getNext();
+        }
+        Position next = existingFrom(cursor.getReadPosition());
+        // An acknowledgement would move the compactor's horizon, or a new subscription past the compacted ledger.
+        Position markDelete = cursor.getMarkDeletedPosition();
+        boolean acknowledges = cursor.isDurable()
+                && !isCompactor(cursor)
+                && !(horizon.isPresent()
+                        && markDelete.getEntryId() < 0
+                        && existingFrom(markDelete).equals(next));
+        while (isGone(next)) {
+            LogPosition after = losses.skipGone(Positions.fromManagedLedger(next));
+            if (acknowledges) {
+                Cursors.delete(
+                        cursor,
+                        LongStream.range(next.getEntryId(), after.entryId())
+                                .mapToObj(entry -> PositionFactory.create(after.ledgerId(), entry))
+                                .toList());
+            }
+            next = existingFrom(Positions.toManagedLedger(after));
+            cursor.seek(next);
+        }
+        return next;
+    }
+
+    /** The first entry at or after this position, or the end of the topic. Never goes back. */
+    private Position existingFrom(Position position) {
+        Position before = PositionFactory.create(position.getLedgerId(), Math.max(0, position.getEntryId()) - 1);
+        return Collections.max(List.of(position, ledgers().getNextValidPosition(before)));
+    }
+
+    private Optional<Position> nextGone(Position from) {
+        return damagedLedgers()
+                .filter(ledger -> ledger >= from.getLedgerId())
+                .map(ledger -> PositionFactory.create(
+                        ledger,
+                        losses.nextGone(new LogPosition(ledger, ledger == from.getLedgerId() ? from.getEntryId() : 0))))
+                .filter(this::isGone)
+                .min(Comparator.naturalOrder());
+    }
+
+    /**
+     * Whether a message of a transaction must not be delivered, because its recovery has not seen it. A compacted ledger
+     * has only committed messages, so its copy is delivered.
+     */
+    boolean hides(Position message) {
+        if (!losses.isUnknown(Positions.fromManagedLedger(message))) {
+            return false;
+        }
+        return horizon().filter(last -> message.compareTo(last) <= 0).isEmpty()
+                || !caller().map(TopicReaders::readsCompacted).orElseGet(() -> isGone(message));
+    }
+
+    /**
+     * Gives the topic its last deliverable message, for which readers, table views and the compactor ask first. Pulsar
+     * would search backwards through the lost entries. Never fails, so Pulsar reports an unreadable entry itself.
+     */
+    CompletableFuture<Void> findLastMessage() {
+        CompletableFuture<Position> last = new CompletableFuture<>();
+        searchBackFrom(topic.getMaxReadPosition(), last);
+        return last.thenAccept(topic::updateLastDispatchablePosition).exceptionally(unreadable -> null);
+    }
+
+    private void searchBackFrom(Position start, CompletableFuture<Position> last) {
+        Position position = Stream.iterate(start, ledgers()::getPreviousPosition)
+                .filter(each -> !isGone(each))
+                .findFirst()
+                .orElseThrow();
+        if (position.getEntryId() < 0 || !ledgers().getLedgersInfo().containsKey(position.getLedgerId())) {
+            last.complete(position);
+            return;
+        }
+        ReadEntryCallback callback = new ReadEntryCallback() {
+            @Override
+            public void readEntryComplete(Entry entry, @Nullable Object context) {
+                try {
+                    if (isDeliverable(entry)) {
+                        last.complete(position);
+                    } else {
+                        // Cached entries would otherwise deepen the stack.
+                        topic.getBrokerService()
+                                .getPulsar()
+                                .getExecutor()
+                                .execute(() -> searchBackFrom(ledgers().getPreviousPosition(position), last));
+                    }
+                } catch (RuntimeException malformed) {
+                    last.completeExceptionally(malformed);
+                } finally {
+                    entry.release();
+                }
+            }
+
+            @Override
+            public void readEntryFailed(ManagedLedgerException failure, @Nullable Object context) {
+                last.completeExceptionally(failure);
+            }
+        };
+        ledgers().asyncReadEntry(position, callback, null);
+    }
+
+    private boolean isDeliverable(Entry entry) {
+        MessageMetadata message = Commands.parseMessageMetadata(entry.getDataBuffer());
+        return !Markers.isServerOnlyMarker(message)
+                && !(message.hasTxnidMostBits()
+                        && message.hasTxnidLeastBits()
+                        && topic.isTxnAborted(
+                                new TxnID(message.getTxnidMostBits(), message.getTxnidLeastBits()),
+                                entry.getPosition()));
+    }
+
+    private boolean isGone(Position entry) {
+        return losses.isGone(Positions.fromManagedLedger(entry));
+    }
+
+    /** The compacted ledger replaces the entries up to this position. Pulsar's own service answers at once. */
+    private Optional<Position> horizon() {
+        return Optional.ofNullable(topic.getTopicCompactionService())
+                .map(service -> service.getLastCompactedPosition()
+                        .exceptionally(unknown -> PositionFactory.LATEST)
+                        .getNow(PositionFactory.LATEST));
+    }
+
+    private static boolean readsCompacted(PersistentSubscription subscription) {
+        return StockInternals.dispatcher(subscription) instanceof PersistentDispatcherSingleActiveConsumer single
+                && Optional.ofNullable(single.getActiveConsumer())
+                        .filter(Consumer::readCompacted)
+                        .isPresent();
+    }
+
+    private Stream<ManagedCursor> cursors() {
+        return StreamSupport.stream(ledgers().getCursors().spliterator(), false);
+    }
+
+    private boolean isReplicator(ManagedCursor cursor) {
+        return cursor.getName()
+                .startsWith(
+                        topic.getBrokerService().getPulsar().getConfiguration().getReplicatorPrefix());
+    }
+
+    private static boolean isCompactor(ManagedCursor cursor) {
+        return cursor.getName().equals(Compactor.COMPACTION_SUBSCRIPTION);
+    }
+}
