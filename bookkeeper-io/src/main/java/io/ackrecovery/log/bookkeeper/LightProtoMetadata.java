@@ -79,6 +79,44 @@ final class LightProtoMetadata implements ManagedLedgerMetadata {
         });
     }
 
+    @Override
+    public CompletableFuture<Void> replaceCursor(
+            MetaStore store, String log, String cursor, Position markDelete, String property, long value) {
+        ManagedCursorInfo closed = new ManagedCursorInfo()
+                .setCursorsLedgerId(-1)
+                .setMarkDeleteLedgerId(markDelete.getLedgerId())
+                .setMarkDeleteEntryId(markDelete.getEntryId());
+        closed.addProperty().setName(property).setValue(value);
+        MetaStoreAnswer<ManagedCursorInfo> found = new MetaStoreAnswer<>();
+        store.asyncGetCursorInfo(log, cursor, found);
+        // Without a version, the write fails if the cursor exists.
+        return found.handle((before, absent) -> found.stat()).thenCompose(version -> {
+            MetaStoreAnswer<Void> written = new MetaStoreAnswer<>();
+            store.asyncUpdateCursorInfo(log, cursor, closed, version, written);
+            return written;
+        });
+    }
+
+    @Override
+    public CompletableFuture<Void> rollOver(
+            MetaStore store, String log, Ledger last, long next, Map<String, String> properties) {
+        MetaStoreAnswer<ManagedLedgerInfo> found = new MetaStoreAnswer<>();
+        store.getManagedLedgerInfo(log, false, found);
+        return found.thenCompose(info -> {
+            ManagedLedgerInfo changed = new ManagedLedgerInfo().copyFrom(info).clearProperties();
+            LedgerInfo listed = changed.getLedgerInfoAt(changed.getLedgerInfosCount() - 1);
+            if (listed.getLedgerId() != last.id()) {
+                throw new IllegalStateException(log + " no longer ends with ledger " + last.id());
+            }
+            listed.setEntries(last.entries()).setSize(last.bytes()).setTimestamp(last.closedAt());
+            changed.addLedgerInfo().setLedgerId(next).setTimestamp(0);
+            properties.forEach((key, value) -> changed.addProperty().setKey(key).setValue(value));
+            MetaStoreAnswer<Void> written = new MetaStoreAnswer<>();
+            store.asyncUpdateLedgerIds(log, changed, found.stat(), written);
+            return written;
+        });
+    }
+
     private static CompletableFuture<Void> update(
             MetaStore store, String log, String cursor, UnaryOperator<ManagedCursorInfo> change) {
         MetaStoreAnswer<ManagedCursorInfo> found = new MetaStoreAnswer<>();

@@ -1,5 +1,6 @@
 package io.ackrecovery.log.bookkeeper;
 
+import io.ackrecovery.log.ApprovedGaps;
 import io.ackrecovery.log.LogEntry;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata;
@@ -59,6 +60,11 @@ public record StoredMetadata(MetaStore metaStore, BookKeeper client, ManagedLedg
     /** The properties of a managed ledger; empty if it does not exist. */
     public CompletableFuture<Map<String, String>> properties(String log) {
         return listing(log).thenApply(Listing::properties);
+    }
+
+    /** The skips that are stored in the log of a subscription or coordinator. */
+    public CompletableFuture<ApprovedGaps> approved(String log) {
+        return properties(log).thenApply(all -> StoredApprovals.read(log, all, LogPosition.EARLIEST));
     }
 
     /** Empty if the log does not exist. */

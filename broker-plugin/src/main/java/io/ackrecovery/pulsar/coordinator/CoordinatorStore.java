@@ -13,12 +13,15 @@ import io.ackrecovery.pulsar.guard.Guard;
 import io.ackrecovery.pulsar.guard.SkippedTopic;
 import io.ackrecovery.pulsar.hanging.evidence.StoredDecisions;
 import io.ackrecovery.pulsar.logs.Cursors;
+import io.ackrecovery.pulsar.logs.ForgottenTransactions;
 import io.ackrecovery.pulsar.logs.LoadRequest;
 import io.ackrecovery.pulsar.logs.LogProperties;
 import io.ackrecovery.pulsar.logs.TxnIds;
 import io.ackrecovery.pulsar.runtime.BrokerSupervisions;
 import io.ackrecovery.store.CoordinatorTransactions;
 import io.ackrecovery.store.CoordinatorTransactions.Unfinished;
+import io.ackrecovery.store.hanging.Fact;
+import io.ackrecovery.store.internal.TransactionCounter;
 import io.ackrecovery.store.record.CoordinatorRecord;
 import io.ackrecovery.store.record.CoordinatorRecord.Operation;
 import io.ackrecovery.store.record.TxnId;
@@ -29,9 +32,11 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
 import org.apache.bookkeeper.mledger.ManagedLedgerFactory;
 import org.apache.bookkeeper.mledger.Position;
@@ -74,6 +79,11 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
     private volatile TransactionLogReplayCallback replay;
     private volatile boolean released;
     private volatile Set<TxnId> inDoubt;
+    private final ForgottenTransactions forgotten;
+
+    /** What {@link #forgotten} had at the load. */
+    private volatile Set<TxnId> protectedIds = Set.of();
+
     private long highestAppended = -1;
 
     /** @param config the configuration with which the log must be opened */
@@ -92,6 +102,7 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
                 LogKind.logOfCoordinator(id.getId()), new StoredLosses(broker.getLocalMetadataStore()));
         config.setManagedLedgerInterceptor(ids);
         commits = new StoredCommits(StoredDecisions.of(broker));
+        forgotten = new ForgottenTransactions(broker.getLocalMetadataStore(), id.getId());
         tracker = new Tracker(recovered);
         Set<Guard> guards = BrokerSupervisions.guards(broker);
         givenUp = guards.contains(Guard.GIVEN_UP_END) ? Optional.of(new GivenUpEnd()) : Optional.empty();
@@ -106,7 +117,8 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
 
     /** See {@link StoredCommits#readAtEndOf}. */
     PendingAckLog withDecisions(PendingAckLog replayed) {
-        return commits.readAtEndOf(replayed, transactions);
+        return commits.readAtEndOf(
+                replayed, transactions, () -> forgotten.read().thenApply(open -> protectedIds = open));
     }
 
     /** Receives the replayed records. */
@@ -161,7 +173,16 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
      */
     private synchronized CompletableFuture<Position> appendInOrder(TransactionMetadataEntry record) {
         highestAppended = Math.max(highestAppended, record.getMaxLocalTxnId());
-        return super.append(record.setMaxLocalTxnId(highestAppended));
+        TxnId transaction = new TxnId(record.getTxnidMostBits(), record.getTxnidLeastBits());
+        boolean endsProtected = protectedIds.contains(transaction)
+                && record.hasNewStatus()
+                && (record.getNewStatus() == TxnStatus.COMMITTED || record.getNewStatus() == TxnStatus.ABORTED);
+        CompletableFuture<Position> appended = super.append(record.setMaxLocalTxnId(highestAppended));
+        // After a failure, the next load lists the transaction again.
+        return endsProtected
+                ? appended.thenCompose(
+                        position -> forgotten.remove(List.of(transaction)).handle((removed, failure) -> position))
+                : appended;
     }
 
     @Override
@@ -229,6 +250,7 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
         return reserveIds().thenRun(() -> {
             transactions.deleteGaps(unfinished);
             unfinished.forEach(this::publish);
+            takeBack(unfinished);
             replay.replayComplete();
         });
     }
@@ -275,6 +297,19 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
             }
             replay.handleMetadataEntry(position(record), entry);
         }
+    }
+
+    /** Puts those transactions in doubt that a repair has found open, and of which the log has no record. */
+    private void takeBack(List<Unfinished> unfinished) {
+        Set<TxnId> lost = new TreeSet<>(protectedIds);
+        unfinished.forEach(known -> lost.remove(known.records().get(0).txnId()));
+        TransactionCounter counter = new TransactionCounter(ids.last());
+        lost.removeIf(foreign -> counter.whyAbsent(foreign.leastBits()) == Fact.NEVER_ASSIGNED);
+        tracker.ignore = true;
+        // The store deletes this position when the transaction ends.
+        lost.forEach(transaction ->
+                replay.handleMetadataEntry(parts.cursor().getMarkDeletedPosition(), lostBeginning(transaction)));
+        inDoubt = Stream.concat(inDoubt.stream(), lost.stream()).collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
     /** When the transaction has begun is unknown, and does not matter without a time-out. */

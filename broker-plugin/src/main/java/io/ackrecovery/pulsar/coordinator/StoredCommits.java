@@ -1,5 +1,7 @@
 package io.ackrecovery.pulsar.coordinator;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.ackrecovery.log.ForwardingLog;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.bookkeeper.FailureContext;
@@ -13,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 
 /**
  * The transactions of one coordinator that an operator has committed. Their records can return with their
@@ -30,15 +33,28 @@ final class StoredCommits {
     /**
      * Returns a log whose replay ends only when the decisions are read, so that a failure is retried like any other. They
      * are read during the check of the owner, which needs the same round trip.
+     *
+     * @param others reads the transactions that the coordinator has without a record
      */
-    PendingAckLog readAtEndOf(PendingAckLog replayed, CoordinatorTransactions transactions) {
+    PendingAckLog readAtEndOf(
+            PendingAckLog replayed,
+            CoordinatorTransactions transactions,
+            Supplier<CompletableFuture<Set<TxnId>>> others) {
         return new ForwardingLog(replayed) {
             @Override
             public CompletionStage<Void> confirmOwned() {
                 CompletableFuture<List<TxnId>> found =
                         Stages.call(() -> decisions.committed(transactions.uncommitted()));
+                CompletableFuture<Void> more = Stages.call(others)
+                        .thenCompose(ids -> ids.isEmpty()
+                                ? completedFuture(List.<TxnId>of())
+                                : decisions.committed(List.copyOf(ids)))
+                        .thenAccept(committed::addAll);
                 return Stages.classified(
-                        super.confirmOwned().thenCompose(owned -> found).thenAccept(committed::addAll),
+                        super.confirmOwned()
+                                .thenCompose(owned -> more)
+                                .thenCompose(read -> found)
+                                .thenAccept(committed::addAll),
                         FailureContext.of(name(), "read the operators' decisions"));
             }
         };

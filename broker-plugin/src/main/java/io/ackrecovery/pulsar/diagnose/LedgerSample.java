@@ -93,15 +93,26 @@ record LedgerSample(LedgerChecks checks) {
     }
 
     private CompletableFuture<List<Needed>> otherLedgers(ManagedLedger snapshots) {
-        Optional<Needed> compacted = cursor(snapshots)
+        // A compacted ledger is empty if no key is left.
+        CompletableFuture<Optional<Needed>> withKeys = cursor(snapshots)
                 .map(cursor -> cursor.getProperties().get(COMPACTED_LEDGER))
-                .map(id -> new Needed(snapshots, "compacted ledger", new LogPosition(id, 0)));
+                .map(id -> checks.transactions()
+                        .storage()
+                        .thenCompose(stored -> stored.ledgerMetadata(id))
+                        .thenApply(
+                                ledger -> Optional.of(new Needed(snapshots, "compacted ledger", new LogPosition(id, 0)))
+                                        .filter(first ->
+                                                ledger.isEmpty() || ledger.get().getLastEntryId() >= 0)))
+                .orElseGet(() -> completedFuture(Optional.empty()));
         return SchemaLedgers.of(checks.broker().getLocalMetadataStore(), snapshots.getName())
-                .thenApply(schemas -> Stream.concat(
-                                compacted.stream(),
-                                schemas.stream()
-                                        .map(id -> new Needed(snapshots, "schema ledger", new LogPosition(id, 0))))
-                        .toList());
+                .thenCombine(
+                        withKeys,
+                        (schemas, compacted) -> Stream.concat(
+                                        compacted.stream(),
+                                        schemas.stream()
+                                                .map(id ->
+                                                        new Needed(snapshots, "schema ledger", new LogPosition(id, 0))))
+                                .toList());
     }
 
     private CompletableFuture<Result> check(List<Needed> sample) {

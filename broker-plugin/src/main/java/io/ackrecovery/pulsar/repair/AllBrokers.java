@@ -15,7 +15,7 @@ import java.util.concurrent.CompletionException;
 /** The requests of a repair to the brokers. None assigns a bundle, which would load its topics. Waits for the answers. */
 record AllBrokers(Brokers brokers, Operator operator) {
 
-    /** By broker. Stops the repair unless every broker would obey what it records. */
+    /** Returns the facts of each broker. Stops the repair unless every broker would obey what it records. */
     Map<String, RepairFacts> facts() {
         Gathered gathered = Work.await(brokers.askAll(count -> request("GET", "facts", Map.of())));
         if (!gathered.missing().isEmpty()) {
@@ -25,8 +25,9 @@ record AllBrokers(Brokers brokers, Operator operator) {
         Map<String, RepairFacts> all = new TreeMap<>();
         gathered.answers().forEach((broker, answer) -> {
             RepairFacts facts = Json.read(answer.toString(), RepairFacts.class)
-                    .orElseThrow(() ->
-                            new RepairStopped("Broker " + broker + " answers in another format. Finish the upgrade."));
+                    .filter(read -> read.functions() != null)
+                    .orElseThrow(() -> new RepairStopped(
+                            "Broker " + broker + " runs another version of the plug-in. Finish the upgrade."));
             if (!facts.inactive().isEmpty()) {
                 throw new RepairStopped(
                         "Broker " + broker + " uses Pulsar's own recovery for " + String.join(", ", facts.inactive())

@@ -1,5 +1,6 @@
 package io.ackrecovery.pulsar.repair;
 
+import io.ackrecovery.log.LogPosition;
 import java.util.BitSet;
 
 /**
@@ -13,14 +14,37 @@ record LedgerLoss(long ledger, BitSet gone, long lastEntry, End end) {
     enum End {
         /** The ledger is closed, or its writer or BookKeeper can close it. */
         SAFE,
+        /** The ledger is closed, but perhaps too early, on the word of an emptied bookie. */
+        MAY_BE_CUT,
         /** BookKeeper would fail to close it, or would cut off entries that have a copy. */
         UNRECOVERABLE,
         /** Like {@link #UNRECOVERABLE}, and more entries may have followed the last one. */
         LOST
     }
 
+    static LedgerLoss none(long ledger) {
+        return new LedgerLoss(ledger, new BitSet(), -1, End.SAFE);
+    }
+
     boolean isAny() {
-        return !gone.isEmpty() || end != End.SAFE;
+        return !gone.isEmpty() || needsClosing();
+    }
+
+    boolean losesEntries() {
+        return !gone.isEmpty() || end == End.LOST;
+    }
+
+    boolean needsClosing() {
+        return end == End.UNRECOVERABLE || end == End.LOST;
+    }
+
+    /** Without the entries up to and including this position. */
+    LedgerLoss after(LogPosition position) {
+        BitSet rest = (BitSet) gone.clone();
+        if (ledger <= position.ledgerId()) {
+            rest.clear(0, ledger < position.ledgerId() ? Integer.MAX_VALUE : Math.toIntExact(position.entryId() + 1));
+        }
+        return new LedgerLoss(ledger, rest, lastEntry, end);
     }
 
     long lastReadable() {
@@ -29,10 +53,10 @@ record LedgerLoss(long ledger, BitSet gone, long lastEntry, End end) {
 
     /** A cursor needs only its last entry. */
     boolean breaksCursor() {
-        return end != End.SAFE || lastReadable() < lastEntry;
+        return needsClosing() || lastReadable() < lastEntry;
     }
 
-    LedgerLoss withLostEnd() {
-        return new LedgerLoss(ledger, gone, lastEntry, End.LOST);
+    LedgerLoss withEnd(End other) {
+        return new LedgerLoss(ledger, gone, lastEntry, other);
     }
 }

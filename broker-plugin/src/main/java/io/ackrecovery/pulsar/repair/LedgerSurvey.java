@@ -1,8 +1,10 @@
 package io.ackrecovery.pulsar.repair;
 
 import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.internal.loss.Copies;
 import io.ackrecovery.log.internal.loss.Copy;
 import io.ackrecovery.log.internal.loss.LedgerCopies;
+import io.ackrecovery.log.internal.loss.LedgerEnd;
 import io.ackrecovery.log.internal.loss.Losses;
 import io.ackrecovery.pulsar.repair.LedgerLoss.End;
 import java.util.BitSet;
@@ -24,11 +26,11 @@ final class LedgerSurvey {
     /** All threads together then load a bookie like one replay of a stock broker. */
     private static final int ENTRIES_AT_ONCE = 8;
 
-    private final LedgerCopies copies;
+    private final Copies copies;
     private final LedgerMetadata ledger;
     private final NamedBookies named;
     private final Losses recorded;
-    private final Work work;
+    private final Runnable proceed;
     private final Map<BookieId, Copy> lastEntries = new HashMap<>();
     private final BitSet gone = new BitSet();
     private long lastEntry;
@@ -36,21 +38,31 @@ final class LedgerSurvey {
     /** The entries up to this one were written to an ack quorum. */
     private long confirmed;
 
-    LedgerSurvey(LedgerCopies copies, NamedBookies named, Losses recorded, Work work) {
+    /** @param proceed throws if the repair must stop */
+    LedgerSurvey(Copies copies, NamedBookies named, Losses recorded, Runnable proceed) {
         this.copies = copies;
         this.ledger = copies.ledger();
         this.named = named;
         this.recorded = recorded;
-        this.work = work;
+        this.proceed = proceed;
     }
 
-    /** @param counted the entries that a managed ledger lists for it; 0 if that is unknown */
-    LedgerLoss run(long counted) {
-        findLastEntry(counted);
+    /**
+     * Asks the bookies.
+     *
+     * @param counted the entries that a managed ledger lists for it; 0 if that is unknown
+     * @param compacted the last of its entries that a compaction has read, or -1. If the ledger ended earlier, Pulsar would
+     *     move the horizon back, and hide the copies in the compacted ledger
+     */
+    LedgerLoss run(long counted, long compacted) {
+        findLastEntry(Math.max(counted, compacted + 1));
         ledger.getAllEnsembles().keySet().forEach(this::examineFragment);
         gone.clear(Math.toIntExact(lastEntry + 1), Integer.MAX_VALUE);
         return new LedgerLoss(
-                ledger.getLedgerId(), gone, lastEntry, ledger.isClosed() ? End.SAFE : endOfOpenLedger(counted));
+                ledger.getLedgerId(),
+                gone,
+                lastEntry,
+                ledger.isClosed() ? endOfClosedLedger() : endOfOpenLedger(counted));
     }
 
     private long lastFragment() {
@@ -58,8 +70,7 @@ final class LedgerSurvey {
     }
 
     private void findLastEntry(long counted) {
-        lastEntry = ledger.isClosed() ? ledger.getLastEntryId() : Math.max(counted, lastFragment()) - 1;
-        confirmed = lastEntry;
+
         if (!ledger.isClosed()) {
             for (BookieId bookie : ledger.getEnsembleAt(lastFragment())) {
                 if (lastOn(bookie).isReadError()) {
@@ -67,10 +78,11 @@ final class LedgerSurvey {
                             + ledger.getLedgerId()
                             + ", but may have the others. Repair its disk, or stop it to give up all its data.");
                 }
-                lastEntry = Math.max(lastEntry, lastOn(bookie).entry());
-                confirmed = Math.max(confirmed, lastOn(bookie).confirmed());
             }
         }
+        LedgerEnd end = LedgerEnd.of(ledger, counted, lastEntries.values());
+        lastEntry = end.highest();
+        confirmed = end.confirmed();
     }
 
     private Copy lastOn(BookieId bookie) {
@@ -84,9 +96,8 @@ final class LedgerSurvey {
         return named.ask(bookie, ledger.getLedgerId(), entries, entry -> copies.of(bookie, entry));
     }
 
-    /** The entries whose ids differ by a multiple of this have the same bookies. */
     private int stripes() {
-        return ledger.getEnsembleSize() == ledger.getWriteQuorumSize() ? 1 : ledger.getEnsembleSize();
+        return LedgerCopies.stripes(ledger);
     }
 
     private void examineFragment(long start) {
@@ -120,7 +131,7 @@ final class LedgerSurvey {
                 .filter(bookie -> lastOn(bookie).isAnswer() && !lastOn(bookie).endsBefore(first))
                 .toList();
         for (int from = 0; from < needed.size(); from += ENTRIES_AT_ONCE) {
-            work.proceed();
+            proceed.run();
             withoutCopy(candidates, needed.subList(from, Math.min(needed.size(), from + ENTRIES_AT_ONCE)))
                     .forEach(entry -> onNoCopy(entry, bookies));
         }
@@ -164,16 +175,35 @@ final class LedgerSurvey {
         }
     }
 
-    /** BookKeeper closes a ledger when {@link LedgerCopies#witnesses} bookies of each stripe answer, and believes them. */
+    /** A cut leaves the last fragment empty, or later entries on another bookie. */
+    private End endOfClosedLedger() {
+        List<BookieId> ensemble = ledger.getEnsembleAt(lastFragment());
+        boolean mayBeCut = !recorded.concerns(ledger.getLedgerId())
+                && ensemble.stream()
+                                .filter(bookie ->
+                                        named.running().contains(bookie) && Work.await(copies.isYounger(bookie)))
+                                .count()
+                        >= copies.witnesses()
+                && (lastEntry < lastFragment()
+                        || ensemble.stream().anyMatch(bookie -> lastOn(bookie).confirmed() > lastEntry));
+        return mayBeCut ? End.MAY_BE_CUT : End.SAFE;
+    }
+
+    /** BookKeeper closes a ledger when {@link Copies#witnesses} bookies of each stripe answer, and believes them. */
     private End endOfOpenLedger(long counted) {
         List<BookieId> ensemble = ledger.getEnsembleAt(lastFragment());
-        List<BookieId> mute =
-                ensemble.stream().filter(bookie -> !lastOn(bookie).isAnswer()).toList();
+        // A bookie that answers "unknown" has lost its disk, and BookKeeper counts it as one that gives no answer.
+        List<BookieId> mute = ensemble.stream()
+                .filter(bookie -> !lastOn(bookie).isAnswer() || lastOn(bookie).isUnknown())
+                .toList();
         List<BookieId> emptied = ensemble.stream().filter(this::isEmptied).toList();
         emptied.forEach(named::onLacking);
         mute.forEach(named::onLacking);
         long next = lastEntry + 1;
         if (counted == 0 && copiesOn(mute, next) + copiesOn(emptied, next) >= ledger.getAckQuorumSize()) {
+            mute.stream().filter(bookie -> !named.contains(bookie)).findFirst().ifPresent(bookie -> {
+                throw new RepairStopped("Bookie " + bookie + " has lost a disk, but is not named. Name it too.");
+            });
             return End.LOST;
         }
         boolean hasEntries = lastEntry >= lastFragment();
@@ -193,6 +223,7 @@ final class LedgerSurvey {
     /** A bookie without an entry of the last fragment may also never have received one. */
     private boolean isEmptied(BookieId bookie) {
         return named.contains(bookie)
+                && !lastOn(bookie).isUnknown()
                 && lastOn(bookie).endsBefore(lastFragment())
                 && (confirmed >= lastFragment() + stripes() - 1 || Work.await(copies.isYounger(bookie)));
     }

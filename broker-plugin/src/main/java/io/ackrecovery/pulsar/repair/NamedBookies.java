@@ -1,19 +1,20 @@
 package io.ackrecovery.pulsar.repair;
 
+import com.google.common.collect.Sets;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.internal.Reply;
 import io.ackrecovery.log.internal.loss.Copy;
+import io.ackrecovery.store.internal.BookieAdvice;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
-import org.apache.bookkeeper.discover.RegistrationClient;
 import org.apache.bookkeeper.net.BookieId;
 
 /** The bookies whose data the operator calls gone, and whether their answers agree with that. Thread-safe. */
@@ -21,7 +22,7 @@ final class NamedBookies {
 
     private static final Copy SILENCE = Copy.none(Reply.DISCONNECTED);
 
-    private final RegistrationClient registry;
+    private final Supplier<Set<BookieId>> registered;
     private final Set<BookieId> named;
     private final Set<BookieId> running;
     private final Set<BookieId> withCookie;
@@ -30,18 +31,17 @@ final class NamedBookies {
     private final Set<BookieId> serving = ConcurrentHashMap.newKeySet();
     private final Set<BookieId> lacking = ConcurrentHashMap.newKeySet();
 
-    NamedBookies(RegistrationClient registry, Set<String> ids) {
-        this.registry = registry;
+    /** @param registered asks which bookies run now */
+    NamedBookies(Set<String> ids, Set<BookieId> withCookie, Supplier<Set<BookieId>> registered) {
+        this.registered = registered;
+        this.withCookie = withCookie;
         named = ids.stream().map(BookieId::parse).collect(Collectors.toSet());
-        running = registered();
-        withCookie = Work.await(registry.getAllBookies()).getValue();
+        running = registered.get();
     }
 
-    private Set<BookieId> registered() {
-        Set<BookieId> all =
-                new HashSet<>(Work.await(registry.getWritableBookies()).getValue());
-        all.addAll(Work.await(registry.getReadOnlyBookies()).getValue());
-        return all;
+    /** The named bookies that run, and so have come back without their data. */
+    Set<BookieId> running() {
+        return Sets.intersection(named, running);
     }
 
     boolean contains(BookieId bookie) {
@@ -70,6 +70,8 @@ final class NamedBookies {
         for (Copy copy : answers) {
             if (copy.exists()) {
                 serving.add(bookie);
+            } else if (copy.isUnknown()) {
+                onLacking(bookie);
             } else if (!copy.isMissing()) {
                 onFailure(bookie, ledger, copy);
             }
@@ -80,8 +82,8 @@ final class NamedBookies {
     private void onFailure(BookieId bookie, long ledger, Copy copy) {
         String failure = " for ledger " + ledger + ": " + (copy.isReadError() ? "read error" : "no answer") + ". ";
         if (!named.contains(bookie)) {
-            throw new RepairStopped(
-                    "Bookie " + bookie + " is not named, and fails" + failure + "Repair it, or name it too.");
+            throw new RepairStopped("Bookie " + bookie + " is not named, and fails" + failure
+                    + "Make it answer. Name it only if its disk is lost too.");
         }
         if (copy.isReadError()) {
             return;
@@ -102,7 +104,8 @@ final class NamedBookies {
         refuseAny(
                 withCookie,
                 bookie -> !named.contains(bookie) && !running.contains(bookie),
-                "These bookies are down, but not named: %s. They may have copies. Start them, or name them too.");
+                "These bookies are down, but not named: %s. They may have copies. Start them. Name one only if its disk is lost too. "
+                        + BookieAdvice.EMPTY_DISK);
     }
 
     /** After all ledgers were examined. */
@@ -120,7 +123,7 @@ final class NamedBookies {
     /** Before each change. */
     void requireNoneReturned() {
         refuseAny(
-                registered(),
+                registered.get(),
                 bookie -> named.contains(bookie) && !running.contains(bookie),
                 "These bookies have come back: %s. Look at the preview again.");
     }

@@ -1,21 +1,31 @@
 package io.ackrecovery.pulsar.repair;
 
 import io.ackrecovery.admin.TermNames;
+import io.ackrecovery.admin.diagnose.Diagnosis;
 import io.ackrecovery.log.bookkeeper.StoredMetadata;
+import io.ackrecovery.log.internal.loss.LedgerCopies;
 import io.ackrecovery.log.survey.FoundLog;
 import io.ackrecovery.pulsar.diagnose.BookieFacts;
 import io.ackrecovery.pulsar.hanging.access.Calls;
 import io.ackrecovery.pulsar.hanging.access.UnloadedLogs;
+import io.ackrecovery.pulsar.repair.Damage.Trait;
 import io.ackrecovery.pulsar.repair.RepairReport.State;
 import io.ackrecovery.store.internal.Advice;
 import io.ackrecovery.store.internal.RepairAdvice;
+import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.pulsar.broker.PulsarServerException;
 import org.apache.pulsar.broker.PulsarService;
+import org.apache.pulsar.compaction.Compactor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,7 +42,15 @@ final class Repair {
     private final List<String> problems = new ArrayList<>();
     private List<FoundLog> scope = List.of();
     private Plan plan = new Plan(List.of());
-    private List<Advice.Step> next = List.of();
+    private final Account account;
+
+    /** The damage at the latest survey. */
+    private Plan rest = plan;
+
+    /** The damaged ledgers of other kinds, as sentences. */
+    private List<String> unknown = List.of();
+
+    private Optional<NamedBookies> named = Optional.empty();
 
     /** The result if the repair ended now. */
     private State state = State.REFUSED;
@@ -48,6 +66,7 @@ final class Repair {
         this.brokers = brokers;
         this.coordinatorLoader = coordinatorLoader;
         this.work = work;
+        account = new Account(brokers.operator());
     }
 
     RepairReport run(String id) {
@@ -57,9 +76,10 @@ final class Repair {
                 state = State.PREVIEWED;
             } else if (problems.isEmpty()) {
                 state = State.INCOMPLETE;
-                problems.addAll(new RepairSteps(survey, brokers, broker.getAdminClient(), coordinatorLoader, work)
-                        .run(plan, scope));
-                check(survey);
+                RepairSteps steps =
+                        new RepairSteps(survey, brokers, broker.getAdminClient(), coordinatorLoader, account);
+                problems.addAll(steps.run(plan, scope));
+                check(survey, steps.loaded());
                 state = problems.isEmpty() ? State.REPAIRED : State.INCOMPLETE;
             }
         } catch (RepairStopped stopped) {
@@ -70,21 +90,55 @@ final class Repair {
         }
         brokers.operator()
                 .did(request.bookies(), TermNames.of(state) + (problems.isEmpty() ? "" : ": " + problems.get(0)));
-        return RepairReport.of(id, state, scope.size(), plan, problems, next);
+        return report(id);
+    }
+
+    /** The plan until the first change, and from then on the account. */
+    private RepairReport report(String id) {
+        boolean hasBegun = state == State.INCOMPLETE || state == State.REPAIRED;
+        Plan lost = hasBegun ? new Plan(account.losses()) : plan;
+        List<String> consequences = new ArrayList<>(lost.consequences());
+        named.filter(bookies -> !bookies.running().isEmpty())
+                .ifPresent(emptied -> consequences.add(0, RepairAdvice.MAY_BE_CUT));
+        List<Advice.Step> next = new ArrayList<>(rest.decisions());
+        named.filter(NamedBookies::areInAnyLedger)
+                .ifPresent(any -> next.add(RepairAdvice.toCopyTheRest(request.bookies())));
+        return new RepairReport(
+                id,
+                TermNames.of(state),
+                "",
+                scope.size(),
+                RepairReport.byKind(lost),
+                RepairReport.byTopic(lost),
+                plan.topicsThatAre(Trait.MAY_BE_CUT),
+                plan.topicsThatAre(Trait.REPAIRED),
+                consequences,
+                (hasBegun ? account.steps() : plan.steps())
+                        .stream().map(step -> step + ".").toList(),
+                unrepaired(),
+                problems,
+                next.stream()
+                        .map(step -> new Diagnosis.Step(step.text(), step.command()))
+                        .toList());
+    }
+
+    private List<String> unrepaired() {
+        return Stream.concat(rest.unrepaired().stream(), unknown.stream()).toList();
     }
 
     private Survey examine() {
         brokers.facts();
         Survey survey = newSurvey();
         survey.named().requireOthersRunning();
+        named = Optional.of(survey.named());
         scope = Work.await(survey.logs().inUse(request.filter()));
         if (scope.isEmpty() && !request.namespace().isEmpty()) {
             throw new RepairStopped("Namespace " + request.namespace() + " has no topics. Check its name.");
         }
-        List<Damage> damaged = survey.of(scope);
+        List<Damage> damaged = withOtherLedgers(survey, survey.of(scope));
         survey.named().requirePlausible();
         plan = new Plan(damaged);
-        next = next(plan, survey);
+        rest = plan;
         problems.addAll(plan.obstacles(brokers.facts().values()));
         BookieFacts bookies = Work.await(BookieFacts.of(broker));
         if (!plan.steps().isEmpty() && bookies.writable() < bookies.needed()) {
@@ -94,35 +148,60 @@ final class Repair {
         return survey;
     }
 
+    /** Searches the ledgers to which no log points, and examines the topics again that may need one of them. */
+    private List<Damage> withOtherLedgers(Survey survey, List<Damage> damaged) {
+        try {
+            unknown = survey.others().search(survey, request.namespace());
+        } catch (IOException failed) {
+            unknown = List.of(
+                    "Other data may be damaged, because BookKeeper cannot list its ledgers: " + Work.reason(failed));
+            if (damaged.stream().anyMatch(each -> each.cursors().containsKey(Compactor.COMPACTION_SUBSCRIPTION))) {
+                throw new RepairStopped("The repair could miss a compacted ledger. " + unknown.get(0));
+            }
+        }
+        Predicate<FoundLog> hasMore =
+                log -> survey.others().compactedOf(log.asTopic()).isPresent();
+        return Stream.concat(
+                        damaged.stream().filter(each -> !hasMore.test(each.log())),
+                        survey.of(scope.stream().filter(hasMore).toList()).stream())
+                .toList();
+    }
+
     private Survey newSurvey() {
         UnloadedLogs unloaded = new UnloadedLogs(broker, new Calls(work.reader(), Work.TIMEOUT));
         unloaded.blindSpot().ifPresent(reason -> {
             throw new RepairStopped("The repair cannot examine every ledger: " + reason + ".");
         });
         StoredMetadata stored = Work.await(unloaded.open()).metadata();
-        NamedBookies named = new NamedBookies(
-                ((BookKeeper) stored.client()).getMetadataClientDriver().getRegistrationClient(), request.bookies());
-        return new Survey(
-                broker.getLocalMetadataStore(),
-                stored,
-                named,
-                broker.getConfiguration().getReplicatorPrefix(),
-                work);
+        BookKeeper client = (BookKeeper) stored.client();
+        NamedBookies bookies = new NamedBookies(
+                request.bookies(),
+                Work.await(client.getMetadataClientDriver()
+                                .getRegistrationClient()
+                                .getAllBookies())
+                        .getValue(),
+                () -> Work.await(LedgerCopies.registered(client)));
+        return new Survey(broker, stored, bookies, new OtherLedgers(), work);
     }
 
-    private void check(Survey survey) {
+    /** Observes the result: no damage is left, every log would load, and readers pass the losses of these topics. */
+    private void check(Survey survey, List<Damage> loaded) throws PulsarServerException {
         List<FoundLog> logs = Work.await(survey.logs().inUse(request.filter()));
-        Plan rest = new Plan(survey.of(logs));
-        next = next(rest, survey);
-        rest.damaged().stream().filter(Damage::isAny).forEach(each -> problems.add(each + " is still damaged."));
+        rest = new Plan(survey.of(logs));
+        // A reader of a topic that has not loaded would only wait for its timeout.
+        Set<FoundLog> readable = problems.isEmpty() ? new HashSet<>(logs) : new HashSet<>();
+        problems.addAll(unrepaired());
+        rest.damaged().stream().filter(Damage::isAny).forEach(each -> {
+            readable.remove(each.log());
+            if (Unrepaired.of(each).isEmpty()) {
+                problems.add(each + " is still damaged.");
+            }
+        });
         problems.addAll(new RestartCheck(survey).problems(logs));
-    }
-
-    private List<Advice.Step> next(Plan open, Survey survey) {
-        List<Advice.Step> steps = new ArrayList<>(open.decisions());
-        if (survey.named().areInAnyLedger()) {
-            steps.add(RepairAdvice.toCopyTheRest(request.bookies()));
-        }
-        return steps;
+        problems.addAll(work.failures(
+                "Reading past the losses",
+                loaded.stream().filter(each -> readable.contains(each.log())).toList(),
+                new ReaderCheck(survey, broker.getClient(), broker.getAdminClient())::run,
+                each -> "A reader of " + each + " cannot pass the loss"));
     }
 }

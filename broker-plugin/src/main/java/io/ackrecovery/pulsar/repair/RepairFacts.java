@@ -18,6 +18,7 @@ import org.apache.pulsar.broker.service.persistent.PersistentTopic;
 import org.apache.pulsar.common.naming.TopicName;
 import org.apache.pulsar.compaction.Compactor;
 import org.apache.pulsar.transaction.coordinator.proto.TxnStatus;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a repair must know of one broker. Brokers exchange this as JSON.
@@ -28,6 +29,7 @@ import org.apache.pulsar.transaction.coordinator.proto.TxnStatus;
  * @param running the coordinators with a transaction that its client can still commit
  * @param ending the coordinators that are committing or aborting a transaction
  * @param unfinished the first logs whose recovery has not succeeded
+ * @param functions the namespace of the functions worker in this broker; empty without one, and null from version 1.2
  */
 record RepairFacts(
         List<String> inactive,
@@ -36,7 +38,11 @@ record RepairFacts(
         String transactional,
         Set<Long> running,
         Set<Long> ending,
-        List<String> unfinished) {
+        List<String> unfinished,
+        @Nullable String functions) {
+
+    /** Pulsar's default. The worker's own settings are in a library that the plug-in does not link to. */
+    private static final String FUNCTIONS = "public/functions";
 
     private static final int MAX_UNFINISHED = 1_000;
 
@@ -74,7 +80,8 @@ record RepairFacts(
                         .orElse(""),
                 running,
                 ending,
-                recoveries.logs().limit(MAX_UNFINISHED).toList());
+                recoveries.logs().limit(MAX_UNFINISHED).toList(),
+                broker.getConfiguration().isFunctionsWorkerEnabled() ? FUNCTIONS : "");
     }
 
     private static boolean hasClients(PersistentTopic topic) {

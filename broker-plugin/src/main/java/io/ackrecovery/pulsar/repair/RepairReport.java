@@ -2,16 +2,16 @@ package io.ackrecovery.pulsar.repair;
 
 import io.ackrecovery.admin.TermNames;
 import io.ackrecovery.admin.diagnose.Diagnosis;
-import io.ackrecovery.store.internal.Advice;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The answer about a repair; openapi.json describes the fields. Lists are cut off at {@link #MAX_LISTED}.
+ * The answer about a repair; openapi.json describes the fields. It names every topic with a loss. Other lists are cut off.
  *
  * @param problems why the repair has not begun, has stopped, or is incomplete
  */
@@ -22,12 +22,21 @@ record RepairReport(
         int logs,
         List<Loss> totals,
         List<Loss> losses,
+        List<String> mayBeCut,
+        List<String> repairedEarlier,
         List<String> consequences,
         List<String> steps,
+        List<String> unrepaired,
         List<String> problems,
         List<Diagnosis.Step> next) {
 
     private static final int MAX_LISTED = 1_000;
+
+    RepairReport {
+        unrepaired = unrepaired.stream().limit(MAX_LISTED).toList();
+        problems = problems.stream().limit(MAX_LISTED).toList();
+        next = next.stream().limit(MAX_LISTED).toList();
+    }
 
     enum State {
         RUNNING,
@@ -46,32 +55,32 @@ record RepairReport(
      */
     record Loss(String kind, String topic, int logs, long entries, long ends, int cursors, int compacted, int schemas) {
 
-        static Loss of(Damage damage, String topic) {
+        /** Adds up parts of the same kind. A log can occur in several. */
+        static Loss of(List<Damage> parts, String topic) {
+            List<LedgerLoss> ledgers =
+                    parts.stream().flatMap(part -> part.entries().stream()).toList();
             return new Loss(
-                    TermNames.of(damage.kind()),
+                    TermNames.of(parts.get(0).kind()),
                     topic,
-                    1,
-                    damage.entries().stream()
+                    (int) parts.stream().map(Damage::log).distinct().count(),
+                    ledgers.stream()
                             .mapToLong(ledger -> ledger.gone().cardinality())
                             .sum(),
-                    damage.entries().stream()
+                    ledgers.stream()
                             .filter(ledger -> ledger.end() == LedgerLoss.End.LOST)
+                            .map(LedgerLoss::ledger)
+                            .distinct()
                             .count(),
-                    damage.cursors().size(),
-                    damage.compacted().isPresent() ? 1 : 0,
-                    damage.schemas().size());
+                    parts.stream().mapToInt(part -> part.cursors().size()).sum(),
+                    (int) parts.stream().filter(Damage::hasLostCompacted).count(),
+                    (int) parts.stream()
+                            .flatMap(part -> part.schemas().stream())
+                            .distinct()
+                            .count());
         }
 
-        Loss plus(Loss other) {
-            return new Loss(
-                    kind,
-                    topic,
-                    logs + other.logs,
-                    entries + other.entries,
-                    ends + other.ends,
-                    cursors + other.cursors,
-                    compacted + other.compacted,
-                    schemas + other.schemas);
+        private boolean hasKnownSize() {
+            return ends == 0 && compacted == 0;
         }
     }
 
@@ -86,36 +95,32 @@ record RepairReport(
                 List.of(),
                 List.of(),
                 List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
                 List.of());
     }
 
-    static RepairReport of(String id, State state, int logs, Plan plan, List<String> problems, List<Advice.Step> next) {
-        return new RepairReport(
-                id,
-                TermNames.of(state),
-                "",
-                logs,
-                sum(plan, all -> "").toList(),
-                sum(plan, Damage::topic)
-                        .sorted(Comparator.comparingLong(Loss::entries).reversed())
-                        .limit(MAX_LISTED)
-                        .toList(),
-                plan.consequences(),
-                plan.steps(),
-                problems.stream().limit(MAX_LISTED).toList(),
-                next.stream()
-                        .limit(MAX_LISTED)
-                        .map(step -> new Diagnosis.Step(step.text(), step.command()))
-                        .toList());
+    static List<Loss> byKind(Plan plan) {
+        return sum(plan, all -> "").toList();
+    }
+
+    /** Losses of unknown size come first, because a topic may have lost everything. */
+    static List<Loss> byTopic(Plan plan) {
+        return sum(plan, Damage::topic)
+                .sorted(Comparator.comparing(Loss::hasKnownSize)
+                        .thenComparing(Loss::entries, Comparator.reverseOrder()))
+                .toList();
     }
 
     private static Stream<Loss> sum(Plan plan, Function<Damage, String> topic) {
-        Map<List<String>, Loss> sums = new LinkedHashMap<>();
-        plan.damaged().stream()
+        return plan.damaged().stream()
                 .filter(Damage::isAny)
-                .sorted(Comparator.comparing(Damage::kind))
-                .map(damage -> Loss.of(damage, topic.apply(damage)))
-                .forEach(loss -> sums.merge(List.of(loss.kind(), loss.topic()), loss, Loss::plus));
-        return sums.values().stream();
+                .sorted(Comparator.comparing(Damage::kind).thenComparing(topic))
+                .collect(Collectors.groupingBy(
+                        each -> Map.entry(each.kind(), topic.apply(each)), LinkedHashMap::new, Collectors.toList()))
+                .values()
+                .stream()
+                .map(parts -> Loss.of(parts, topic.apply(parts.get(0))));
     }
 }

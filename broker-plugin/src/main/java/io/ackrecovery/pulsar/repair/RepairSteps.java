@@ -4,26 +4,19 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.ackrecovery.log.LogKind;
-import io.ackrecovery.log.TopicNames;
-import io.ackrecovery.log.internal.loss.Losses;
-import io.ackrecovery.log.internal.loss.SchemaLedgers;
 import io.ackrecovery.log.internal.loss.StoredLosses;
 import io.ackrecovery.log.survey.FoundLog;
-import io.ackrecovery.log.survey.LogFilter;
 import io.ackrecovery.pulsar.repair.Damage.Kind;
+import io.ackrecovery.pulsar.repair.Plan.Step;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
@@ -31,66 +24,112 @@ import java.util.stream.Collectors;
 import org.apache.pulsar.broker.namespace.NamespaceService;
 import org.apache.pulsar.client.admin.PulsarAdmin;
 import org.apache.pulsar.client.admin.PulsarAdminException;
-import org.apache.pulsar.common.naming.SystemTopicNames;
 import org.apache.pulsar.common.naming.TopicName;
 
-/**
- * Carries out a {@link Plan}. Each step examines its log again, and can be repeated. The order matters:
- *
- * <ol>
- *   <li>Ledgers come before any request to Pulsar's admin API. Such a request loads topics, and BookKeeper would then
- *       believe an empty bookie that a ledger has no entries.
- *   <li>Topics learn that their snapshots are discarded before that happens.
- *   <li>Coordinators come last, so that a loaded one can still finish the commits that have waited for a topic.
- * </ol>
- */
-record RepairSteps(
-        Survey survey,
-        AllBrokers brokers,
-        PulsarAdmin admin,
-        LongFunction<CompletionStage<Void>> coordinatorLoader,
-        Work work) {
+/** Carries out the steps of a {@link Plan}. Each examines its log again, and can be repeated. Used once. */
+final class RepairSteps {
 
     /** How many pauses a wait may last while nothing changes. */
     private static final int PATIENCE = 60;
 
-    /** Returns what has not loaded, as sentences. */
-    List<String> run(Plan plan, List<FoundLog> scope) {
-        Map<String, List<Damage>> topics = plan.topics();
-        work.forEach(
-                "Giving up lost entries",
-                topics.keySet(),
-                topic -> giveUp(topic, topics.getOrDefault(topic, List.of())));
-        // An unload may have closed an idle ledger, and a cursor that opens again shows its compacted ledger.
-        Plan rest = new Plan(survey.of(plan.damaged().stream().map(Damage::log).toList()));
-        requireClientsStopped(rest);
-        work.forEach(
-                "Deleting lost schemas", rest.schemas(), each -> work.withRetries(() -> deleteLostSchema(each.log())));
+    private final Survey survey;
+    private final AllBrokers brokers;
+    private final PulsarAdmin admin;
+    private final LongFunction<CompletionStage<Void>> coordinatorLoader;
+    private final Account account;
+    private final Work work;
+    private final LedgerRepair ledgers;
+    private final TransactionProtection protection;
+    private final List<String> problems = new ArrayList<>();
 
-        Set<String> blocked = rest.blocked();
-        Set<String> reloads = new TreeSet<>(plan.reloads());
-        for (String namespace : rest.snapshots()) {
-            if (!blocked.contains(namespace)) {
-                requireClientsStopped(rest);
-                reloads.addAll(replaceSnapshots(namespace));
+    /** The topics to load, also those that no longer show damage. */
+    private final Map<String, List<Damage>> touched = new TreeMap<>();
+
+    private boolean isProtected = true;
+
+    RepairSteps(
+            Survey survey,
+            AllBrokers brokers,
+            PulsarAdmin admin,
+            LongFunction<CompletionStage<Void>> coordinatorLoader,
+            Account account) {
+        this.survey = survey;
+        this.brokers = brokers;
+        this.admin = admin;
+        this.coordinatorLoader = coordinatorLoader;
+        this.account = account;
+        work = survey.work();
+        ledgers = new LedgerRepair(survey, brokers, account);
+        protection = new TransactionProtection(survey, account);
+    }
+
+    /** Returns what has not loaded, as sentences. */
+    List<String> run(Plan first, List<FoundLog> scope) {
+        Plan plan = first;
+        touched.putAll(first.step(Stage.LOAD).targets());
+        for (Stage stage : Stage.values()) {
+            Step step = stage == Stage.LOAD ? toLoad(plan, scope) : plan.step(stage);
+            if (!step.targets().isEmpty() && carryOut(step)) {
+                account.finished(step);
+            }
+            if (stage == Stage.LEDGERS) {
+                // An unload may have closed an idle ledger, and a cursor that opens again shows its compacted ledger.
+                plan = new Plan(
+                        survey.of(first.damaged().stream().map(Damage::log).toList()));
+            } else if (stage == Stage.LOAD) {
+                awaitTopics(scope);
             }
         }
-        reloads.removeIf(topic -> blocked.contains(TopicName.get(topic).getNamespace())
-                || NamespaceService.isHeartbeatNamespace(TopicName.get(topic)));
-        List<String> problems = new ArrayList<>(load("Loading topics", reloads, this::reload));
-        Set<String> waiting = unfinished(scope.stream().map(FoundLog::name).collect(Collectors.toSet()))
-                .keySet();
-        // An earlier repair may have been interrupted after it had replaced the snapshots.
-        problems.addAll(awaitRecoveries(scope.stream()
-                .filter(log -> log.topic().filter(reloads::contains).isPresent()
-                        || (waiting.contains(log.name()) && isSnapshotDiscarded(log.name())))
-                .toList()));
-        try {
-            problems.addAll(repairCoordinators(new Plan(rest.coordinators())));
-        } catch (RepairStopped stopped) {
-            problems.add(stopped.getMessage());
-        }
         return problems;
+    }
+
+    /** Returns whether the step is complete. */
+    private boolean carryOut(Step step) {
+        int before = problems.size();
+        switch (step.stage()) {
+            case SCHEMAS ->
+                forEach(step, logs -> ledgers.dropSchemas(logs.get(0).log()));
+            case LEDGERS -> forEach(step, this::giveUp);
+            case COMPACTED -> {
+                requireClientsStopped(new Plan(step.logs()));
+                forEach(
+                        step,
+                        logs -> new CompactedRepair(survey, brokers, account)
+                                .replace(logs.get(0).log()));
+            }
+            case SNAPSHOTS ->
+                step.targets().forEach((namespace, logs) -> {
+                    requireClientsStopped(new Plan(logs));
+                    work.report(step.toString());
+                    new SnapshotRepair(survey, brokers, admin, account)
+                            .run(namespace)
+                            .forEach(topic -> touched.putIfAbsent(topic.asTopic(), List.of(Damage.none(topic))));
+                });
+            case PROTECT ->
+                isProtected = attempt(
+                        () -> protection.begin(step),
+                        "The coordinators stay damaged until every topic and subscription can be read. ");
+            case LOAD -> load(step);
+            case COORDINATORS -> {
+                return isProtected && attempt(() -> repairCoordinators(step), "") && problems.size() == before;
+            }
+        }
+        return problems.size() == before;
+    }
+
+    private void forEach(Step step, Consumer<List<Damage>> change) {
+        work.forEach(step.toString(), step.targets().values(), logs -> work.withRetries(() -> change.accept(logs)));
+    }
+
+    /** Returns whether a step has succeeded. The topics do not need it, so the repair goes on in any case. */
+    private boolean attempt(Runnable step, String conclusion) {
+        try {
+            step.run();
+            return true;
+        } catch (RepairStopped stopped) {
+            problems.add(conclusion + stopped.getMessage());
+            return false;
+        }
     }
 
     private void requireClientsStopped(Plan plan) {
@@ -100,109 +139,90 @@ record RepairSteps(
         }
     }
 
-    private LedgerRepair ledgers() {
-        return new LedgerRepair(survey, brokers.operator());
-    }
-
-    /** The unload stores the cursors, and the end of each open ledger, which only the broker's memory may still have. */
-    private void giveUp(String topic, List<Damage> logs) {
+    /** Unloads one topic first. That stores its cursors and the ends of its ledgers, which only the broker may still know. */
+    private void giveUp(List<Damage> logs) {
         survey.named().requireNoneReturned();
-        work.withRetries(() -> brokers.unload(topic));
+        brokers.unload(logs.get(0).topic());
+        // A topic that opens again opens the logs of its subscriptions.
         logs.stream()
-
-                // A topic that opens again opens the logs of its subscriptions.
                 .sorted(Comparator.comparing(each -> each.kind() == Kind.TOPIC))
-                .forEach(each -> work.withRetries(() -> ledgers().giveUp(each.log())));
+                .forEach(each -> ledgers.giveUp(each.log()));
     }
 
-    private void deleteLostSchema(FoundLog log) {
-        Damage damage = survey.of(log);
-        if (damage.hasLostWholeSchema()) {
-            survey.named().requireNoneReturned();
-            damage.schemas().forEach(version -> ledgers().save(version.ledger()));
-            Work.await(admin.schemas().deleteSchemaAsync(TopicNames.withoutPartition(damage.topic()), true));
-            brokers.operator().did(damage, "deleted the lost schema");
+    /** Adds the topics whose policies were damaged, because only a load shows that a broker can read those again. */
+    private Step toLoad(Plan plan, List<FoundLog> scope) {
+        Set<String> namespaces = plan.step(Stage.COMPACTED).logs().stream()
+                .filter(each -> each.kind() == Kind.TOPIC_POLICIES)
+                .map(Damage::namespace)
+                .collect(Collectors.toSet());
+        scope.stream()
+                .map(Damage::none)
+                .filter(each -> each.isUserTopic() && namespaces.contains(each.namespace()))
+                .forEach(each -> touched.putIfAbsent(each.topic(), List.of(each)));
+        Set<String> blocked = plan.blocked();
+        touched.keySet()
+                .removeIf(topic -> blocked.contains(TopicName.get(topic).getNamespace())
+                        || NamespaceService.isHeartbeatNamespace(TopicName.get(topic)));
+        return new Step(Stage.LOAD, touched);
+    }
+
+    /** The topics that were damaged themselves, and that the repair has tried to load. */
+    List<Damage> loaded() {
+        return new Step(Stage.LOAD, touched)
+                .logs().stream()
+                        .filter(each -> each.kind() != Kind.SUBSCRIPTION && each.isAffected())
+                        .toList();
+    }
+
+    /** Loads the policies first, and then the snapshots, because the other topics wait for both. */
+    private void load(Step step) {
+        for (Set<Kind> kinds :
+                List.of(Set.of(Kind.TOPIC_POLICIES), Set.of(Kind.SNAPSHOTS), Set.of(Kind.TOPIC, Kind.SUBSCRIPTION))) {
+            List<Damage> topics = step.targets().values().stream()
+                    .map(logs -> logs.get(0))
+                    .filter(each -> kinds.contains(each.kind()))
+                    .toList();
+            problems.addAll(
+                    work.failures(step.toString(), topics, this::reload, each -> each.topic() + " does not load"));
         }
     }
 
-    /** Returns the topics that have lost their snapshots. */
-    private List<String> replaceSnapshots(String namespace) {
-        List<FoundLog> logs = Work.await(survey.logs().inUse(LogFilter.parse("*", namespace, "*")));
-        // In the order of their names, so that no index outlasts its segments.
-        List<FoundLog> snapshots = logs.stream()
-                .filter(log -> Kind.of(log) == Kind.SNAPSHOTS)
-                .sorted(Comparator.comparing(FoundLog::asTopic))
-                .toList();
-        if (survey.of(snapshots).stream().noneMatch(Damage::breaksSnapshots)) {
-            return List.of();
+    private void reload(Damage log) {
+        if (log.kind() == Kind.TOPIC_POLICIES
+                && log.isUnlinked()
+                && !NamespaceService.isSystemServiceNamespace(log.namespace())) {
+            // A broker keeps what it has read without the compacted ledger, as long as it serves the namespace.
+            Work.await(admin.namespaces().unloadAsync(log.namespace()));
         }
-        List<String> topics = logs.stream()
-                .filter(log -> Kind.of(log) == Kind.TOPIC)
-                .map(FoundLog::asTopic)
-                .filter(topic -> !SystemTopicNames.isTransactionInternalName(TopicName.get(topic)))
-                .toList();
-        work.forEach(
-                "Marking the topics of " + namespace,
-                topics,
-                topic -> work.withRetries(() -> {
-                    Work.await(new StoredLosses(survey.store())
-                            .update(TopicNames.managedLedgerOf(topic), Losses::withSnapshotDiscarded));
-                    brokers.unload(topic);
-                }));
-        for (FoundLog systemTopic : snapshots) {
-            work.forEach(
-                    "Deleting " + systemTopic.asTopic(),
-                    List.of(systemTopic.asTopic()),
-                    topic -> work.withRetries(() -> deleteSnapshots(topic)));
+        // Pulsar's unload also waits for a load that has begun before the repair.
+        awaitUnlessDeleted(admin.topics().unloadAsync(log.topic()));
+        awaitUnlessDeleted(admin.topics().getSubscriptionsAsync(log.topic()));
+        if (log.kind().isSystemTopic() && !log.hasSegments()) {
+            // Its readers ask for its last entry, even if that is gone and the compacted ledger replaces it.
+            awaitUnlessDeleted(admin.topics().trimTopicAsync(log.topic()));
         }
-        return topics;
     }
 
-    private void deleteSnapshots(String topic) {
-        survey.named().requireNoneReturned();
-        String name = TopicNames.managedLedgerOf(topic);
-        survey.ledgers(name).forEach(ledger -> ledgers().save(ledger.id()));
-        survey.cursors(name)
-                .forEach(cursor ->
-                        Work.await(survey.stored().cursorLedger(name, cursor)).ifPresent(ledgers()::save));
-        Work.await(survey.stored().compactedLedger(name).exceptionally(lostCursor -> Optional.empty()))
-                .ifPresent(ledgers()::save);
-        Work.await(SchemaLedgers.of(survey.store(), name)).forEach(ledgers()::save);
-        Work.await(unlessDeleted(admin.topics().deleteAsync(topic, true)));
-        brokers.operator().did(topic, "deleted the snapshot topic");
-    }
-
-    private static CompletableFuture<Void> unlessDeleted(CompletableFuture<?> request) {
-        return request.thenRun(() -> {})
+    static void awaitUnlessDeleted(CompletableFuture<?> request) {
+        Work.await(request.thenRun(() -> {})
                 .exceptionallyCompose(
                         failure -> Causes.unwrap(failure) instanceof PulsarAdminException.NotFoundException
                                 ? completedFuture(null)
-                                : failedFuture(failure));
+                                : failedFuture(failure)));
     }
 
-    /** Pulsar's unload also waits for a load that has begun before the repair. */
-    private void reload(String topic) {
-        Work.await(unlessDeleted(admin.topics().unloadAsync(topic)));
-        Work.await(unlessDeleted(admin.topics().getSubscriptionsAsync(topic)));
+    private void awaitTopics(List<FoundLog> scope) {
+        Set<String> waiting = unfinished(scope.stream().map(FoundLog::name).collect(Collectors.toSet()))
+                .keySet();
+        // An earlier repair may have been interrupted after it had given up the snapshots.
+        problems.addAll(awaitRecoveries(scope.stream()
+                .filter(log -> log.topic().filter(touched::containsKey).isPresent()
+                        || (waiting.contains(log.name()) && isSnapshotDiscarded(log.name())))
+                .toList()));
     }
 
-    /** One that does not load must not keep the others from their repair. */
-    private <T> List<String> load(String what, Collection<T> items, Consumer<T> load) {
-        return work
-                .map(what, items, item -> {
-                    try {
-                        work.withRetries(() -> load.accept(item));
-                        return "";
-                    } catch (CompletionException failed) {
-                        return item + " does not load: " + Work.reason(failed);
-                    }
-                })
-                .stream()
-                .filter(problem -> !problem.isEmpty())
-                .toList();
-    }
-
-    private List<String> repairCoordinators(Plan plan) {
+    private void repairCoordinators(Step step) {
+        Plan plan = new Plan(step.logs());
         Set<Long> damaged = plan.damagedCoordinators();
         work.report("Waiting for transactions that are ending");
         for (int pauses = 0; isAnyEnding(damaged); pauses++) {
@@ -214,18 +234,22 @@ record RepairSteps(
             work.pause();
         }
         requireClientsStopped(plan);
-        work.forEach(
-                "Giving up lost records",
-                plan.coordinators().stream().filter(Damage::isAny).toList(),
-                each -> giveUp(each.topic(), List.of(each)));
-        List<String> problems =
-                awaitRecoveries(plan.coordinators().stream().map(Damage::log).toList());
-        return problems.isEmpty()
-                ? load(
-                        "Loading coordinators",
-                        plan.coordinators(),
-                        each -> Work.await(coordinatorLoader.apply(Plan.idOf(each))))
-                : problems;
+        protection.releaseEnded();
+        forEach(step, logs -> {
+            if (logs.get(0).isAny()) {
+                giveUp(logs);
+            }
+        });
+        List<String> waiting =
+                awaitRecoveries(step.logs().stream().map(Damage::log).toList());
+        problems.addAll(
+                waiting.isEmpty()
+                        ? work.failures(
+                                step.toString(),
+                                step.logs(),
+                                each -> Work.await(coordinatorLoader.apply(each.coordinator())),
+                                each -> each + " does not load")
+                        : waiting);
     }
 
     private boolean isAnyEnding(Set<Long> coordinators) {
@@ -242,7 +266,9 @@ record RepairSteps(
             work.report("Waiting for recoveries: " + owners.size() + " left");
             // At growing intervals, because a retry reloads the topic of a recovery that stops again.
             if (Integer.bitCount(pauses) == 1) {
-                owners.forEach((log, broker) -> brokers.resume(broker, log, isSnapshotDiscarded(log)));
+                // A broker remembers the indexes that it has read, and would look for their deleted segments for ever.
+                boolean hasIndexes = survey.broker().getConfiguration().isTransactionBufferSegmentedSnapshotEnabled();
+                owners.forEach((log, broker) -> brokers.resume(broker, log, hasIndexes && isSnapshotDiscarded(log)));
             }
             work.pause();
             owners = unfinished(names);
@@ -256,7 +282,6 @@ record RepairSteps(
                 .toList();
     }
 
-    /** A broker remembers the indexes that it has read, and would look for their deleted segments for ever. */
     private boolean isSnapshotDiscarded(String log) {
         return Work.await(new StoredLosses(survey.store()).of(LogKind.managedLedgerOf(log)))
                 .snapshotDiscarded();

@@ -16,9 +16,9 @@ import io.ackrecovery.store.replay.RecordHandler;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 /** Reads what the next restart would read, with the readers of {@code audit}. Changes nothing. Used once. */
 final class RestartCheck {
@@ -35,22 +35,10 @@ final class RestartCheck {
 
     /** Why logs would not load, as sentences. */
     List<String> problems(List<FoundLog> scope) {
-        return survey
-                .work()
-                .map("Checking logs", scope, log -> {
-                    try {
-                        survey.work().withRetries(() -> read(log));
-                        return "";
-                    } catch (CompletionException failed) {
-                        return log.asTopic() + " may not load: " + Work.reason(failed);
-                    }
-                })
-                .stream()
-                .filter(problem -> !problem.isEmpty())
-                .toList();
+        return survey.work().failures("Checking logs", scope, this::check, log -> log.asTopic() + " may not load");
     }
 
-    private void read(FoundLog log) {
+    private void check(FoundLog log) {
         if (!Work.await(logs.mayHaveTransactions(log))) {
             return;
         }
@@ -61,18 +49,28 @@ final class RestartCheck {
                 throw new CompletionException(damage.get(0).loss());
             }
         }
-        PendingAckLog opened = Work.await(logs.open(log.name(), Set.of()));
-        RecordHandler.Decoder<?> decoder = decoderOf(log.kind());
-        AtomicLong entries = new AtomicLong();
-        CompletableFuture<Boolean> isWhole = logs.read(opened, entry -> {
-            entries.incrementAndGet();
-            survey.work().proceed();
-            decode(decoder, opened, entry);
-            return true;
-        });
-        if (!Work.await(isWhole, entries::get)) {
+        if (!read(
+                survey.work(),
+                logs,
+                Work.await(logs.open(log.name(), Set.of())),
+                decoderOf(log.kind()),
+                record -> {})) {
             throw new CompletionException(new IOException("it has lost other data too; audit prints the remedy"));
         }
+    }
+
+    /** Reads and closes a log. Returns false if something is lost that no operator has given up. */
+    static <T> boolean read(
+            Work work, StoredLogs logs, PendingAckLog log, RecordHandler.Decoder<T> decoder, Consumer<T> records) {
+        AtomicLong entries = new AtomicLong();
+        return Work.await(
+                logs.read(log, entry -> {
+                    entries.incrementAndGet();
+                    work.proceed();
+                    decode(decoder, log, entry, records);
+                    return true;
+                }),
+                entries::get);
     }
 
     private static RecordHandler.Decoder<?> decoderOf(LogKind kind) {
@@ -83,9 +81,10 @@ final class RestartCheck {
         };
     }
 
-    private static void decode(RecordHandler.Decoder<?> decoder, PendingAckLog log, LogEntry entry) {
+    private static <T> void decode(
+            RecordHandler.Decoder<T> decoder, PendingAckLog log, LogEntry entry, Consumer<T> records) {
         try {
-            decoder.decode(entry);
+            records.accept(decoder.decode(entry));
         } catch (MalformedRecord malformed) {
             if (!log.approved().covers(new ApprovedGaps(Set.of(), Set.of(entry.position())))) {
                 throw new CompletionException(new IOException(

@@ -5,8 +5,8 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.LogPosition;
-import io.ackrecovery.log.TopicNames;
 import io.ackrecovery.log.bookkeeper.StoredMetadata;
+import io.ackrecovery.log.internal.loss.Copies;
 import io.ackrecovery.log.internal.loss.LedgerCopies;
 import io.ackrecovery.log.internal.loss.Losses;
 import io.ackrecovery.log.internal.loss.SchemaLedgers;
@@ -14,25 +14,40 @@ import io.ackrecovery.log.internal.loss.StoredLosses;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Ledger;
 import io.ackrecovery.log.survey.FoundLog;
 import io.ackrecovery.log.survey.StoredLogs;
+import io.ackrecovery.pulsar.repair.Damage.Compacted;
+import io.ackrecovery.pulsar.repair.Damage.Kind;
+import io.ackrecovery.pulsar.repair.Damage.Trait;
+import io.ackrecovery.pulsar.repair.LedgerLoss.End;
 import io.ackrecovery.supervisor.policy.Causes;
-import java.util.BitSet;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
+import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
 import org.apache.bookkeeper.mledger.ManagedLedgerException;
-import org.apache.pulsar.common.naming.SystemTopicNames;
+import org.apache.pulsar.broker.PulsarService;
+import org.apache.pulsar.broker.ServiceConfiguration;
+import org.apache.pulsar.common.naming.NamespaceName;
+import org.apache.pulsar.common.policies.data.Policies;
+import org.apache.pulsar.common.policies.data.RetentionPolicies;
 import org.apache.pulsar.compaction.Compactor;
 import org.apache.pulsar.metadata.api.MetadataStore;
 
-/**
- * Examines all ledgers that belong to a log. Loads and changes nothing, and waits on a thread of {@link Work}.
- *
- * @param replicatorPrefix how the cursors of replicators begin
- */
-record Survey(MetadataStore store, StoredMetadata stored, NamedBookies named, String replicatorPrefix, Work work) {
+/** Examines all ledgers that belong to a log. Loads and changes nothing, and waits on a thread of {@link Work}. */
+record Survey(PulsarService broker, StoredMetadata stored, NamedBookies named, OtherLedgers others, Work work) {
+
+    private static final String COMPACTOR = Compactor.COMPACTION_SUBSCRIPTION;
+
+    /** By how much the clocks of a broker and of the metadata store may differ. */
+    private static final Duration CLOCK_SKEW = Duration.ofMinutes(1);
+
+    MetadataStore store() {
+        return broker.getLocalMetadataStore();
+    }
 
     BookKeeper client() {
         return (BookKeeper) stored.client();
@@ -40,13 +55,19 @@ record Survey(MetadataStore store, StoredMetadata stored, NamedBookies named, St
 
     /** Remembers the snapshots that it reads, so each use needs a new one. */
     StoredLogs logs() {
-        return new StoredLogs(store, stored, work.reader());
+        return new StoredLogs(store(), stored, work.reader());
     }
 
     /** Omits the logs that are unaffected. */
     List<Damage> of(List<FoundLog> logs) {
-        return work.map("Examining logs", logs, this::of).stream()
-                .filter(damage -> damage.isAny() || damage.wasRepaired())
+        return work
+                .map(
+                        "Examining logs",
+                        logs,
+                        log -> Optional.of(of(log))
+                                .filter(damage -> damage.isAffected() || damage.is(Trait.MAY_BE_CUT)))
+                .stream()
+                .flatMap(Optional::stream)
                 .toList();
     }
 
@@ -59,82 +80,121 @@ record Survey(MetadataStore store, StoredMetadata stored, NamedBookies named, St
                 .flatMap(this::ofLedger)
                 .filter(LedgerLoss::breaksCursor)
                 .ifPresent(loss -> cursors.put(cursor, loss)));
-        boolean knowsCompaction = cursorNames.contains(Compactor.COMPACTION_SUBSCRIPTION)
-                && !cursors.containsKey(Compactor.COMPACTION_SUBSCRIPTION);
-        Optional<Long> compacted = knowsCompaction ? Work.await(stored.compactedLedger(name)) : Optional.empty();
+        Optional<Compacted> compacted =
+                cursorNames.contains(COMPACTOR) ? compacted(log, cursors.containsKey(COMPACTOR)) : Optional.empty();
+        List<Long> schemas = (isTopic ? Work.await(SchemaLedgers.of(store(), name)) : List.<Long>of())
+                .stream()
+                        .filter(version -> ofLedger(version)
+                                .filter(loss -> loss.lastReadable() < 0)
+                                .isPresent())
+                        .toList();
+        Damage damage = withEntries(new Damage(log, List.of(), cursors, compacted, schemas, Set.of()));
+        if (!damage.isAffected()) {
+            return damage;
+        }
+        if (!isTopic) {
+            return damage.withoutSkipped(Work.await(stored.approved(name)).ledgers());
+        }
+        return damage.with(Trait.REPLICATED, cursorNames.stream().anyMatch(this::isReplicator))
+                .with(
+                        Trait.SHADOW,
+                        Work.await(stored.properties(name)).containsKey(ManagedLedgerConfig.PROPERTY_SOURCE_TOPIC_KEY))
+                .with(Trait.EXPIRING, damage.kind() == Kind.TOPIC_POLICIES && expires(damage.namespace()));
+    }
 
-        Losses recorded = Work.await(new StoredLosses(store).of(name));
-        List<LedgerLoss> entries = ledgers(name).stream()
+    boolean isReplicator(String cursor) {
+        return cursor.startsWith(broker.getConfiguration().getReplicatorPrefix());
+    }
+
+    /** Adds what the log's own ledgers have lost. */
+    private Damage withEntries(Damage damage) {
+        List<Ledger> listed = ledgers(damage.managedLedger());
+        Losses recorded = Work.await(new StoredLosses(store()).of(damage.managedLedger()))
+                .from(listed.isEmpty() ? 0 : listed.get(0).id());
+        List<LedgerLoss> found = listed.stream()
                 .filter(ledger -> ledger.offloaded().isEmpty())
-                .flatMap(ledger -> ofLedger(ledger.id(), ledger.entries(), recorded)
-                        .map(loss -> log.kind() == LogKind.COORDINATOR && mayBeCutShort(ledger, recorded)
-                                ? loss.withLostEnd()
-                                : loss)
-                        .stream())
+                .flatMap(ledger ->
+                        ifNamed(ledger.id())
+                                .map(metadata -> ofListed(damage, metadata, ledger.entries(), recorded))
+                                .stream())
                 .toList();
-        if (compacted.isPresent() && Damage.Kind.of(log) != Damage.Kind.TOPIC) {
-            forgetCompacted(name, entries);
-        }
-        List<Long> versions = isTopic ? Work.await(SchemaLedgers.of(store, name)) : List.of();
-        List<LedgerLoss> schemas = versions.stream()
-                .flatMap(version -> ofLedger(version).stream())
-                .filter(loss -> loss.lastReadable() < 0)
-                .toList();
-        return new Damage(
-                log,
-                entries.stream().filter(LedgerLoss::isAny).toList(),
-                cursors,
-                compacted.flatMap(ledger -> ofCompacted(name, ledger)).filter(LedgerLoss::isAny),
-                schemas,
-                schemas.size() < versions.size(),
-                cursorNames.stream().anyMatch(cursor -> cursor.startsWith(replicatorPrefix)),
-                entries.stream().anyMatch(loss -> recorded.concerns(loss.ledger())));
+        return damage.withLedgers(found, recorded)
+                .with(
+                        Trait.NEEDS_LAST_ENTRY,
+                        damage.log().kind() == LogKind.TRANSACTION_BUFFER
+                                && !broker.getConfiguration()
+                                        .getBrokerEntryMetadataInterceptors()
+                                        .isEmpty()
+                                && found.stream()
+                                        .filter(loss -> loss.ledger()
+                                                == listed.get(listed.size() - 1).id())
+                                        .anyMatch(loss -> loss.lastReadable() < loss.lastEntry()
+                                                || recorded.isGone(new LogPosition(loss.ledger(), loss.lastEntry()))));
     }
 
-    /** Whether BookKeeper's autorecovery can have closed this last ledger on the word of an empty bookie. */
-    private boolean mayBeCutShort(Ledger listed, Losses recorded) {
-        return listed.entries() == 0
-                && !recorded.concerns(listed.id())
-                && Work.await(stored.ledgerMetadata(listed.id()))
-                        .filter(ledger -> ledger.isClosed()
-                                && ledger.getLastEntryId()
-                                        < ledger.getAllEnsembles().lastKey())
-                        .filter(ledger ->
-                                Work.await(copies(ledger).emptied()).stream().anyMatch(named::contains))
-                        .isPresent();
+    /** @param counted the entries that the managed ledger lists for it; 0 if that is unknown */
+    LedgerLoss ofListed(Damage damage, LedgerMetadata ledger, long counted, Losses recorded) {
+        LogPosition horizon = damage.horizon();
+        LedgerLoss loss = new LedgerSurvey(copies(ledger), named, recorded, work::proceed)
+                .run(counted, horizon.ledgerId() == ledger.getLedgerId() ? horizon.entryId() : -1);
+        // A coordinator must not assign the numbers of the records that were cut off.
+        return loss.end() == End.MAY_BE_CUT && damage.kind() == Kind.COORDINATOR && counted == 0
+                ? loss.withEnd(End.LOST)
+                : loss;
     }
 
-    /** A cursor that has returned to an earlier state can name a ledger that a later compaction has deleted. */
-    private Optional<LedgerLoss> ofCompacted(String topic, long ledger) {
-        boolean isDeleted = Work.await(stored.ledgerMetadata(ledger)).isEmpty()
-                && Work.await(stored.compactedLedger(topic)).equals(Optional.of(ledger));
-        return isDeleted
-                ? Optional.of(new LedgerLoss(ledger, new BitSet(), -1, LedgerLoss.End.LOST))
-                : ofLedger(ledger);
+    /** Prefers the cursor's pointer. A cursor that has returned to an earlier state has none, or names a deleted ledger. */
+    private Optional<Compacted> compacted(FoundLog topic, boolean isCursorLost) {
+        String name = LogKind.managedLedgerOf(topic.name());
+        Optional<Long> pointer = isCursorLost ? Optional.empty() : Work.await(stored.compactedLedger(name));
+        if (pointer.isEmpty()) {
+            return unlinked(topic, -1);
+        }
+        LogPosition horizon = Work.await(stored.markDelete(name, COMPACTOR));
+        if (exists(pointer.get()) || !Work.await(stored.compactedLedger(name)).equals(pointer)) {
+            return Optional.of(new Compacted(ofCompacted(pointer.get()), horizon, false));
+        }
+        return unlinked(topic, pointer.get())
+                .or(() ->
+                        Optional.of(new Compacted(LedgerLoss.none(pointer.get()).withEnd(End.LOST), horizon, false)));
     }
 
-    /** Brokers read system topics through their compacted ledger, so they miss no entry that it replaces. */
-    private void forgetCompacted(String systemTopic, List<LedgerLoss> ledgers) {
-        if (TopicNames.withoutPartition(systemTopic).endsWith(SystemTopicNames.TRANSACTION_BUFFER_SNAPSHOT_SEGMENTS)) {
-            // Segments are read by their position.
-            return;
-        }
-        LogPosition horizon = Work.await(stored.markDelete(systemTopic, Compactor.COMPACTION_SUBSCRIPTION));
-        for (LedgerLoss loss : ledgers) {
-            if (loss.ledger() <= horizon.ledgerId()) {
-                // The next compaction begins at the horizon.
-                loss.gone()
-                        .clear(
-                                0,
-                                loss.ledger() < horizon.ledgerId()
-                                        ? Integer.MAX_VALUE
-                                        : Math.toIntExact(Math.max(0, horizon.entryId())));
-            }
-        }
+    /** Ignores a ledger that is older than the cursor, and so belongs to a deleted topic or subscription. */
+    private Optional<Compacted> unlinked(FoundLog topic, long after) {
+        String cursor = "/managed-ledgers/" + LogKind.managedLedgerOf(topic.name()) + "/" + COMPACTOR;
+        return others.compactedOf(topic.asTopic())
+                .filter(ledger -> ledger.getLedgerId() > after && exists(ledger.getLedgerId()))
+                .filter(ledger -> ledger.getCtime() <= 0
+                        || Work.await(store().get(cursor))
+                                .filter(node -> node.getStat().getCreationTimestamp()
+                                        <= ledger.getCtime() + CLOCK_SKEW.toMillis())
+                                .isPresent())
+                .map(ledger -> new Compacted(ofCompacted(ledger.getLedgerId()), OtherLedgers.horizonOf(ledger), true));
+    }
+
+    private LedgerLoss ofCompacted(long ledger) {
+        return ofLedger(ledger).orElseGet(() -> LedgerLoss.none(ledger));
+    }
+
+    private boolean exists(long ledger) {
+        return Work.await(stored.ledgerMetadata(ledger)).isPresent();
+    }
+
+    /** Whether a topic without policies of its own would delete messages. */
+    private boolean expires(String namespace) {
+        ServiceConfiguration conf = broker.getConfiguration();
+        Optional<Policies> policies = Work.await(
+                broker.getPulsarResources().getNamespaceResources().getPoliciesAsync(NamespaceName.get(namespace)));
+        RetentionPolicies retention = policies.map(own -> own.retention_policies)
+                .orElseGet(() -> new RetentionPolicies(
+                        conf.getDefaultRetentionTimeInMinutes(), conf.getDefaultRetentionSizeInMB()));
+        return retention.getRetentionTimeInMinutes() >= 0
+                || retention.getRetentionSizeInMB() >= 0
+                || policies.map(own -> own.message_ttl_in_seconds).orElseGet(conf::getTtlDurationDefaultInSeconds) > 0;
     }
 
     List<String> cursors(String managedLedger) {
-        return Work.await(store.getChildren("/managed-ledgers/" + managedLedger));
+        return Work.await(store().getChildren("/managed-ledgers/" + managedLedger));
     }
 
     /** Empty if the managed ledger was deleted meanwhile. */
@@ -146,22 +206,21 @@ record Survey(MetadataStore store, StoredMetadata stored, NamedBookies named, St
                                 : failedFuture(failure)));
     }
 
-    private Optional<LedgerLoss> ofLedger(long id) {
-        return ofLedger(id, 0, Losses.NONE);
-    }
-
     /** Empty if the ledger is deleted, or has never used a named bookie. */
-    private Optional<LedgerLoss> ofLedger(long id, long counted, Losses recorded) {
-        return Work.await(stored.ledgerMetadata(id))
-                .filter(named::areIn)
-                .map(ledger -> ofLedger(ledger, counted, recorded));
+    private Optional<LedgerMetadata> ifNamed(long id) {
+        others.onKnown(id);
+        return Work.await(stored.ledgerMetadata(id)).filter(named::areIn);
     }
 
-    LedgerLoss ofLedger(LedgerMetadata ledger, long counted, Losses recorded) {
-        return new LedgerSurvey(copies(ledger), named, recorded, work).run(counted);
+    private Optional<LedgerLoss> ofLedger(long id) {
+        return ifNamed(id).map(this::ofLedger);
     }
 
-    LedgerCopies copies(LedgerMetadata ledger) {
-        return new LedgerCopies(client(), store, ledger);
+    LedgerLoss ofLedger(LedgerMetadata ledger) {
+        return new LedgerSurvey(copies(ledger), named, Losses.NONE, work::proceed).run(0, -1);
+    }
+
+    Copies copies(LedgerMetadata ledger) {
+        return new LedgerCopies(client(), store(), ledger);
     }
 }

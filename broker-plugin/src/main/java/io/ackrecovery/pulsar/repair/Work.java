@@ -1,5 +1,6 @@
 package io.ackrecovery.pulsar.repair;
 
+import io.ackrecovery.log.survey.FoundLog;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -114,8 +115,9 @@ final class Work implements AutoCloseable {
                                         null,
                                         failed instanceof RepairStopped
                                                 ? failed
-                                                : new RepairStopped(
-                                                        what + " has failed at " + item + ": " + reason(failed) + "."));
+                                                : new RepairStopped(what + " has failed at "
+                                                        + (item instanceof FoundLog log ? log.asTopic() : item) + ": "
+                                                        + reason(failed) + "."));
                                 return Optional.<R>empty();
                             } finally {
                                 done.incrementAndGet();
@@ -136,6 +138,21 @@ final class Work implements AutoCloseable {
             step.accept(item);
             return item;
         });
+    }
+
+    /** Tries the step on every item, and returns a sentence for each at which it keeps failing. */
+    <T> List<String> failures(String what, Collection<T> items, Consumer<T> step, Function<T, String> conclusion) {
+        return map(what, items, item -> {
+                    try {
+                        withRetries(() -> step.accept(item));
+                        return Optional.<String>empty();
+                    } catch (CompletionException failed) {
+                        return Optional.of(conclusion.apply(item) + ": " + reason(failed));
+                    }
+                })
+                .stream()
+                .flatMap(Optional::stream)
+                .toList();
     }
 
     /** For a step that can collide with a broker which loads or closes the same log. */

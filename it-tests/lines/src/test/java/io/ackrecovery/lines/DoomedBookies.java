@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.Interception;
+import io.ackrecovery.it.support.OperatorShell;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RepairResource;
 import io.ackrecovery.it.support.RunningBroker;
@@ -11,6 +12,7 @@ import io.ackrecovery.it.support.TransactionClient;
 import io.ackrecovery.log.bookkeeper.BookieDisk;
 import io.ackrecovery.log.bookkeeper.LedgerDamage;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -27,7 +29,10 @@ import org.apache.bookkeeper.bookie.BookieStateManager;
 import org.apache.bookkeeper.bookie.StateManager;
 import org.apache.bookkeeper.client.BKException;
 import org.apache.bookkeeper.client.BookKeeper;
+import org.apache.bookkeeper.client.api.LedgerMetadata;
+import org.apache.pulsar.broker.ServiceConfiguration;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
+import org.apache.pulsar.client.admin.PulsarAdmin;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.Message;
 import org.apache.pulsar.client.api.transaction.Transaction;
@@ -44,13 +49,33 @@ final class DoomedBookies implements AutoCloseable {
     private static final List<Integer> ALL = List.of(0, 1, 2, 3, 4);
 
     private final BrokerCluster cluster = new BrokerCluster(ALL.size());
-    private final RunningBroker broker;
+    private RunningBroker broker;
     private final Set<Integer> stopped = new TreeSet<>();
     private final List<String> ids = cluster.bookieIds();
 
+    /** Changes the settings of one start of the broker. */
+    interface Settings {
+        void change(ServiceConfiguration conf);
+    }
+
     DoomedBookies() throws Exception {
+        this(conf -> {});
+    }
+
+    DoomedBookies(Settings settings) throws Exception {
         setWritable(SAFE);
-        broker = cluster.run(BrokerCluster.OURS, conf -> {
+        start(settings);
+        // Loads the coordinator on the safe bookies.
+        broker.client();
+    }
+
+    void restart(Settings settings) throws Exception {
+        broker.close();
+        start(settings);
+    }
+
+    private void start(Settings settings) throws Exception {
+        broker = cluster.runWithoutClient(BrokerCluster.OURS, conf -> {
             BrokerCluster.useDefaults(conf);
             BrokerCluster.serveApi(conf);
             BrokerCluster.keepMessages(conf);
@@ -61,11 +86,24 @@ final class DoomedBookies implements AutoCloseable {
             conf.setDispatcherReadFailureBackoffInitialTimeInMs(100);
             conf.getProperties().setProperty("ackRecoveryStoreSuspectAfter", "2");
             conf.getProperties().setProperty("ackRecoverySupervisorBackoffMax", "200ms");
+            settings.change(conf);
         });
     }
 
     RunningBroker broker() {
         return broker;
+    }
+
+    PulsarAdmin admin() throws Exception {
+        return broker.broker().getAdminClient();
+    }
+
+    OperatorShell shell(Path folder) throws IOException {
+        return new OperatorShell(folder, broker.broker().getWebServiceAddress());
+    }
+
+    boolean survives(LedgerMetadata ledger, long entry) {
+        return LedgerDamage.copiesOf(ledger, entry).map(ids::indexOf).anyMatch(SAFE::contains);
     }
 
     BookKeeper bookKeeper() {

@@ -17,12 +17,9 @@ import io.ackrecovery.log.bookkeeper.LedgerDamage;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
-import org.apache.bookkeeper.mledger.ManagedCursor;
-import org.apache.bookkeeper.mledger.impl.ManagedCursorImpl;
 import org.apache.bookkeeper.proto.BookieProtocol;
 import org.apache.pulsar.broker.ServiceConfiguration;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
@@ -32,7 +29,6 @@ import org.apache.pulsar.client.api.Producer;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.common.naming.SystemTopicNames;
 import org.apache.pulsar.common.policies.data.PersistencePolicies;
-import org.apache.pulsar.metadata.api.MetadataStore;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -244,39 +240,21 @@ class RepairIT {
     }
 
     @Test
-    void keepsACompactedLedgerWhoseCursorHasLostItsLedger() throws Exception {
-        String namespace = "public/cursor";
-        String topic = bookies.newTopic(namespace);
-        bookies.commit(topic, 0);
-        long compacted = new SnapshotNamespace(broker, namespace).compact(topic);
-        ManagedCursor cursor =
-                bookies.reload(topic).getSubscription("__compaction").getCursor();
-        MetadataStore store = broker.broker().getLocalMetadataStore();
-        String path = "/managed-ledgers/" + namespace + "/persistent/orders/__compaction";
-        byte[] whileOpen = bookies.placeOn(DOOMED, () -> {
-            cursor.markDelete(cursor.getMarkDeletedPosition(), cursor.getProperties());
-            return store.get(path).get().orElseThrow().getValue();
-        });
-        long ledger = ((ManagedCursorImpl) cursor).getCursorLedger();
-        LedgerMetadata open = bookies.bookKeeper().getLedgerMetadata(ledger).get();
-        // A crash would not have closed the cursor and deleted its ledger.
-        broker.unload(topic);
-        Pause.until(() -> bookies.bookKeeper()
-                .getLedgerManager()
-                .createLedgerMetadata(ledger, open)
-                .handle((created, exists) -> exists == null)
-                .get());
-        store.put(path, whileOpen, Optional.empty()).get();
+    void reportsWhatItHasGivenUpAndUnknownLossesFirst() throws Exception {
+        String counted = bookies.newTopic("public/account");
+        String unknown = counted + "-unknown";
+        bookies.commit(unknown, 0);
+        bookies.newLedgerOn(DOOMED, counted);
+        long ledger = bookies.newLedgerOn(DOOMED, unknown);
+        broker.client().produce(counted, 7);
+        broker.client().produce(unknown, 50);
+        bookies.crash(unknown, ledger);
         bookies.stop(DOOMED);
 
-        assertThat(bookies.repairOf(namespace).repair().at("/totals/0/cursors").asInt())
-                .isOne();
-
-        assertThat(broker.loaded(topic)
-                        .getSubscription("__compaction")
-                        .getCursor()
-                        .getProperties())
-                .containsEntry("CompactedTopicLedger", compacted);
+        // Only the unload shows how many entries the open ledger of a loaded topic has.
+        assertThat(bookies.repairOf("public/account").repair().get("losses"))
+                .extracting(loss -> loss.get("topic").asText() + " " + loss.get("entries") + " " + loss.get("ends"))
+                .containsExactly(unknown + " 0 1", counted + " 7 0");
     }
 
     @Test
@@ -291,37 +269,6 @@ class RepairIT {
 
             assertThat(bookies.repairOf("public/sector").refusal()).contains("may have the others");
         }
-        assertThat(bookies.delivered(topic, SUBSCRIPTION)).containsExactly(0);
-    }
-
-    @Test
-    void leavesItToTheOperatorToGiveUpReadablePolicies(@TempDir Path folder) throws Exception {
-        String namespace = "public/policies";
-        String topic = bookies.newTopic(namespace);
-        bookies.commit(topic, 0);
-        bookies.placeOn(
-                DOOMED,
-                () -> broker.broker()
-                        .getAdminClient()
-                        .topicPolicies()
-                        .setMaxProducersAsync(topic, 5)
-                        .get());
-        bookies.stop(DOOMED);
-
-        String printed = bookies.repairOf(namespace)
-                .run(true, "incomplete")
-                .at("/next/0/command")
-                .asText();
-        assertThat(printed).contains("truncate", SystemTopicNames.NAMESPACE_EVENTS_LOCAL_NAME);
-        broker.broker().getAdminClient().namespaces().unload(namespace);
-        new OperatorShell(folder, broker.broker().getWebServiceAddress()).paste(printed);
-
-        bookies.repairOf(namespace).repair();
-        // A load that has begun earlier can still time out.
-        Awaitility.await()
-                .atMost(Pause.TIMEOUT)
-                .ignoreExceptions()
-                .until(() -> SnapshotNamespace.load(broker, topic) != null);
         assertThat(bookies.delivered(topic, SUBSCRIPTION)).containsExactly(0);
     }
 }

@@ -126,7 +126,10 @@ class ReplicatedLossIT {
         try (BookieDisk disk = new BookieDisk(storage.bookies().get(0))) {
             disk.makeUnreadable(ledger, 0);
             disk.makeUnreadable(ledger, 1);
-            new RepairResource(primary, storage.bookies().get(0).getBookieId().getId(), NAMESPACE).repair();
+            RepairResource repair = new RepairResource(
+                    primary, storage.bookies().get(0).getBookieId().getId(), NAMESPACE);
+            assertThat(repair.run(true, "incomplete").get("problems").toString())
+                    .contains("will stand still");
             try (Consumer<Integer> consumer = primary.client().subscribe(topic)) {
                 assertThat(commands(diagnosis.ofTopic(topic, "messages_lost", "up to 10 entries")))
                         .isEmpty();
@@ -135,6 +138,7 @@ class ReplicatedLossIT {
 
                 assertThat(acknowledge(consumer, 13)).isEqualTo(range(12, 25));
             }
+            repair.repair();
         }
     }
 

@@ -38,7 +38,7 @@ record Repair(BrokerApi api, Output out) {
             printPlan(report);
         }
         if (state.equals("repaired") || state.equals("incomplete")) {
-            addFindings(report);
+            addFindings(report, state.equals("repaired"));
         }
         out.document(report);
         conclude(state, report);
@@ -66,18 +66,33 @@ record Repair(BrokerApi api, Output out) {
     }
 
     private void printPlan(JsonNode report) {
+        boolean isPreview = report.path("state").asText().equals("previewed");
         boolean hasLosses = !report.path("totals").isEmpty();
+        String found = hasLosses ? "Found without a copy:" : "Found no further loss.";
         out.note("Examined " + report.path("logs") + " logs. "
-                + (hasLosses ? "Without a copy:" : "Nothing more is lost."));
+                + (isPreview ? found : hasLosses ? "Given up:" : "Gave up nothing."));
         if (hasLosses) {
             out.note(String.format(
-                    ROW, "LOGS", "ENTRIES", "ENDS", "CURSORS", "SCHEMAS", "COMPACTED", "KIND, AND ITS WORST TOPICS"));
-            report.path("totals").forEach(total -> printKind(total, report.path("losses")));
-            out.note("ENDS are open ledgers that may have had more entries. --json lists the other topics.");
+                    ROW,
+                    "LOGS",
+                    "ENTRIES",
+                    "ENDS",
+                    "CURSORS",
+                    "SCHEMAS",
+                    "COMPACTED",
+                    isPreview ? "KIND, AND ITS WORST TOPICS" : "KIND, AND ITS TOPICS"));
+            report.path("totals")
+                    .forEach(total ->
+                            printKind(total, report.path("losses"), isPreview ? TOPICS_PER_KIND : Integer.MAX_VALUE));
+            out.note("ENDS are open ledgers that have lost an unknown number of entries."
+                    + (isPreview ? " --json lists the other topics." : ""));
         }
+        printList("These topics have a ledger that may have been cut:", report.path("mayBeCut"));
+        printList("An earlier repair has given up entries of:", report.path("repairedEarlier"));
         printList("Consequences:", report.path("consequences"));
-        if (report.path("state").asText().equals("previewed")) {
-            printList("Steps, in this order:", report.path("steps"));
+        printList(isPreview ? "Steps, in this order:" : "Steps that are done:", report.path("steps"));
+        if (isPreview) {
+            printList("The repair will NOT be complete:", report.path("unrepaired"));
         }
         if (!report.path("next").isEmpty()) {
             out.note("");
@@ -86,12 +101,12 @@ record Repair(BrokerApi api, Output out) {
         }
     }
 
-    private void printKind(JsonNode total, JsonNode losses) {
+    private void printKind(JsonNode total, JsonNode losses, int topics) {
         String kind = total.path("kind").asText();
         printRow(total, kind.replace('_', ' '));
         StreamSupport.stream(losses.spliterator(), false)
                 .filter(loss -> loss.path("kind").asText().equals(kind) && !kind.equals("coordinator"))
-                .limit(TOPICS_PER_KIND)
+                .limit(topics)
                 .forEach(loss ->
                         printRow(loss, "  " + loss.path("topic").asText().replaceFirst("^persistent://", "")));
     }
@@ -132,9 +147,12 @@ record Repair(BrokerApi api, Output out) {
     }
 
     /** The transactions that people must end, and whatever else is wrong. Neither keeps a log from loading. */
-    private void addFindings(ObjectNode report) throws Exception {
+    private void addFindings(ObjectNode report, boolean isComplete) throws Exception {
         add(report, "hanging", to -> new FindHanging(api, to).run());
-        add(report, "diagnosis", to -> new Diagnose(api, to).run(Map.of()));
+        // The diagnosis sees only loaded topics, so its all-clear would contradict the problems below it.
+        if (isComplete || out.json()) {
+            add(report, "diagnosis", to -> new Diagnose(api, to).run(Map.of()));
+        }
     }
 
     private void add(ObjectNode report, String field, Look look) throws Exception {
@@ -162,8 +180,8 @@ record Repair(BrokerApi api, Output out) {
             }
             case "repaired" -> {
                 out.note("");
-                out.note(
-                        "The repair is complete: every examined log would load. End any transaction above before you start the clients.");
+                out.note("The repair is complete: the damaged topics have loaded, and readers pass their losses."
+                        + " End any transaction above before you start the clients.");
             }
             default -> {
                 List<String> lines = first(report.path("problems"));

@@ -109,6 +109,26 @@ public interface ManagedLedgerMetadata {
         return CompletableFuture.failedFuture(new UnsupportedOperationException());
     }
 
+    /**
+     * Replaces or creates a cursor, as closed at this position with one property. Its owner, if it has one, must load it
+     * again, and may undo this before that.
+     */
+    default CompletableFuture<Void> replaceCursor(
+            MetaStore store, String log, String cursor, Position markDelete, String property, long value) {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException());
+    }
+
+    /**
+     * Lists the size of the last ledger, and an empty ledger after it, as an owner does when it opens the log. Fails if
+     * the log has another last ledger, or changes meanwhile.
+     *
+     * @param properties replace all that the log has
+     */
+    default CompletableFuture<Void> rollOver(
+            MetaStore store, String log, Ledger last, long next, Map<String, String> properties) {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException());
+    }
+
     /** The ledgers of an open managed ledger. Makes no remote call. */
     List<Ledger> ledgers(ManagedLedger open);
 

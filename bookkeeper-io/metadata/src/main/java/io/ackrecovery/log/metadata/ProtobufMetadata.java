@@ -74,6 +74,46 @@ public final class ProtobufMetadata implements ManagedLedgerMetadata {
         });
     }
 
+    @Override
+    public CompletableFuture<Void> replaceCursor(
+            MetaStore store, String log, String cursor, Position markDelete, String property, long value) {
+        ManagedCursorInfo closed = ManagedCursorInfo.newBuilder()
+                .setCursorsLedgerId(-1)
+                .setMarkDeleteLedgerId(markDelete.getLedgerId())
+                .setMarkDeleteEntryId(markDelete.getEntryId())
+                .addProperties(LongProperty.newBuilder().setName(property).setValue(value))
+                .build();
+        MetaStoreAnswer<ManagedCursorInfo> found = new MetaStoreAnswer<>();
+        store.asyncGetCursorInfo(log, cursor, found);
+        // Without a version, the write fails if the cursor exists.
+        return found.handle((before, absent) -> found.stat()).thenCompose(version -> {
+            MetaStoreAnswer<Void> written = new MetaStoreAnswer<>();
+            store.asyncUpdateCursorInfo(log, cursor, closed, version, written);
+            return written;
+        });
+    }
+
+    @Override
+    public CompletableFuture<Void> rollOver(
+            MetaStore store, String log, Ledger last, long next, Map<String, String> properties) {
+        MetaStoreAnswer<ManagedLedgerInfo> found = new MetaStoreAnswer<>();
+        store.getManagedLedgerInfo(log, false, found);
+        return found.thenCompose(info -> {
+            ManagedLedgerInfo.Builder changed = info.toBuilder().clearProperties();
+            LedgerInfo.Builder listed = changed.getLedgerInfoBuilder(changed.getLedgerInfoCount() - 1);
+            if (listed.getLedgerId() != last.id()) {
+                throw new IllegalStateException(log + " no longer ends with ledger " + last.id());
+            }
+            listed.setEntries(last.entries()).setSize(last.bytes()).setTimestamp(last.closedAt());
+            changed.addLedgerInfoBuilder().setLedgerId(next).setTimestamp(0);
+            properties.forEach(
+                    (key, value) -> changed.addPropertiesBuilder().setKey(key).setValue(value));
+            MetaStoreAnswer<Void> written = new MetaStoreAnswer<>();
+            store.asyncUpdateLedgerIds(log, changed.build(), found.stat(), written);
+            return written;
+        });
+    }
+
     private static CompletableFuture<Void> update(
             MetaStore store, String log, String cursor, UnaryOperator<ManagedCursorInfo> change) {
         MetaStoreAnswer<ManagedCursorInfo> found = new MetaStoreAnswer<>();

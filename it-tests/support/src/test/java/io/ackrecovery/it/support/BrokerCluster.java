@@ -25,6 +25,8 @@ import org.apache.pulsar.common.naming.SystemTopicNames;
 import org.apache.pulsar.common.partition.PartitionedTopicMetadata;
 import org.apache.pulsar.common.policies.data.ClusterData;
 import org.apache.pulsar.common.policies.data.TenantInfo;
+import org.apache.pulsar.functions.runtime.thread.ThreadRuntimeFactory;
+import org.apache.pulsar.functions.worker.PulsarWorkerService;
 import org.apache.pulsar.functions.worker.WorkerConfig;
 import org.apache.pulsar.zookeeper.LocalBookkeeperEnsemble;
 import org.apache.zookeeper.KeeperException;
@@ -116,7 +118,10 @@ public final class BrokerCluster implements AutoCloseable {
             throws Exception {
         ServiceConfiguration conf = configuration(metadataUrl(), provider);
         change.accept(conf);
-        PulsarService broker = new PulsarService(conf, new WorkerConfig(), Optional.empty(), status -> {}, telemetry);
+        PulsarService broker = conf.isFunctionsWorkerEnabled()
+                ? new PulsarService(
+                        conf, functionsWorker(conf), Optional.of(new PulsarWorkerService()), status -> {}, telemetry)
+                : new PulsarService(conf, new WorkerConfig(), Optional.empty(), status -> {}, telemetry);
         try {
             broker.start();
             if (!prepared) {
@@ -128,6 +133,25 @@ public final class BrokerCluster implements AutoCloseable {
             broker.close();
             throw failed;
         }
+    }
+
+    /** The settings of Pulsar's {@code functions_worker.yml} that have no default, with functions as threads. */
+    private static WorkerConfig functionsWorker(ServiceConfiguration conf) {
+        return new WorkerConfig()
+                .setWorkerId("worker")
+                .setWorkerHostname(conf.getAdvertisedAddress())
+                .setWorkerPort(0)
+                .setPulsarFunctionsCluster(CLUSTER)
+                .setPulsarFunctionsNamespace("public/functions")
+                .setFunctionMetadataTopicName("metadata")
+                .setFunctionAssignmentTopicName("assignments")
+                .setClusterCoordinationTopicName("coordinate")
+                .setSchedulerClassName("org.apache.pulsar.functions.worker.scheduler.RoundRobinScheduler")
+                .setFunctionRuntimeFactoryClassName(ThreadRuntimeFactory.class.getName())
+                .setFunctionRuntimeFactoryConfigs(Map.of("threadGroupName", "functions"))
+                .setNumFunctionPackageReplicas(1)
+                .setFailureCheckFreqMs(30_000)
+                .setDownloadDirectory("target/functions");
     }
 
     /** Otherwise acknowledged messages are deleted with their ledgers, and a seek cannot return to them. */
@@ -165,6 +189,11 @@ public final class BrokerCluster implements AutoCloseable {
     /** Like {@link #start}, with a client and intercepted BookKeeper requests. */
     public RunningBroker run(String provider, Consumer<ServiceConfiguration> change) throws Exception {
         return new RunningBroker(start(provider, change));
+    }
+
+    /** Like {@link #run}, but does not wait for the coordinators, which may be damaged. */
+    public RunningBroker runWithoutClient(String provider, Consumer<ServiceConfiguration> change) throws Exception {
+        return new RunningBroker(start(provider, change), null);
     }
 
     /** Like {@link #run}, with a reader for the broker's metrics. */

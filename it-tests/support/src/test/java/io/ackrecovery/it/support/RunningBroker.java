@@ -2,6 +2,7 @@ package io.ackrecovery.it.support;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -30,12 +31,17 @@ public final class RunningBroker implements AutoCloseable {
     }
 
     private final PulsarService broker;
-    private final TransactionClient client;
+    private TransactionClient client;
     private final BookKeeperTap tap;
 
     RunningBroker(PulsarService broker) throws Exception {
+        this(broker, new TransactionClient(broker));
+    }
+
+    /** @param client null to connect one at its first use */
+    RunningBroker(PulsarService broker, TransactionClient client) throws Exception {
         this.broker = broker;
-        this.client = new TransactionClient(broker);
+        this.client = client;
         this.tap = BookKeeperTap.on(broker);
     }
 
@@ -48,7 +54,14 @@ public final class RunningBroker implements AutoCloseable {
         return broker.getWebServiceAddress() + "/admin/v3/ack-recovery";
     }
 
-    public TransactionClient client() {
+    public synchronized TransactionClient client() {
+        if (client == null) {
+            try {
+                client = new TransactionClient(broker);
+            } catch (PulsarClientException failed) {
+                throw new UncheckedIOException(failed);
+            }
+        }
         return client;
     }
 
@@ -169,7 +182,9 @@ public final class RunningBroker implements AutoCloseable {
 
     @Override
     public void close() throws PulsarClientException, PulsarServerException {
-        client.close();
+        if (client != null) {
+            client.close();
+        }
         broker.close();
     }
 }

@@ -1,0 +1,178 @@
+package io.ackrecovery.pulsar.repair;
+
+import com.google.common.collect.Iterators;
+import io.ackrecovery.log.LogEntry;
+import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.bookkeeper.Positions;
+import io.ackrecovery.log.bookkeeper.StoredMetadata;
+import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Ledger;
+import io.ackrecovery.log.survey.FoundLog;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionException;
+import java.util.function.Predicate;
+import java.util.stream.LongStream;
+import org.apache.bookkeeper.client.api.DigestType;
+import org.apache.bookkeeper.client.api.WriteHandle;
+import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
+import org.apache.bookkeeper.mledger.impl.LedgerMetadataUtils;
+import org.apache.pulsar.broker.ServiceConfiguration;
+import org.apache.pulsar.common.api.proto.MessageIdData;
+import org.apache.pulsar.compaction.Compactor;
+
+/**
+ * Gives a topic a new compacted ledger with all that is still readable up to its {@link Damage#newHorizon}. The ledger
+ * has Pulsar's format, and may repeat keys until the next compaction. One write of the compactor's cursor puts it in
+ * use, and no ledger with data is deleted, so this can end anywhere and be repeated.
+ */
+record CompactedRepair(Survey survey, AllBrokers brokers, Account account) {
+
+    /** The password and digest of every compacted ledger. */
+    private static final ManagedLedgerConfig COMPACTOR =
+            new ManagedLedgerConfig().setPassword("").setDigestType(DigestType.CRC32);
+
+    /** Examines the topic again first. */
+    void replace(FoundLog log) {
+        brokers.unload(log.asTopic());
+        Damage damage = survey.of(log);
+        if (!damage.needsCompactedLedger() || Unrepaired.of(damage).isPresent()) {
+            return;
+        }
+        List<Ledger> listed = survey.ledgers(damage.managedLedger());
+        LogPosition horizon = damage.newHorizon(listed.get(0).id());
+        Iterator<LogEntry> compacted = damage.compacted()
+                .map(each -> readable(each.ledger().ledger(), COMPACTOR, entry -> true))
+                .orElseGet(Collections::emptyIterator);
+        LogPosition after = damage.hasLostCompacted() ? LogPosition.EARLIEST : damage.horizon();
+        Iterator<LogEntry> own = Iterators.concat(listed.stream()
+                .filter(ledger -> ledger.id() >= after.ledgerId() && !new LogPosition(ledger.id(), 0).isAfter(horizon))
+                .map(ledger -> readable(
+                        ledger.id(),
+                        survey.stored().config(),
+                        entry -> entry.isAfter(after) && !entry.isAfter(horizon)))
+                .iterator());
+        long copy = write(
+                damage.topic(),
+                horizon,
+                Iterators.mergeSorted(
+                        List.of(Iterators.transform(compacted, CompactedRepair::unwrap), own),
+                        Comparator.comparing(LogEntry::position)));
+        survey.named().requireNoneReturned();
+        if (!damage.kind().isSystemTopic()
+                && survey.ledgers(damage.managedLedger()).get(0).id() != horizon.ledgerId()) {
+            Work.await(survey.client().newDeleteLedgerOp().withLedgerId(copy).execute());
+            throw new CompletionException(new IOException("the topic was trimmed meanwhile"));
+        }
+        link(damage, copy, horizon);
+        account.replaced(damage);
+    }
+
+    /** Points the compactor's cursor to a ledger. Fails if a broker that has loaded the topic meanwhile undoes that. */
+    void link(Damage damage, long ledger, LogPosition horizon) {
+        StoredMetadata stored = survey.stored();
+        Work.await(stored.format()
+                .replaceCursor(
+                        stored.metaStore(),
+                        damage.managedLedger(),
+                        Compactor.COMPACTION_SUBSCRIPTION,
+                        Positions.toManagedLedger(horizon),
+                        Compactor.COMPACTED_TOPIC_LEDGER_PROPERTY,
+                        ledger));
+        brokers.unload(damage.topic());
+        if (Work.await(stored.compactedLedger(damage.managedLedger())).orElse(-1L) < ledger) {
+            throw new CompletionException(new IOException("a broker has overwritten the cursor of the compaction"));
+        }
+        account.did(damage, "put compacted ledger " + ledger + " in use up to " + horizon);
+    }
+
+    /** Reads one entry at a time, when the iterator needs it. A deleted ledger has none. */
+    private Iterator<LogEntry> readable(long id, ManagedLedgerConfig config, Predicate<LogPosition> isWanted) {
+        LedgerLoss loss = Work.await(survey.stored().ledgerMetadata(id))
+                .map(survey::ofLedger)
+                .orElseGet(() -> LedgerLoss.none(id));
+        StoredMetadata reader = new StoredMetadata(survey.stored().metaStore(), survey.client(), config);
+        return LongStream.rangeClosed(0, loss.lastEntry())
+                .filter(entry -> !loss.gone().get(Math.toIntExact(entry)))
+                .mapToObj(entry -> new LogPosition(id, entry))
+                .filter(isWanted)
+                .map(entry -> Work.await(reader.entry(entry)))
+                .iterator();
+    }
+
+    private long write(String topic, LogPosition horizon, Iterator<LogEntry> messages) {
+        WriteHandle ledger =
+                create(survey, COMPACTOR, LedgerMetadataUtils.buildMetadataForCompactedLedger(topic, idOf(horizon)));
+        try {
+            LogPosition last = LogPosition.EARLIEST;
+            while (messages.hasNext() && horizon.isAfter(last)) {
+                survey.work().proceed();
+                LogEntry message = messages.next();
+                if (message.position().isAfter(last) && !message.position().isAfter(horizon)) {
+                    Work.await(ledger.appendAsync(wrap(message)));
+                }
+                last = message.position();
+            }
+            Work.await(ledger.closeAsync());
+            return ledger.getId();
+        } catch (RuntimeException failed) {
+            // Once it is closed, a later repair could take it for complete.
+            Work.await(survey.client()
+                    .newDeleteLedgerOp()
+                    .withLedgerId(ledger.getId())
+                    .execute());
+            throw failed;
+        }
+    }
+
+    /** Creates a ledger with the broker's default quorums, as the compactor does. */
+    static WriteHandle create(Survey survey, ManagedLedgerConfig config, Map<String, byte[]> owner) {
+        ServiceConfiguration conf = survey.broker().getConfiguration();
+        return Work.await(survey.client()
+                .newCreateLedgerOp()
+                .withEnsembleSize(conf.getManagedLedgerDefaultEnsembleSize())
+                .withWriteQuorumSize(conf.getManagedLedgerDefaultWriteQuorum())
+                .withAckQuorumSize(conf.getManagedLedgerDefaultAckQuorum())
+                .withDigestType(config.getDigestType())
+                .withPassword(config.getPassword())
+                .withCustomMetadata(owner)
+                .execute());
+    }
+
+    /** An entry of a compacted ledger: the length of the message's id, this id, the length of the message and the message. */
+    private static byte[] wrap(LogEntry message) {
+        byte[] id = idOf(message.position());
+        return ByteBuffer.allocate(2 * Integer.BYTES + id.length + message.payload().length)
+                .putInt(id.length)
+                .put(id)
+                .putInt(message.payload().length)
+                .put(message.payload())
+                .array();
+    }
+
+    static LogEntry unwrap(LogEntry compacted) {
+        byte[] bytes = compacted.payload();
+        int afterId = Integer.BYTES + ByteBuffer.wrap(bytes).getInt();
+        return new LogEntry(
+                positionOf(Arrays.copyOfRange(bytes, Integer.BYTES, afterId)),
+                Arrays.copyOfRange(bytes, afterId + Integer.BYTES, bytes.length));
+    }
+
+    private static byte[] idOf(LogPosition position) {
+        return new MessageIdData()
+                .setLedgerId(position.ledgerId())
+                .setEntryId(position.entryId())
+                .toByteArray();
+    }
+
+    static LogPosition positionOf(byte[] messageId) {
+        MessageIdData id = new MessageIdData();
+        id.parseFrom(messageId);
+        return new LogPosition(id.getLedgerId(), id.getEntryId());
+    }
+}

@@ -1,0 +1,184 @@
+package io.ackrecovery.lines;
+
+import static io.ackrecovery.it.support.TransactionClient.SUBSCRIPTION;
+import static io.ackrecovery.lines.DoomedBookies.DOOMED;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ackrecovery.it.support.Coordinators;
+import io.ackrecovery.it.support.OperatorShell;
+import io.ackrecovery.it.support.Pause;
+import io.ackrecovery.it.support.TransactionClient;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.apache.pulsar.broker.ServiceConfiguration;
+import org.apache.pulsar.broker.loadbalance.extensions.ExtensibleLoadManagerImpl;
+import org.apache.pulsar.client.api.Consumer;
+import org.apache.pulsar.client.api.transaction.Transaction;
+import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.common.api.proto.MessageMetadata;
+import org.apache.pulsar.common.api.proto.TxnAction;
+import org.apache.pulsar.common.intercept.AppendIndexMetadataInterceptor;
+import org.apache.pulsar.common.naming.SystemTopicNames;
+import org.apache.pulsar.common.protocol.Commands;
+import org.apache.pulsar.transaction.coordinator.proto.TxnStatus;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The repairs of a whole Pulsar cluster, with restarts of its broker. */
+@Timeout(value = 5, unit = TimeUnit.MINUTES)
+class RepairRestartIT {
+
+    @Test
+    void aForgottenTransactionStaysOpenUntilAnOperatorEndsIt(@TempDir Path folder) throws Exception {
+        try (DoomedBookies bookies = new DoomedBookies()) {
+            String debit = bookies.newTopic("public/debit");
+            String credit = bookies.newTopic("public/credit");
+            TransactionClient client = bookies.broker().client();
+            client.produce(debit, 0, 1);
+            Transaction forgotten;
+            try (Consumer<Integer> consumer = client.subscribe(debit)) {
+                // Creates the subscription's log on the safe bookies.
+                Transaction first = client.begin();
+                TransactionClient.ack(consumer, first, 1);
+                TransactionClient.commit(first);
+                client.produce(debit, 1, 1);
+                forgotten = bookies.placeOn(DOOMED, client::begin);
+                TransactionClient.ack(consumer, forgotten, 1);
+            }
+            TxnID id = forgotten.getTxnID();
+            client.produce(debit, forgotten, 2, 1);
+            client.produce(credit, forgotten, 2, 1);
+            bookies.broker()
+                    .loaded(debit)
+                    .endTxn(id, TxnAction.COMMIT_VALUE, -1)
+                    .get();
+            bookies.stop(DOOMED);
+            Transaction later = client.begin();
+            client.produce(credit, later, SnapshotNamespace.ABORTED, 1);
+            Coordinators.of(bookies.broker().broker()).update(later.getTxnID(), TxnStatus.OPEN, TxnStatus.ABORTING);
+            bookies.restart(conf -> {});
+
+            bookies.repairOf("").repair();
+            bookies.commit(credit, 3);
+            bookies.restart(conf -> {});
+            bookies.commit(credit, 4);
+
+            OperatorShell shell = bookies.shell(folder);
+            assertThat(shell.run("pulsar-admin ack-recovery find-hanging")
+                            .output()
+                            .lines())
+                    .filteredOn(line -> line.contains(id.toString()) && line.contains(" --commit "))
+                    .singleElement()
+                    .satisfies(command -> shell.paste(command.strip()));
+            assertThat(bookies.delivered(credit, SUBSCRIPTION)).containsExactly(2, 3, 4);
+            assertThat(bookies.delivered(debit, SUBSCRIPTION)).containsExactly(2);
+            Coordinators coordinators = Coordinators.of(bookies.broker().broker());
+            coordinators.unload(0);
+            coordinators.loadEventually(0);
+            assertThat(coordinators.unfinished(0)).isEmpty();
+        }
+    }
+
+    @Test
+    void aTopicWithAnInterceptorLoadsWithoutItsNewestEntry() throws Exception {
+        try (DoomedBookies bookies = new DoomedBookies(conf ->
+                conf.setBrokerEntryMetadataInterceptors(Set.of(AppendIndexMetadataInterceptor.class.getName())))) {
+            String topic = bookies.newTopic("public/index");
+            bookies.commit(topic, 0);
+            bookies.newLedgerOn(DOOMED, topic);
+            bookies.commit(topic, 1);
+            long lost = index(bookies, topic);
+            bookies.stop(DOOMED);
+
+            bookies.repairOf("").repair();
+
+            assertThat(index(bookies, topic)).isGreaterThan(lost);
+            bookies.reload(topic);
+            bookies.commit(topic, 2);
+            assertThat(bookies.delivered(topic, SUBSCRIPTION)).containsExactly(0, 2);
+        }
+    }
+
+    private static long index(DoomedBookies bookies, String topic) {
+        Map<String, String> properties = new HashMap<>();
+        bookies.broker()
+                .loaded(topic)
+                .getManagedLedger()
+                .getManagedLedgerInterceptor()
+                .onUpdateManagedLedgerInfo(properties);
+        return Long.parseLong(properties.get("index"));
+    }
+
+    @Test
+    void theExtensibleLoadManagerStartsAfterThePrintedSteps(@TempDir Path folder) throws Exception {
+        try (DoomedBookies bookies = new DoomedBookies(RepairRestartIT::useExtensibleLoadManager)) {
+            String topic = bookies.newTopic("public/owned");
+            bookies.commit(topic, 0);
+            bookies.admin().namespaces().createNamespace("public/assigned");
+            bookies.placeOn(DOOMED, () -> bookies.admin().lookups().lookupTopic("public/assigned/any"));
+            bookies.stop(DOOMED);
+            bookies.restart(conf -> {});
+
+            JsonNode report = bookies.repairOf("").run(true, "incomplete");
+            assertThat(report.get("problems").toString()).contains("loadbalancer-service-unit-state stays damaged");
+            bookies.shell(folder).paste(report.at("/next/0/command").asText());
+            bookies.repairOf("").repair();
+
+            bookies.restart(RepairRestartIT::useExtensibleLoadManager);
+            // Pulsar fails a lookup that comes before the leader reads its load data.
+            Pause.until(() -> bookies.broker()
+                    .broker()
+                    .getBrokerService()
+                    .getTopicReference(ExtensibleLoadManagerImpl.TOP_BUNDLES_LOAD_DATA_STORE_TOPIC)
+                    .filter(data -> !data.getSubscriptions().isEmpty())
+                    .isPresent());
+            bookies.commit(topic, 1);
+            assertThat(bookies.delivered(topic, SUBSCRIPTION)).containsExactly(0, 1);
+        }
+    }
+
+    private static void useExtensibleLoadManager(ServiceConfiguration conf) {
+        conf.setLoadManagerClassName(ExtensibleLoadManagerImpl.class.getName());
+    }
+
+    @Test
+    void theFunctionsWorkerStartsAfterARepairWithoutIt() throws Exception {
+        try (DoomedBookies bookies = new DoomedBookies()) {
+            String topic = bookies.newTopic("public/worker");
+            bookies.restart(conf -> conf.setFunctionsWorkerEnabled(true));
+            bookies.commit(topic, 0);
+            String assignments = "persistent://public/functions/assignments";
+            bookies.placeOn(DOOMED, () -> {
+                // The worker has the only producer. A message without a payload deletes an assignment.
+                MessageMetadata deletion = new MessageMetadata()
+                        .setProducerName("test")
+                        .setSequenceId(0)
+                        .setPublishTime(1)
+                        .setPartitionKey("public/default/f:0");
+                ByteBuf entry = Commands.serializeMetadataAndPayload(
+                        Commands.ChecksumType.Crc32c, deletion, Unpooled.EMPTY_BUFFER);
+                bookies.broker().loaded(assignments).getManagedLedger().addEntry(ByteBufUtil.getBytes(entry));
+                entry.release();
+                return bookies.reload("persistent://public/functions/" + SystemTopicNames.TRANSACTION_BUFFER_SNAPSHOT);
+            });
+            bookies.stop(DOOMED);
+            assertThat(bookies.repairOf("").refusal()).contains("functionsWorkerEnabled=false");
+
+            bookies.restart(conf -> {});
+            assertThat(bookies.repairOf("").repair().get("losses").toString()).contains(assignments);
+
+            bookies.restart(conf -> conf.setFunctionsWorkerEnabled(true));
+            assertThat(bookies.admin().functions().getFunctions("public", "default"))
+                    .isEmpty();
+            assertThat(bookies.delivered(topic, SUBSCRIPTION)).containsExactly(0);
+        }
+    }
+}
