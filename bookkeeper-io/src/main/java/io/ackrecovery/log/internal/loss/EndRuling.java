@@ -39,12 +39,23 @@ public record EndRuling(LedgerMetadata ledger, List<BookieId> younger, Map<Booki
         if (isComplete) {
             return Verdict.FROM_COPIES;
         }
+        if (hasConfirmedNothing()) {
+            return Verdict.TRUSTED;
+        }
         long misleading =
                 younger.stream().filter(this::denies).filter(this::isOriginal).count();
         return misleading > ledger.getWriteQuorumSize() - ledger.getAckQuorumSize()
                         && !lastEntries.keySet().stream().allMatch(this::denies)
                 ? Verdict.WAIT
                 : Verdict.DOUBTFUL;
+    }
+
+    /** Whether sound bookies show that the first entry of the last fragment has reached no ack quorum. */
+    private boolean hasConfirmedNothing() {
+        return LedgerCopies.bookiesOf(ledger, ledger.getAllEnsembles().lastKey()).stream()
+                        .filter(bookie -> younger.contains(bookie) || !denies(bookie))
+                        .count()
+                < ledger.getAckQuorumSize();
     }
 
     /** Tells a cut by BookKeeper's autorecovery from entries that a writer had in flight when it closed the ledger. */

@@ -39,6 +39,8 @@ class EndRulingTest {
         "2, 2, *empty *empty, DOUBTFUL",
         "2, 2, full full *empty, FROM_COPIES",
         "2, 2, full away *empty, WAIT",
+        "2, 2, empty away *empty, TRUSTED",
+        "2, 2, *empty away empty, WAIT",
         "2, 2, full *empty *empty, WAIT",
         "3, 2, full empty *empty, FROM_COPIES",
         "3, 2, full away *empty, DOUBTFUL",
