@@ -111,7 +111,8 @@ class LostDiskTest {
         bookies.startBookie(1);
 
         for (LedgerHandle ledger : ledgers) {
-            await().until(() -> copies(ledger).last(SECOND).get().isAnswer());
+            await().pollDelay(Duration.ZERO)
+                    .until(() -> copies(ledger).last(SECOND).get().isAnswer());
             long confirmed = ledger.getLastAddConfirmed();
             recover(ledger).get();
             assertThat(metadata(ledger))
@@ -120,6 +121,31 @@ class LostDiskTest {
         }
         assertThatThrownBy(() -> ledgers.get(3).addEntry(ENTRY))
                 .isInstanceOf(BKException.BKLedgerFencedException.class);
+    }
+
+    @Test
+    void aCutByBookKeepersOwnRecoveryIsNamedAndUndone() throws Exception {
+        start(2);
+        List<LedgerHandle> ledgers = new ArrayList<>();
+        for (int i = 0; i < 40; i++) {
+            ledgers.add(write(2, 2, 1 + i % 4));
+        }
+        format();
+        int cut = 0;
+        for (LedgerHandle ledger : ledgers) {
+            await().pollDelay(Duration.ZERO)
+                    .ignoreExceptions()
+                    .untilAsserted(() -> new BookKeeperAdmin(client)
+                            .openLedger(ledger.getId())
+                            .close());
+            cut += metadata(ledger).getLastEntryId() < ledger.getLastAddConfirmed() ? 1 : 0;
+        }
+
+        assertThat(emptied().cut()).isNotEmpty().hasSize(cut);
+        for (LedgerHandle ledger : ledgers) {
+            recover(ledger).get();
+            assertThat(metadata(ledger).getLastEntryId()).isEqualTo(ledger.getLastAddConfirmed());
+        }
     }
 
     @Test

@@ -7,6 +7,9 @@ import io.ackrecovery.log.bookkeeper.BatchReads;
 import io.ackrecovery.log.bookkeeper.ManagedLedgerLogs;
 import io.ackrecovery.log.bookkeeper.ReadOnlyLogs;
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.log.bookkeeper.StoredMetadata;
+import io.ackrecovery.log.internal.loss.EndRuling.Verdict;
+import io.ackrecovery.log.internal.loss.LastLedgerRecovery;
 import io.ackrecovery.log.internal.loss.StoredLosses;
 import io.ackrecovery.pulsar.compat.StockInternals;
 import io.ackrecovery.store.RecoverySettings;
@@ -83,12 +86,28 @@ public record TopicLog(
         Predicate<LogEntry> harmless = entry -> !answered.get() && acknowledgesNothing(entry);
         return Stages.withTimeout(
                         settings.store().readTimeout(),
-                        logs(batches, (logs, client) -> logs)
-                                .thenCompose(found -> found.map(logs -> logs.isIdle(name, isNeeded, harmless))
+                        ledgers()
+                                .thenCompose(found -> found.map(ledgers -> logs(batches, ledgers)
+                                                .isIdle(name, isNeeded, harmless)
+                                                .thenCompose(idle -> idle
+                                                        ? hasTrustedEnd(ledgers)
+                                                        : CompletableFuture.completedFuture(false)))
                                         .orElseGet(() -> CompletableFuture.completedFuture(false))),
                         TimeoutException::new)
                 .exceptionally(doubt -> false)
                 .whenComplete((idle, never) -> answered.set(true));
+    }
+
+    /** False if an emptied bookie may have made BookKeeper cut the log, which only opening it undoes. */
+    private CompletableFuture<Boolean> hasTrustedEnd(Ledgers ledgers) {
+        StoredMetadata stored =
+                new StoredMetadata(ledgers.factory().getMetaStore(), ledgers.client(), ledgers.config());
+        return stored.ledgers(name)
+                .thenCompose(all -> ledgers.client()
+                        .getLedgerMetadata(all.get(all.size() - 1).id()))
+                .thenCompose(new LastLedgerRecovery(
+                        ledgers.client(), broker.getPulsar().getLocalMetadataStore(), name)::examine)
+                .thenApply(ruling -> ruling.verdict() == Verdict.TRUSTED);
     }
 
     private static boolean acknowledgesNothing(LogEntry entry) {
@@ -112,15 +131,16 @@ public record TopicLog(
     /** Passes on what opens this log, with the client of its storage; empty if it is not stored in BookKeeper. */
     public <T> CompletableFuture<Optional<T>> logs(
             BatchReads batches, BiFunction<ManagedLedgerLogs, BookKeeper, T> use) {
-        return ledgers()
-                .thenApply(found -> found.map(ledgers -> use.apply(
-                        new ManagedLedgerLogs(
-                                ledgers.factory(),
-                                ledgers.client(),
-                                log -> ledgers.config(),
-                                batches,
-                                () -> broker.isTopicNsOwnedByBrokerAsync(topic)),
-                        ledgers.client())));
+        return ledgers().thenApply(found -> found.map(ledgers -> use.apply(logs(batches, ledgers), ledgers.client())));
+    }
+
+    private ManagedLedgerLogs logs(BatchReads batches, Ledgers ledgers) {
+        return new ManagedLedgerLogs(
+                ledgers.factory(),
+                ledgers.client(),
+                log -> ledgers.config(),
+                batches,
+                () -> broker.isTopicNsOwnedByBrokerAsync(topic));
     }
 
     /** What is needed to open the log's ledgers. */

@@ -44,7 +44,9 @@ public final class EmptiedBookieSearch {
     /** Starts a search, or joins the one that is running. Fails only with the metadata store. */
     public synchronized CompletableFuture<EmptiedBookies> run(CopyChecks checks, StoredMetadata stored) {
         if (latest == null || latest.isDone()) {
-            latest = cookies(checks).thenCompose(cookies -> search(new LackingCopies(checks, stored, cookies)));
+            latest = cookies(checks)
+                    .thenCompose(cookies ->
+                            search(new LackingCopies(checks, stored, cookies, ConcurrentHashMap.newKeySet())));
         }
         return latest.copy();
     }
@@ -86,6 +88,7 @@ public final class EmptiedBookieSearch {
                 lacking.cookies().stream()
                         .filter(cookie ->
                                 !found.bookies().contains(cookie.bookie().getId()))
+                        .filter(cookie -> !lacking.undecided().contains(cookie))
                         .forEach(cookie -> complete.put(cookie.bookie(), cookie));
             }
             known = found;

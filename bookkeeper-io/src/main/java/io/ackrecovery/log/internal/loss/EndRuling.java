@@ -10,8 +10,8 @@ import org.apache.bookkeeper.net.BookieId;
  * Decides who may find the end of a ledger whose bookies may have come back empty: a pure function. BookKeeper's
  * recovery believes such a bookie that the ledger has no more entries.
  *
- * @param younger see {@link Copies#isYounger}
- * @param lastEntries the answers of the last ensemble; those of {@code younger} suffice for {@link #emptied}
+ * @param younger see {@link LedgerCopies#isFormattedSince}
+ * @param lastEntries the answers of the last ensemble, or of {@code younger} alone if those are simply new
  */
 public record EndRuling(LedgerMetadata ledger, List<BookieId> younger, Map<BookieId, Copy> lastEntries) {
 
@@ -58,22 +58,26 @@ public record EndRuling(LedgerMetadata ledger, List<BookieId> younger, Map<Booki
                 < ledger.getAckQuorumSize();
     }
 
-    /** Tells a cut by BookKeeper's autorecovery from entries that a writer had in flight when it closed the ledger. */
+    /**
+     * Rules on entries after the end. They can also be those that a writer had in flight when it closed the ledger.
+     * Keeping these is safe, because a crash of the writer would have kept them too.
+     */
     private Verdict ofClosed(List<Copy> sound) {
         long end = ledger.getLastEntryId();
         if (sound.stream().allMatch(last -> last.entry() <= end)) {
             return Verdict.TRUSTED;
         }
-        return younger.stream().anyMatch(this::denies) || sound.stream().anyMatch(last -> last.confirmed() > end)
+        return younger.stream().anyMatch(bookie -> denies(bookie) || isBehind(bookie))
+                        || sound.stream().anyMatch(last -> last.confirmed() > end)
                 ? Verdict.FROM_COPIES
                 : Verdict.DOUBTFUL;
     }
 
-    /** The younger bookies that deny the last fragment, or may do so as soon as they answer. */
+    /** The younger bookies that deny entries of the last fragment, or may do so as soon as they answer. */
     List<BookieId> emptied() {
         return younger.stream()
-                .filter(bookie ->
-                        denies(bookie) || (isOriginal(bookie) && !lastOn(bookie).isAnswer()))
+                .filter(bookie -> denies(bookie)
+                        || (isOriginal(bookie) && (!lastOn(bookie).isAnswer() || isBehind(bookie))))
                 .toList();
     }
 
@@ -88,6 +92,13 @@ public record EndRuling(LedgerMetadata ledger, List<BookieId> younger, Map<Booki
         return copy.exists() || copy.reply().isDenial();
     }
 
+    /** Whether another bookie has later entries. A recovery writes a few back to an empty bookie before it cuts. */
+    private boolean isBehind(BookieId bookie) {
+        long next =
+                LedgerCopies.firstOn(ledger, bookie, lastOn(bookie).entry() + 1).orElse(Long.MAX_VALUE);
+        return lastOn(bookie).exists() && lastEntries.values().stream().anyMatch(other -> other.entry() >= next);
+    }
+
     private Copy lastOn(BookieId bookie) {
         return Objects.requireNonNull(lastEntries.get(bookie));
     }
@@ -98,7 +109,7 @@ public record EndRuling(LedgerMetadata ledger, List<BookieId> younger, Map<Booki
     }
 
     /** Whether the ledger began on this bookie. One that has joined it later may simply be new. */
-    private boolean isOriginal(BookieId bookie) {
+    boolean isOriginal(BookieId bookie) {
         return ledger.getEnsembleAt(0).contains(bookie);
     }
 }

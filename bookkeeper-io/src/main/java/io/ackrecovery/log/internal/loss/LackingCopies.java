@@ -9,14 +9,19 @@ import io.ackrecovery.log.internal.loss.EmptiedBookieSearch.Cookie;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.bookkeeper.net.BookieId;
 import org.apache.bookkeeper.proto.BookieProtocol;
 
-/** Asks the bookies that are younger than a ledger whether they have their copies of it. Changes nothing. */
-record LackingCopies(CopyChecks checks, StoredMetadata stored, List<Cookie> cookies) {
+/**
+ * Asks the bookies that are younger than a ledger whether they have their copies of it. Changes nothing.
+ *
+ * @param undecided collects, from any thread, the bookies that lack an entry which a silent one may have
+ */
+record LackingCopies(CopyChecks checks, StoredMetadata stored, List<Cookie> cookies, Set<Cookie> undecided) {
 
     private static final int AT_ONCE = 4;
 
@@ -54,9 +59,10 @@ record LackingCopies(CopyChecks checks, StoredMetadata stored, List<Cookie> cook
                     .map(answer -> EmptiedBookies.notExamined(
                             "bookie " + answer.sample().cookie().bookie() + " does not answer"))
                     .orElse(EmptiedBookies.NONE);
-            return lacking.isEmpty()
-                    ? completedFuture(silent)
-                    : describe(ledger, lacking).thenApply(silent::plus);
+            return (lacking.isEmpty() ? completedFuture(EmptiedBookies.NONE) : describe(ledger, lacking))
+                    .thenCombine(
+                            cut(ledger, !lacking.isEmpty()),
+                            (found, cut) -> silent.plus(found).plus(cut));
         });
     }
 
@@ -79,8 +85,12 @@ record LackingCopies(CopyChecks checks, StoredMetadata stored, List<Cookie> cook
         return checks.copy(ledger, sample.cookie().bookie(), sample.entry())
                 .thenCompose(own -> own.isMissing() && (sample.isCertain() || !ledger.isClosed())
                         ? askAll(ledger, LedgerCopies.bookiesOf(ledger, sample.entry()), sample.entry())
-                                .thenApply(all ->
-                                        new Answer(sample, own, all.stream().anyMatch(Copy::exists)))
+                                .thenApply(all -> {
+                                    if (!all.stream().allMatch(Copy::isAnswer)) {
+                                        undecided.add(sample.cookie());
+                                    }
+                                    return new Answer(sample, own, all.stream().anyMatch(Copy::exists));
+                                })
                         : completedFuture(new Answer(sample, own, false)));
     }
 
@@ -96,25 +106,31 @@ record LackingCopies(CopyChecks checks, StoredMetadata stored, List<Cookie> cook
         List<BookieId> lastEnsemble = ledger.getAllEnsembles().lastEntry().getValue();
         boolean canBeCut = unprotected.stream().map(Cookie::bookie).anyMatch(lastEnsemble::contains);
         boolean hasCopy = lacking.stream().allMatch(Answer::hasOtherCopy);
-        List<String> name = List.of(name(ledger));
-        return askAll(
-                        ledger,
-                        canBeCut && ledger.isClosed() ? lastEnsemble : List.of(),
-                        BookieProtocol.LAST_ADD_CONFIRMED)
-                .thenCombine(
-                        isSettled(ledger, hasCopy),
-                        (ends, isSettled) -> isSettled
-                                ? EmptiedBookies.NONE
-                                : new EmptiedBookies(
-                                        ids(emptied),
-                                        ids(unprotected),
-                                        1,
-                                        hasCopy ? 0 : 1,
-                                        canBeCut && !ledger.isClosed() ? name : List.of(),
-                                        ends.stream().anyMatch(end -> end.entry() > ledger.getLastEntryId())
-                                                ? name
-                                                : List.of(),
-                                        null));
+        return isSettled(ledger, hasCopy)
+                .thenApply(isSettled -> isSettled
+                        ? EmptiedBookies.NONE
+                        : new EmptiedBookies(
+                                ids(emptied),
+                                ids(unprotected),
+                                1,
+                                hasCopy ? 0 : 1,
+                                canBeCut && !ledger.isClosed() ? List.of(name(ledger)) : List.of(),
+                                List.of(),
+                                null));
+    }
+
+    /** Names the ledger if a copy goes on after its end. If it was cut near its start, no bookie lacks any of the rest. */
+    private CompletableFuture<EmptiedBookies> cut(LedgerMetadata ledger, boolean lacksCopy) {
+        long first = ledger.getAllEnsembles().lastKey();
+        List<BookieId> ensemble = ledger.getEnsembleAt(first);
+        boolean isSuspect = ledger.isClosed()
+                && (lacksCopy || ledger.getLastEntryId() < first + ensemble.size())
+                && youngerThan(ledger).stream()
+                        .anyMatch(cookie -> !cookie.wasKept() && ensemble.contains(cookie.bookie()));
+        return askAll(ledger, isSuspect ? ensemble : List.of(), BookieProtocol.LAST_ADD_CONFIRMED)
+                .thenApply(ends -> ends.stream().anyMatch(end -> end.entry() > ledger.getLastEntryId())
+                        ? new EmptiedBookies(List.of(), List.of(), 0, 0, List.of(), List.of(name(ledger)), null)
+                        : EmptiedBookies.NONE);
     }
 
     /**

@@ -41,20 +41,17 @@ public record LastLedgerRecovery(BookKeeper client, MetadataStore store, String 
 
     /** Collects the facts, and changes nothing. */
     public CompletableFuture<EndRuling> examine(LedgerMetadata ledger) {
-        return examine(new LedgerCopies(client, store, ledger));
-    }
-
-    static CompletableFuture<EndRuling> examine(Copies copies) {
-        LedgerMetadata ledger = copies.ledger();
+        LedgerCopies copies = new LedgerCopies(client, store, ledger);
         long seconds = ledger.isClosed() ? CLOSED_SILENT_AFTER_SECONDS : SILENT_AFTER_SECONDS;
         return younger(copies)
                 .thenCompose(younger -> ask(younger, seconds, copies::last).thenCompose(answers -> {
                     EndRuling first = new EndRuling(ledger, younger, answers);
-                    List<BookieId> others = first.emptied().isEmpty()
-                            ? List.of()
-                            : lastEnsemble(ledger).stream()
-                                    .filter(bookie -> !younger.contains(bookie))
-                                    .toList();
+                    List<BookieId> others =
+                            first.emptied().isEmpty() && younger.stream().noneMatch(first::isOriginal)
+                                    ? List.of()
+                                    : lastEnsemble(ledger).stream()
+                                            .filter(bookie -> !younger.contains(bookie))
+                                            .toList();
                     return ask(others, SILENT_AFTER_SECONDS, copies::last).thenApply(all -> {
                         all.putAll(answers);
                         return new EndRuling(ledger, younger, all);
@@ -149,9 +146,9 @@ public record LastLedgerRecovery(BookKeeper client, MetadataStore store, String 
                 bookie -> request.apply(bookie).completeOnTimeout(Copy.none(Reply.NONE), seconds, TimeUnit.SECONDS));
     }
 
-    private static CompletableFuture<List<BookieId>> younger(Copies copies) {
+    private static CompletableFuture<List<BookieId>> younger(LedgerCopies copies) {
         List<BookieId> bookies = copies.ledger().getCtime() > 0 ? lastEnsemble(copies.ledger()) : List.of();
-        return each(bookies, copies::isYounger)
+        return each(bookies, copies::isFormattedSince)
                 .thenApply(is -> bookies.stream().filter(is::get).toList());
     }
 

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -26,6 +27,7 @@ import org.apache.bookkeeper.proto.BookieClient;
 import org.apache.bookkeeper.proto.BookkeeperInternalCallbacks.ReadEntryCallback;
 import org.apache.bookkeeper.proto.checksum.DigestManager;
 import org.apache.pulsar.metadata.api.MetadataStore;
+import org.apache.pulsar.metadata.api.Stat;
 
 /**
  * The {@link Copies} on real bookies.
@@ -149,18 +151,21 @@ public record LedgerCopies(BookKeeper client, MetadataStore store, LedgerMetadat
                         stored.getLong(start + 3 * Long.BYTES));
     }
 
-    /** The bookies that have come back empty, if BookKeeper can have cut the ledger on their word, or still can. */
-    public CompletableFuture<List<BookieId>> emptied() {
-        return LastLedgerRecovery.examine(this)
-                .thenApply(ruling -> ruling.verdict() == EndRuling.Verdict.TRUSTED ? List.of() : ruling.emptied());
-    }
-
     /** A formatted bookie creates its cookie again, and one with the data integrity check overwrites it. */
     @Override
     public CompletableFuture<Boolean> isYounger(BookieId bookie) {
+        return hasLaterCookie(bookie, Stat::getModificationTimestamp);
+    }
+
+    /** Like {@link #isYounger}, but false if the bookie has kept its cookie: it then never denies the end of a ledger. */
+    CompletableFuture<Boolean> isFormattedSince(BookieId bookie) {
+        return hasLaterCookie(bookie, Stat::getCreationTimestamp);
+    }
+
+    private CompletableFuture<Boolean> hasLaterCookie(BookieId bookie, ToLongFunction<Stat> time) {
         return store.get(COOKIES + bookie)
                 .thenApply(cookie -> ledger.getCtime() > 0
                         && cookie.isPresent()
-                        && cookie.get().getStat().getModificationTimestamp() > ledger.getCtime());
+                        && time.applyAsLong(cookie.get().getStat()) > ledger.getCtime());
     }
 }

@@ -18,11 +18,18 @@ import org.junit.jupiter.params.provider.CsvSource;
 class EndRulingTest {
 
     private static final Map<String, Copy> ANSWERS = Map.of(
-            "full", new Copy(Reply.INTACT, 9, 8, 100),
-            "empty", Copy.none(Reply.NO_LEDGER),
-            "unknown", Copy.none(Reply.UNKNOWN),
-            "faulty", Copy.none(Reply.READ_ERROR),
-            "away", Copy.none(Reply.DISCONNECTED));
+            "full",
+            new Copy(Reply.INTACT, 9, 8, 100),
+            "first",
+            new Copy(Reply.INTACT, 0, -1, 10),
+            "empty",
+            Copy.none(Reply.NO_LEDGER),
+            "unknown",
+            Copy.none(Reply.UNKNOWN),
+            "faulty",
+            Copy.none(Reply.READ_ERROR),
+            "away",
+            Copy.none(Reply.DISCONNECTED));
 
     @ParameterizedTest
     @CsvSource({
@@ -32,6 +39,8 @@ class EndRulingTest {
         "2, 2, *unknown *unknown, TRUSTED",
         "2, 2, full *empty, FROM_COPIES",
         "2, 2, empty *empty, FROM_COPIES",
+        "2, 2, full *first, FROM_COPIES",
+        "2, 2, full first, TRUSTED",
         "2, 2, full *away, FROM_COPIES",
         "2, 2, away *empty, WAIT",
         "2, 2, faulty *empty, WAIT",
@@ -60,6 +69,7 @@ class EndRulingTest {
         "8, full full, TRUSTED",
         "8, full *empty, FROM_COPIES",
         "-1, full *empty, FROM_COPIES",
+        "0, full *first, FROM_COPIES",
         "7, full *away, FROM_COPIES",
         "8, full *away, DOUBTFUL",
         "-1, away *empty, DOUBTFUL",
