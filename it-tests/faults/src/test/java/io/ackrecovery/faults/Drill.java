@@ -41,6 +41,7 @@ final class Drill {
     private final Path before;
     private final Path after;
     private final Path own;
+    private final DrillTables tables;
 
     Drill(PulsarCluster cluster, Options options) {
         this.cluster = cluster;
@@ -49,6 +50,7 @@ final class Drill {
         before = options.folder().resolve("application.json");
         after = options.folder().resolve("application-after.json");
         own = options.folder().resolve("test.json");
+        tables = new DrillTables(cluster);
     }
 
     /** Returns whether all rules hold. */
@@ -83,6 +85,7 @@ final class Drill {
                     .isEmpty();
             List<Checker.Violation> violations = new DrillCheck(earlier(), History.read(after), gone).run(cluster);
             violations.stream().limit(20).forEach(violation -> say("%s", violation));
+            tables.check();
             operator.audit();
             say(violations.isEmpty() ? "No rule was broken." : "Rules were broken. Repeat with the same options.");
             return violations.isEmpty();
@@ -100,9 +103,11 @@ final class Drill {
         Application.subscribe(client, Application.RESULTS, DrillCheck.WAITING).close();
         startApplication(before);
         awaitCommits(before, 1);
+        tables.begin();
         start(List.of(SURVIVOR));
         IdleSubscriptions idle = new IdleSubscriptions(client, history, options.seed(), options.subscriptions());
         start(List.of(PulsarCluster.SPARE));
+        tables.grow();
         awaitCommits(before, COMMITS_PER_PHASE);
         return idle;
     }
@@ -146,6 +151,7 @@ final class Drill {
     /** From the metadata alone, and so independent of the repair. */
     private Set<MessageKey> withoutCopy() throws Exception {
         Set<String> doomed = DOOMED.stream().map(cluster::bookieId).collect(Collectors.toSet());
+        tables.onLoss(doomed);
         Set<MessageKey> gone = new HashSet<>();
         BookKeeper bookKeeper = cluster.bookKeeper();
         for (Event event : earlier()) {
@@ -214,6 +220,7 @@ final class Drill {
             }
         }
         startApplication(after);
+        tables.goOn();
         awaitCommits(after, COMMITS_PER_PHASE);
         cluster.endApplication();
         try (PulsarAdmin admin = cluster.admin()) {

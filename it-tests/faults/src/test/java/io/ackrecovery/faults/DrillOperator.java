@@ -101,6 +101,7 @@ final class DrillOperator {
     /** Repairs, decides the transactions, and returns the output of the repair. */
     String repair(String repair) throws Exception {
         String output = shell.paste(repair + " --yes");
+        assertThat(output).doesNotContain("entries without a readable copy");
         int decisions = 0;
         List<String> ends = commands(output, TOOL + "end-transaction ");
         for (int round = 0; !ends.isEmpty(); round++) {
