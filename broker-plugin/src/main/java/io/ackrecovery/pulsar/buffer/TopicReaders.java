@@ -76,6 +76,7 @@ record TopicReaders(PersistentTopic topic, Losses losses) {
                         <= MAX_RANGES_IN_ADVANCE;
         cursors()
                 .filter(cursor -> includesSubscriptions
+                        || (hasBuckets(cursor) && mayPass(cursor))
                         || isReplicator(cursor)
                         || PersistentTopic.isDedupCursorName(cursor.getName()))
                 .toList()
@@ -88,6 +89,13 @@ record TopicReaders(PersistentTopic topic, Losses losses) {
                                 losses.goneEntries(ledger)
                                         .map(Positions::toManagedLedger)
                                         .toList())));
+    }
+
+    /** Whether the subscription has stored positions of delayed messages, which it reads without asking the buffer. */
+    private static boolean hasBuckets(ManagedCursor cursor) {
+        return Stream.ofNullable(cursor.getCursorProperties())
+                .flatMap(all -> all.keySet().stream())
+                .anyMatch(key -> key.startsWith("#pulsar.internal.delayed.bucket"));
     }
 
     /** Turns off batch reads, with which Pulsar 5.0.2 also reads short runs of acknowledged entries. */

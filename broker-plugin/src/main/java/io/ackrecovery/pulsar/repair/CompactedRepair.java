@@ -69,6 +69,9 @@ record CompactedRepair(Survey survey, AllBrokers brokers, Account account) {
             Work.await(survey.client().newDeleteLedgerOp().withLedgerId(copy).execute());
             throw new CompletionException(new IOException("the topic was trimmed meanwhile"));
         }
+        damage.compacted()
+                .ifPresent(old -> new LedgerRepair(survey, brokers, account)
+                        .save(old.ledger().ledger()));
         link(damage, copy, horizon);
         account.replaced(damage);
     }

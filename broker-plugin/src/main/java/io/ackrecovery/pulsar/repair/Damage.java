@@ -69,6 +69,10 @@ record Damage(
         MAY_BE_CUT,
         /** The retention or TTL of its namespace deletes messages. Known only for topic policies. */
         EXPIRING,
+        /** A compaction has not deleted an earlier compacted ledger, and so may not have read it. */
+        OLDER_COMPACTED,
+        /** Its schema has more than one version, so a producer alone cannot restore it. */
+        SEVERAL_SCHEMAS,
         REPLICATED,
         /** It lists the ledgers of another topic. */
         SHADOW

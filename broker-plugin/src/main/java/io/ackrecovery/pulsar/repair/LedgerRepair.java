@@ -34,7 +34,7 @@ import org.apache.pulsar.compaction.Compactor;
  */
 record LedgerRepair(Survey survey, AllBrokers brokers, Account account) {
 
-    private static final String SAVED = "/ack-recovery/saved-ledgers/";
+    static final String SAVED = "/ack-recovery/saved-ledgers/";
 
     /** The property in which Pulsar's interceptor stores the index of a topic's last message. */
     private static final String INDEX = "index";
@@ -137,7 +137,10 @@ record LedgerRepair(Survey survey, AllBrokers brokers, Account account) {
 
     /** Examines the topic again, and drops those versions of its schema that are gone. */
     void dropSchemas(FoundLog log) {
-        Damage lost = Damage.none(log).withSchemas(survey.of(log).schemas());
+        Damage damage = survey.of(log);
+        Damage lost = Damage.none(log)
+                .withSchemas(damage.schemas())
+                .with(Trait.SEVERAL_SCHEMAS, damage.is(Trait.SEVERAL_SCHEMAS) && damage.isUserTopic());
         if (lost.isAny()) {
             survey.named().requireNoneReturned();
             lost.schemas().forEach(this::save);

@@ -2,6 +2,7 @@ package io.ackrecovery.pulsar.repair;
 
 import io.ackrecovery.admin.TermNames;
 import io.ackrecovery.admin.diagnose.Diagnosis;
+import io.ackrecovery.log.TopicNames;
 import io.ackrecovery.log.bookkeeper.StoredMetadata;
 import io.ackrecovery.log.internal.loss.LedgerCopies;
 import io.ackrecovery.log.survey.FoundLog;
@@ -101,6 +102,10 @@ final class Repair {
         named.filter(bookies -> !bookies.running().isEmpty())
                 .ifPresent(emptied -> consequences.add(0, RepairAdvice.MAY_BE_CUT));
         List<Advice.Step> next = new ArrayList<>(rest.decisions());
+        plan.topicsThatAre(Trait.OLDER_COMPACTED).forEach(topic -> next.add(RepairAdvice.forOlderCompacted(topic)));
+        new Plan(account.losses())
+                .topicsThatAre(Trait.SEVERAL_SCHEMAS)
+                .forEach(topic -> next.add(RepairAdvice.forSchema(TopicNames.withoutPartition(topic))));
         named.filter(NamedBookies::areInAnyLedger)
                 .ifPresent(any -> next.add(RepairAdvice.toCopyTheRest(request.bookies())));
         return new RepairReport(

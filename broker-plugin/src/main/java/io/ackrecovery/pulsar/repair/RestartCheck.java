@@ -39,7 +39,7 @@ final class RestartCheck {
     }
 
     private void check(FoundLog log) {
-        if (!Work.await(logs.mayHaveTransactions(log))) {
+        if (!survey.isReplayed(logs, log)) {
             return;
         }
         if (log.kind() == LogKind.TRANSACTION_BUFFER) {

@@ -65,7 +65,9 @@ record Survey(PulsarService broker, StoredMetadata stored, NamedBookies named, O
                         "Examining logs",
                         logs,
                         log -> Optional.of(of(log))
-                                .filter(damage -> damage.isAffected() || damage.is(Trait.MAY_BE_CUT)))
+                                .filter(damage -> damage.isAffected()
+                                        || damage.is(Trait.MAY_BE_CUT)
+                                        || damage.is(Trait.OLDER_COMPACTED)))
                 .stream()
                 .flatMap(Optional::stream)
                 .toList();
@@ -82,13 +84,17 @@ record Survey(PulsarService broker, StoredMetadata stored, NamedBookies named, O
                 .ifPresent(loss -> cursors.put(cursor, loss)));
         Optional<Compacted> compacted =
                 cursorNames.contains(COMPACTOR) ? compacted(log, cursors.containsKey(COMPACTOR)) : Optional.empty();
-        List<Long> schemas = (isTopic ? Work.await(SchemaLedgers.of(store(), name)) : List.<Long>of())
-                .stream()
-                        .filter(version -> ofLedger(version)
-                                .filter(loss -> loss.lastReadable() < 0)
-                                .isPresent())
-                        .toList();
-        Damage damage = withEntries(new Damage(log, List.of(), cursors, compacted, schemas, Set.of()));
+        List<Long> versions = isTopic ? Work.await(SchemaLedgers.of(store(), name)) : List.of();
+        List<Long> schemas = versions.stream()
+                .filter(version -> ofLedger(version)
+                        .filter(loss -> loss.lastReadable() < 0)
+                        .isPresent())
+                .toList();
+        Damage damage = withEntries(new Damage(log, List.of(), cursors, compacted, schemas, Set.of()))
+                .with(Trait.SEVERAL_SCHEMAS, versions.size() > 1)
+                .with(
+                        Trait.OLDER_COMPACTED,
+                        compacted.filter(current -> hasOlder(log, current)).isPresent());
         if (!damage.isAffected()) {
             return damage;
         }
@@ -100,6 +106,13 @@ record Survey(PulsarService broker, StoredMetadata stored, NamedBookies named, O
                         Trait.SHADOW,
                         Work.await(stored.properties(name)).containsKey(ManagedLedgerConfig.PROPERTY_SOURCE_TOPIC_KEY))
                 .with(Trait.EXPIRING, damage.kind() == Kind.TOPIC_POLICIES && expires(damage.namespace()));
+    }
+
+    /** Whether a broker would replay the log, as it does with every topic that may have lost its snapshot. */
+    boolean isReplayed(StoredLogs logs, FoundLog log) {
+        return Work.await(logs.mayHaveTransactions(log))
+                || Work.await(new StoredLosses(store()).latest(LogKind.managedLedgerOf(log.name())))
+                        .snapshotDiscarded();
     }
 
     boolean isReplicator(String cursor) {
@@ -119,6 +132,15 @@ record Survey(PulsarService broker, StoredMetadata stored, NamedBookies named, O
                                 .stream())
                 .toList();
         return damage.withLedgers(found, recorded)
+                .with(
+                        Trait.LOST_BEFORE_HORIZON,
+                        damage.hasLostCompacted()
+                                && listed.stream()
+                                        .filter(ledger ->
+                                                ledger.id() <= damage.horizon().ledgerId()
+                                                        && ledger.offloaded().isEmpty())
+                                        .anyMatch(ledger ->
+                                                recorded.unread().containsKey(ledger.id()) || !exists(ledger.id())))
                 .with(
                         Trait.NEEDS_LAST_ENTRY,
                         damage.log().kind() == LogKind.TRANSACTION_BUFFER
@@ -170,6 +192,14 @@ record Survey(PulsarService broker, StoredMetadata stored, NamedBookies named, O
                                         <= ledger.getCtime() + CLOCK_SKEW.toMillis())
                                 .isPresent())
                 .map(ledger -> new Compacted(ofCompacted(ledger.getLedgerId()), OtherLedgers.horizonOf(ledger), true));
+    }
+
+    /** Whether an earlier compacted ledger is left that neither a compaction nor a repair has replaced. */
+    private boolean hasOlder(FoundLog topic, Compacted current) {
+        return unlinked(topic, -1)
+                .map(other -> other.ledger().ledger())
+                .filter(id -> id < current.ledger().ledger() && !Work.await(store().exists(LedgerRepair.SAVED + id)))
+                .isPresent();
     }
 
     private LedgerLoss ofCompacted(long ledger) {

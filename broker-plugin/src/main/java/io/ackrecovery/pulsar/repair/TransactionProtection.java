@@ -1,5 +1,6 @@
 package io.ackrecovery.pulsar.repair;
 
+import com.google.common.collect.Sets;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.bookkeeper.StoredCursor;
@@ -43,11 +44,13 @@ final class TransactionProtection {
         found.forEach(transaction -> account.did(transaction, "protected the open transaction"));
     }
 
-    /** Releases the transactions that a loaded coordinator has ended since then. */
+    /** Releases the transactions that a loaded coordinator has ended since this or an interrupted repair stored them. */
     void releaseEnded() {
-        Set<TxnId> ended = all();
-        ended.removeAll(search(List.copyOf(open.keySet())));
-        coordinators.forEach(id -> Work.await(new ForgottenTransactions(survey.store(), id).remove(ended)));
+        Set<TxnId> still = search(List.copyOf(open.keySet()));
+        for (long id : coordinators) {
+            ForgottenTransactions stored = new ForgottenTransactions(survey.store(), id);
+            Work.await(stored.remove(Sets.difference(Work.await(stored.read()), still)));
+        }
     }
 
     private Set<TxnId> search(List<FoundLog> participants) {
@@ -65,17 +68,14 @@ final class TransactionProtection {
                                 open.put(log, found);
                             }
                         }));
-        return all();
-    }
 
-    private Set<TxnId> all() {
         return open.values().stream().flatMap(Set::stream).collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** Omits those that the topic has in doubt, and so protects itself. */
     private Set<TxnId> inTopic(StoredLogs logs, FoundLog log) {
         BufferTransactions transactions = new BufferTransactions(aborted -> false);
-        if (Work.await(logs.mayHaveTransactions(log))) {
+        if (survey.isReplayed(logs, log)) {
             PendingAckLog opened = Work.await(logs.open(log.name(), Set.of()));
             opened.givenUp().forEach(transactions::onSkipped);
             RestartCheck.read(

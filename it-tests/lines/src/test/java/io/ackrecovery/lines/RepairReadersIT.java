@@ -19,6 +19,7 @@ import org.apache.bookkeeper.client.LedgerHandle;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.bookkeeper.mledger.impl.LedgerMetadataUtils;
 import org.apache.pulsar.broker.ServiceConfiguration;
+import org.apache.pulsar.broker.delayed.bucket.BucketDelayedDeliveryTracker;
 import org.apache.pulsar.client.admin.PulsarAdmin;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.Message;
@@ -129,6 +130,21 @@ class RepairReadersIT {
     }
 
     @Test
+    void namesATopicThatWasCompactedWithoutItsPointer() throws Exception {
+        KeyedTopic topic = KeyedTopic.in(bookies, "public/older");
+        topic.put(0, 5);
+        topic.compact();
+        topic.dropPointer();
+        bookies.reload(topic.name());
+        topic.put(5, 6);
+        topic.compact();
+        bookies.stop(DOOMED);
+
+        assertThat(bookies.repairOf("public/older").preview().at("/next/0/text").asText())
+                .startsWith("Check the keys of " + topic.name());
+    }
+
+    @Test
     void keepsARetentionPolicyWhoseCompactedLedgerHasLostItsPointer() throws Exception {
         String topic = bookies.newTopic("public/retention");
         RetentionPolicies forGood = new RetentionPolicies(-1, -1);
@@ -221,8 +237,8 @@ class RepairReadersIT {
         }
         bookies.stop(DOOMED);
 
-        assertThat(bookies.repairOf(namespace).repair().at("/totals/0/schemas").asInt())
-                .isOne();
+        assertThat(bookies.repairOf(namespace).repair().at("/next/0/text").asText())
+                .startsWith("Restore the schema of " + topic);
 
         assertThat(admin.schemas().getAllSchemas(topic)).hasSize(2);
         assertVersions(topic, range(0, lost, lost + 1, 3));
@@ -312,11 +328,19 @@ class RepairReadersIT {
         bookies.admin().namespaces().setPersistence(namespace, new PersistencePolicies(3, 2, 2, 0));
         bookies.admin().namespaces().setDispatcherPauseOnAckStatePersistent(namespace);
         bookies.newLedgerOn(STRIPED, topic);
+        bookies.admin().topics().createSubscription(topic, "delayed", MessageId.latest);
+        broker.loaded(topic)
+                .getSubscription("delayed")
+                .getCursor()
+                .putCursorProperty(BucketDelayedDeliveryTracker.DELAYED_BUCKET_KEY_PREFIX + "_1_2", "3")
+                .get();
         broker.client().produce(topic, 1_500);
         bookies.stop(DOOMED);
 
         bookies.repairOf(namespace).repair();
 
+        assertThat(broker.loaded(topic).getSubscription("delayed").getNumberOfEntriesInBacklog(true))
+                .isEqualTo(1_000);
         broker.loaded(topic).getManagedLedger().getConfig().setMaxUnackedRangesToPersist(150);
         try (Consumer<Integer> consumer = broker.client().subscribe(topic, SubscriptionType.Shared)) {
             for (int received = 0; received < 1_000; received++) {

@@ -14,7 +14,7 @@ public final class RepairAdvice {
 
     public static final String LOST_MESSAGES =
             "The lost messages stay LOST, even if the bookies return. A compacted ledger keeps its copies of them."
-                    + " Until retention removes them, a seek by time or an offload can fail at them.";
+                    + " Until retention removes them, seeks by time, expiry and offloads can fail at them.";
 
     public static final String LOST_KEYS =
             "Keys that only a damaged compacted ledger had are LOST. An older value or a deleted key can come back.";
@@ -74,6 +74,17 @@ public final class RepairAdvice {
                         + " has lost entries, at which its readers stop. If you can do without it, delete it.",
                 List.of("The keys that only this ledger has are then LOST, also those that can still be read.", REPEAT),
                 AdminCommands.onTopic("topics unsubscribe --subscription __compaction", topic));
+    }
+
+    public static Step forOlderCompacted(String topic) {
+        return Step.of("Check the keys of " + topic
+                + ". It has an older compacted ledger that is no longer in use, so some may be missing.");
+    }
+
+    public static Step forSchema(String topic) {
+        return Step.of(
+                "Restore the schema of " + topic
+                        + " before you start a client. Until then, messages of a lost version can be read wrongly: docs/repair.md#schemas.");
     }
 
     public static Step forReplicated(String topic) {
