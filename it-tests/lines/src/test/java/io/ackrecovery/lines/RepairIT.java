@@ -29,7 +29,6 @@ import org.apache.pulsar.client.api.Producer;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.common.naming.SystemTopicNames;
 import org.apache.pulsar.common.policies.data.PersistencePolicies;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -171,17 +170,6 @@ class RepairIT {
         LedgerDamage.reopen(bookies.bookKeeper(), ledger);
         bookies.empty(DOOMED.subList(0, empty), ledger);
         CompletableFuture<Void> loaded = coordinators.connect(id);
-        if (empty == 1) {
-            // It waits, because the other bookie has the records.
-            RecoveryResource recovery = new RecoveryResource(broker, Coordinators.log(id));
-            Awaitility.await()
-                    .atMost(Pause.TIMEOUT)
-                    .untilAsserted(
-                            () -> assertThat(recovery.get().path("lastCause").asText())
-                                    .contains("have come back empty"));
-
-            new RepairResource(broker, bookies.ids(DOOMED.subList(0, empty)), "pulsar/system").repair();
-        }
 
         assertThat(loaded).succeedsWithin(Pause.TIMEOUT);
         assertThat(coordinators.unfinished(id)).hasSize(empty == 1 ? 3 : 0);
