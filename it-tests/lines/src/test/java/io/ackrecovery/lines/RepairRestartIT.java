@@ -14,6 +14,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -104,6 +105,37 @@ class RepairRestartIT {
             bookies.reload(topic);
             bookies.commit(topic, 2);
             assertThat(bookies.delivered(topic, SUBSCRIPTION)).containsExactly(0, 2);
+        }
+    }
+
+    @Test
+    void abortedMessagesStayHiddenWithoutIndexesAndThenWithoutSegments() throws Exception {
+        String topic = "persistent://public/segments/orders";
+        try (DoomedBookies bookies = new DoomedBookies(conf -> {
+            conf.setTransactionBufferSegmentedSnapshotEnabled(true);
+            // Two aborts fill a segment.
+            conf.setTransactionBufferSnapshotSegmentSize(8 + topic.length() + 2 * 3);
+        })) {
+            bookies.newTopic("public/segments");
+            bookies.commit(topic, 0);
+            for (String lost : List.of(
+                    SystemTopicNames.TRANSACTION_BUFFER_SNAPSHOT_INDEXES,
+                    SystemTopicNames.TRANSACTION_BUFFER_SNAPSHOT_SEGMENTS)) {
+                bookies.restore();
+                bookies.newLedgerOn(DOOMED, "persistent://public/segments/" + lost);
+                bookies.abort(topic);
+                bookies.abort(topic);
+                SnapshotNamespace.takeSnapshot(bookies.broker(), topic);
+                bookies.stop(DOOMED);
+
+                assertThat(bookies.repairOf("public/segments")
+                                .repair()
+                                .get("losses")
+                                .toString())
+                        .contains(lost);
+
+                assertThat(bookies.delivered(topic, lost.substring(2))).containsExactly(0);
+            }
         }
     }
 

@@ -138,7 +138,6 @@ class ReplicatedLossIT {
 
                 assertThat(acknowledge(consumer, 13)).isEqualTo(range(12, 25));
             }
-            repair.repair();
         }
     }
 
