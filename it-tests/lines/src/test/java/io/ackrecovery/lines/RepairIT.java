@@ -167,6 +167,8 @@ class RepairIT {
         });
         coordinators.beginMany(id, 3);
         coordinators.unload(id);
+        // The unload does not wait for this.
+        Pause.until(() -> bookies.bookKeeper().getLedgerMetadata(ledger).get().isClosed());
         LedgerDamage.reopen(bookies.bookKeeper(), ledger);
         bookies.empty(DOOMED.subList(0, empty), ledger);
         CompletableFuture<Void> loaded = coordinators.connect(id);
