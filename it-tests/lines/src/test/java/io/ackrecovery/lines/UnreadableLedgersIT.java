@@ -11,6 +11,7 @@ import io.ackrecovery.it.support.SnapshotReaders;
 import io.ackrecovery.log.bookkeeper.BookieDisk;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
@@ -18,7 +19,6 @@ import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.MessageId;
 import org.apache.pulsar.client.api.Reader;
 import org.apache.pulsar.client.api.Schema;
-import org.apache.pulsar.client.impl.MessageIdImpl;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -152,8 +152,6 @@ class UnreadableLedgersIT {
                 diagnosis.assertHealthy();
             }
             try (Consumer<Integer> consumer = broker.client().subscribe(topic, "later")) {
-                shell.paste(commands(diagnosis.ofTopic(topic, "messages_lost", "topics unload"))
-                        .get(0));
                 assertThat(Set.copyOf(broker.client().deliveredBeforeNext(consumer)))
                         .hasSize(49)
                         .doesNotContain(4);
@@ -165,9 +163,9 @@ class UnreadableLedgersIT {
                     .startMessageId(MessageId.earliest)
                     .startMessageIdInclusive()
                     .create()) {
-                diagnosis.ofCluster("messages_lost", "Reader ", "at message " + ledger + ":1,");
-                reader.seek(new MessageIdImpl(ledger, 1, -1));
-                assertThat(reader.readNext(1, TimeUnit.MINUTES).getValue()).isEqualTo(5);
+                for (int expected : List.of(0, 1, 2, 3, 5)) {
+                    assertThat(reader.readNext(1, TimeUnit.MINUTES).getValue()).isEqualTo(expected);
+                }
             }
         }
         assertThat(cluster.audit(4, "--topic", topic, "--for-stock")).contains("were given up");
