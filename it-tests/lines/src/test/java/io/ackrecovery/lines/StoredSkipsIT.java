@@ -124,6 +124,8 @@ class StoredSkipsIT {
     void theAutomaticSkipPassesAStripedLedgerAsOneGap(Log log) throws Exception {
         service.getConfiguration().setAutoSkipNonRecoverableData(true);
         try {
+            // The subscription may have stopped when its bundle was loaded.
+            admin.topics().unload(log.topic());
             assertThat(delivered(log)).isEqualTo(withoutCopy(log));
         } finally {
             service.getConfiguration().setAutoSkipNonRecoverableData(false);
