@@ -25,6 +25,7 @@ import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
 import org.apache.pulsar.broker.transaction.buffer.TransactionBuffer;
 import org.apache.pulsar.client.admin.PulsarAdmin;
+import org.apache.pulsar.client.api.SubscriptionType;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.naming.SystemTopicNames;
 import org.apache.pulsar.transaction.coordinator.proto.TransactionMetadataEntry;
@@ -202,6 +203,8 @@ class StoredSkipsIT {
     @ParameterizedTest
     @FieldSource("OLD_TOPICS")
     void theSkipOfAWholeLedgerHidesNoMessageWithACopy(Log log) throws Exception {
+        admin.topics().getStats(log.topic());
+        recovery(log).awaitRecovered();
         client.end(logs.openIn(log).get(0), true);
 
         assertThat(logs.tailOf(log, client, admin)).containsExactly(0, 1, 2, 3, 4);
@@ -303,7 +306,8 @@ class StoredSkipsIT {
     }
 
     private static List<Integer> delivered(Log log) throws Exception {
-        return logs.delivered(client, client.subscribe(log.topic()));
+        // A shared consumer gets at most 50,000 unacknowledged messages.
+        return logs.delivered(client, client.subscribe(log.topic(), SubscriptionType.Exclusive));
     }
 
     private static RecoveryResource recovery(Log log) {
