@@ -7,6 +7,7 @@ import io.ackrecovery.log.ApprovedGaps;
 import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogPosition;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -19,8 +20,8 @@ class EntrySetTest {
     void agreesWithASortedSet() {
         Random random = new Random(1);
         for (int round = 0; round < 300; round++) {
-            TreeSet<LogPosition> one = some(random);
-            TreeSet<LogPosition> other = some(random);
+            NavigableSet<LogPosition> one = some(random);
+            NavigableSet<LogPosition> other = some(random);
             LogPosition position = any(random);
             EntrySet set = EntrySet.copyOf(one);
 
@@ -39,7 +40,7 @@ class EntrySetTest {
         }
     }
 
-    private static TreeSet<LogPosition> some(Random random) {
+    private static NavigableSet<LogPosition> some(Random random) {
         return new TreeSet<>(
                 Stream.generate(() -> any(random)).limit(random.nextInt(1, 200)).toList());
     }

@@ -9,15 +9,18 @@ import io.ackrecovery.it.support.SubscriptionLogs;
 import io.ackrecovery.it.support.TransactionClient;
 import io.ackrecovery.lines.LostDisks.Loss;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.bookkeeper.mledger.ManagedLedger;
@@ -121,6 +124,21 @@ final class LogsOnLostDisks {
         service.beginMany(id, entries);
         Log log = describe(newTopic(name, loss), Coordinators.log(id), service.managedLedger(id), loss);
         coordinators.add(log);
+        return log;
+    }
+
+    /** Stores what 1.1.0 has stored for any skip in a ledger: the property, and for a topic its confirmation. */
+    Log skippedWhole(Log log) throws Exception {
+        String approval = "1 " + log.ledger();
+        log.written().setProperty("ack-recovery.approved-gaps", approval);
+        if (log.recovery().endsWith("__transaction_buffer")) {
+            String path =
+                    "/ack-recovery/approvals/" + URLEncoder.encode(log.written().getName(), StandardCharsets.UTF_8);
+            writer.broker()
+                    .getLocalMetadataStore()
+                    .put(path, approval.getBytes(StandardCharsets.UTF_8), Optional.empty())
+                    .get();
+        }
         return log;
     }
 

@@ -80,12 +80,12 @@ class StoredSkipsIT {
             STRIPED.add(logs.subscription("default/striped", loss, 4_001, true));
             STRIPED_TOPICS.add(logs.topic("default/striped-topic", loss, 300));
             STRIPED_COORDINATORS.add(logs.coordinator("default/striped-results", loss, 30));
-            OLD_SUBSCRIPTIONS.add(skippedWhole(logs.subscription("default/old", loss, 4_001, false)));
+            OLD_SUBSCRIPTIONS.add(logs.skippedWhole(logs.subscription("default/old", loss, 4_001, false)));
         }
         for (Loss loss : Loss.all().toList()) {
-            OLD_SUBSCRIPTIONS.add(skippedWhole(logs.subscription("default/old-tail", loss, 10, true)));
-            OLD_TOPICS.add(skippedWhole(logs.topic("default/old-topic", loss, 10)));
-            OLD_COORDINATORS.add(skippedWhole(logs.coordinator("default/old-results", loss, 3)));
+            OLD_SUBSCRIPTIONS.add(logs.skippedWhole(logs.subscription("default/old-tail", loss, 10, true)));
+            OLD_TOPICS.add(logs.skippedWhole(logs.topic("default/old-topic", loss, 10)));
+            OLD_COORDINATORS.add(logs.skippedWhole(logs.coordinator("default/old-results", loss, 3)));
         }
         logs.lose();
         service = disks.cluster().start(BrokerCluster.OURS, conf -> {
@@ -110,12 +110,6 @@ class StoredSkipsIT {
     static void stop() throws Exception {
         client.close();
         service.close();
-    }
-
-    /** Stores what 1.1.0 has stored for any skip in a ledger. */
-    private static Log skippedWhole(Log log) throws Exception {
-        log.written().setProperty("ack-recovery.approved-gaps", "1 " + log.ledger());
-        return log;
     }
 
     /** After the skips by hand, because the setting also applies to their subscriptions. */
