@@ -74,7 +74,8 @@ class StoredSkipsIT {
         disks = new LostDisks();
         logs = new LogsOnLostDisks(disks);
         for (Loss loss : List.of(WIPED, new Loss(3, 2, 3, true))) {
-            AUTOMATIC.add(logs.subscription("default/automatic", loss, LARGE, false));
+            // Its own namespace keeps it from being loaded, skipped and trimmed during another test.
+            AUTOMATIC.add(logs.subscription(loss + "/automatic", loss, LARGE, false));
         }
         for (Loss loss : List.of(GONE, WIPED)) {
             STRIPED.add(logs.subscription("default/striped", loss, 4_001, true));
@@ -119,8 +120,6 @@ class StoredSkipsIT {
     void theAutomaticSkipPassesAStripedLedgerAsOneGap(Log log) throws Exception {
         service.getConfiguration().setAutoSkipNonRecoverableData(true);
         try {
-            // The subscription may have stopped when its bundle was loaded.
-            admin.topics().unload(log.topic());
             assertThat(delivered(log)).isEqualTo(withoutCopy(log));
         } finally {
             service.getConfiguration().setAutoSkipNonRecoverableData(false);
