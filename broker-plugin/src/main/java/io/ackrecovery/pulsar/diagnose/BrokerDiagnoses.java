@@ -76,12 +76,12 @@ public final class BrokerDiagnoses implements Diagnoses, AutoCloseable {
         this.broker = broker;
         this.clock = clock;
         timeout = settings.timeout();
+        loads = new FailedLoads(clock);
         local = new LocalFacts(
-                broker, node, unfinished, new TransactionLookup(broker, settings, node.previews(), thread));
+                broker, node, unfinished, new TransactionLookup(broker, settings, node.previews(), thread), loads);
         summary =
                 new LocalSummary(broker, node, unfinished, lastCheck, ready -> skips.any(settings, ready), own, thread);
         HoldTimes times = new HoldTimes();
-        loads = new FailedLoads(clock);
         storage = new LocalStorage(local.checks(), loads, thread);
         Optional.ofNullable(broker.getBrokerService()).ifPresent(topics -> topics.addTopicEventListener(loads));
         gauges = meters.stream()

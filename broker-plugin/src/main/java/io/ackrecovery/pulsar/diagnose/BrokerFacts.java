@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param recoveries the number of all recoveries, also of the finished ones
  * @param bypassedGuards null from a broker of release 1.1.0 or earlier
  * @param storage null from such a broker too, and if only the coordinators were requested
+ * @param full null from a broker of release 1.2.0 or earlier
  */
 record BrokerFacts(
         List<RecoveryFacts> coordinators,
@@ -19,24 +20,29 @@ record BrokerFacts(
         int recoveries,
         Transactions transactions,
         @Nullable List<String> bypassedGuards,
-        @Nullable StorageFacts storage) {
+        @Nullable StorageFacts storage,
+        @Nullable List<Full> full) {
 
     BrokerFacts(
             List<RecoveryFacts> coordinators,
             List<RecoveryGroup> groups,
             int recoveries,
             Transactions transactions,
-            @Nullable List<String> bypassedGuards) {
-        this(coordinators, groups, recoveries, transactions, bypassedGuards, null);
+            @Nullable List<String> bypassedGuards,
+            @Nullable List<Full> full) {
+        this(coordinators, groups, recoveries, transactions, bypassedGuards, null, full);
     }
 
     BrokerFacts with(StorageFacts found) {
-        return new BrokerFacts(coordinators, groups, recoveries, transactions, bypassedGuards, found);
+        return new BrokerFacts(coordinators, groups, recoveries, transactions, bypassedGuards, found, full);
     }
 
     BrokerFacts with(List<RecoveryFacts> ofCoordinators, List<RecoveryGroup> others) {
-        return new BrokerFacts(ofCoordinators, others, recoveries, transactions, bypassedGuards, storage);
+        return new BrokerFacts(ofCoordinators, others, recoveries, transactions, bypassedGuards, storage, full);
     }
+
+    /** A coordinator that has reached {@code maxActiveTransactionsPerCoordinator}. */
+    record Full(long coordinator, int open, long limit) {}
 
     /**
      * The transactions that hold back topics.

@@ -53,6 +53,7 @@ record ClusterFindings(ClusterFacts seen) {
                         .filter(isWanted)
                         .map(RecoveryGroup::of))
                 .forEach(group -> found.add(coordinators(group)));
+        fullCoordinators().ifPresent(found::add);
         return found;
     }
 
@@ -83,6 +84,30 @@ record ClusterFindings(ClusterFacts seen) {
         return draft.steps(advice.advice(BookieAdvice.REPAIR));
     }
 
+    private Optional<Draft> fullCoordinators() {
+        List<BrokerFacts.Full> full = seen.brokers().stream()
+                .flatMap(broker -> Stream.ofNullable(broker.full()))
+                .flatMap(List::stream)
+                .sorted(Comparator.comparingLong(BrokerFacts.Full::coordinator))
+                .toList();
+        if (full.isEmpty()) {
+            return Optional.empty();
+        }
+        Draft draft = new Draft(
+                        Cause.COORDINATOR_FULL,
+                        count(full.size(), "transaction coordinator has", "transaction coordinators have")
+                                + " reached the limit of open transactions.")
+                .inCluster(full.size())
+                .detail("Pulsar does not answer a request for a new transaction there, so the client times out.");
+        full.stream()
+                .limit(MAX_EXAMPLES)
+                .forEach(each -> draft.detail("Coordinator " + each.coordinator() + ": " + each.open()
+                        + " open, and maxActiveTransactionsPerCoordinator=" + each.limit()));
+        more(draft, full.size());
+        return Optional.of(draft.ends("when open transactions end or time out", null)
+                .steps(Advice.forFullCoordinator(full.get(0).coordinator())));
+    }
+
     private Optional<Draft> bypassedGuards() {
         List<List<String>> brokers = seen.brokers().stream()
                 .flatMap(broker -> Stream.ofNullable(broker.bypassedGuards()))
@@ -96,7 +121,8 @@ record ClusterFindings(ClusterFacts seen) {
                         Cause.GUARDS_BYPASSED,
                         "Pulsar bypasses guards on " + count(brokers.size(), "broker.", "brokers."))
                 .inCluster(brokers.size())
-                .detail("These guards do not act: " + String.join(", ", guards) + ".")
+                .detail("Guards correct defects of Pulsar in live requests. These guards do not act: "
+                        + String.join(", ", guards) + ".")
                 .lasts()
                 .step(Advice.forBypassedGuards()));
     }

@@ -17,7 +17,7 @@ record ConsumerFindings(Observations seen) {
         if (subscription.consumers().connected() == 0) {
             return Optional.of(new Draft(Cause.NO_CONSUMER, subject + " has no consumer.")
                     .lasts()
-                    .step(TopicAdvice.forNoConsumer()));
+                    .step(TopicAdvice.forNoConsumer(hasSchemaDamage())));
         }
         long lastDelivery = subscription.consumers().lastDelivery();
         // A busy consumer is out of permits most of the time, so only a subscription that stands still counts.
@@ -60,6 +60,10 @@ record ConsumerFindings(Observations seen) {
                     + " reads on a broker; name a partition or a subscription");
             return Optional.empty();
         }
+        if (subscription.unreadable() == null
+                && partition.damage(TopicDamage.Kind.COMPACTED).isPresent()) {
+            return Optional.empty();
+        }
         return Optional.of(
                 subscription.unreadable() != null
                         ? new CursorFindings(new StorageFacts.StuckCursor(
@@ -69,6 +73,13 @@ record ConsumerFindings(Observations seen) {
                                         Cause.NOT_DISPATCHED,
                                         subject
                                                 + " has a consumer with permits, but Pulsar has sent nothing for a second.")
-                                .step(new TopicFindings(seen).advice(partition).forNoDispatch()));
+                                .detail("The cause is not known. Its next entry can be read.")
+                                .step(new TopicFindings(seen).advice(partition).forNoDispatch())
+                                .step(TopicAdvice.toRestartDispatch(partition.topic())));
+    }
+
+    private boolean hasSchemaDamage() {
+        return seen.partitions().stream()
+                .anyMatch(each -> each.damage(TopicDamage.Kind.SCHEMA).isPresent());
     }
 }

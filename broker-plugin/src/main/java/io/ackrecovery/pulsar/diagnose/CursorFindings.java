@@ -1,10 +1,12 @@
 package io.ackrecovery.pulsar.diagnose;
 
+import io.ackrecovery.log.internal.loss.CopyFacts;
 import io.ackrecovery.store.internal.Advice;
 import io.ackrecovery.store.internal.BookieAdvice;
 import io.ackrecovery.store.internal.BookieAdvice.Disks;
 import io.ackrecovery.store.internal.CursorAdvice;
 import io.ackrecovery.store.internal.CursorAdvice.Role;
+import io.ackrecovery.store.internal.TopicAdvice;
 import java.util.List;
 import java.util.Objects;
 
@@ -39,15 +41,26 @@ record CursorFindings(StorageFacts.StuckCursor cursor) {
                     ? new Advice(List.of(CursorAdvice.forOlderOwner()))
                     : BookieAdvice.forUnreadable(Disks.UNKNOWN);
         }
+        if (hasCopy()) {
+            return TopicAdvice.forFailedRead(cursor.topic(), entry.copies());
+        }
         CursorAdvice advice = new CursorAdvice(cursor.topic(), cursor.name(), entry.role(), entry.topicReplicated());
         return entry.gap() == null
                 ? advice.forUnreadable(Disks.of(entry.copies()))
                 : advice.forGap(entry.gap(), entry.backlogBefore());
     }
 
+    private boolean hasCopy() {
+        CopyFacts copies = cursor.entry().copies();
+        return cursor.entry().gap() == null && copies != null && copies.any(CopyFacts.State.STORED);
+    }
+
     Draft inTopic(Observations seen) {
         TopicFacts.Unreadable entry = cursor.entry();
         Draft draft = new Draft(cause(), summary()).detail(entry.error()).steps(advice());
+        if (hasCopy() && !entry.lost()) {
+            return draft.copies(entry.copies());
+        }
         return entry.lost()
                 ? draft.copies(entry.copies()).lasts()
                 : new TopicFindings(seen)

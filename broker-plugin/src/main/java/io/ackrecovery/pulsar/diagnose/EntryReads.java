@@ -16,6 +16,7 @@ import org.apache.bookkeeper.mledger.Entry;
 import org.apache.bookkeeper.mledger.ManagedLedger;
 import org.apache.bookkeeper.mledger.ManagedLedgerException;
 import org.apache.bookkeeper.mledger.Position;
+import org.apache.pulsar.common.api.proto.MessageMetadata;
 import org.apache.pulsar.common.protocol.Commands;
 import org.jspecify.annotations.Nullable;
 
@@ -25,14 +26,16 @@ final class EntryReads {
     static final int MAX_READS = 32;
 
     /** The timeout of a read, well below the time for which another broker waits for the answer. */
-    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     /** A failed read, with what the bookies and the stored losses say about its entry. */
     record Failure(Throwable cause, @Nullable CopyFacts copies, Losses losses) {}
 
+    private record Header(long publishTime, boolean namesSchema) {}
+
     private final LedgerChecks checks;
     private final Map<Position, CompletableFuture<Optional<Failure>>> failures = new HashMap<>();
-    private final Map<Position, CompletableFuture<Optional<Long>>> reads = new HashMap<>();
+    private final Map<Position, CompletableFuture<Optional<Header>>> reads = new HashMap<>();
 
     EntryReads(LedgerChecks checks) {
         this.checks = checks;
@@ -40,6 +43,16 @@ final class EntryReads {
 
     /** Empty if the publish time is not known. */
     CompletableFuture<Optional<Long>> publishTime(ManagedLedger topic, Position position) {
+        return header(topic, position).thenApply(found -> found.map(Header::publishTime));
+    }
+
+    /** Whether the entry is a message that was written with a schema. False if it cannot be read. */
+    CompletableFuture<Boolean> namesSchema(ManagedLedger topic, Position position) {
+        return header(topic, position)
+                .thenApply(found -> found.filter(Header::namesSchema).isPresent());
+    }
+
+    private CompletableFuture<Optional<Header>> header(ManagedLedger topic, Position position) {
         return read(topic, position).exceptionally(unreadable -> Optional.empty());
     }
 
@@ -48,7 +61,7 @@ final class EntryReads {
         return failures.computeIfAbsent(
                 position,
                 first -> read(topic, position)
-                        .thenApply(time -> Optional.<Failure>empty())
+                        .thenApply(header -> Optional.<Failure>empty())
                         .exceptionallyCompose(failure ->
                                 explain(topic, position, Causes.unwrap(failure)).thenApply(Optional::of)));
     }
@@ -68,7 +81,7 @@ final class EntryReads {
         return reads.size() >= MAX_READS && !reads.containsKey(position);
     }
 
-    private CompletableFuture<Optional<Long>> read(ManagedLedger topic, Position position) {
+    private CompletableFuture<Optional<Header>> read(ManagedLedger topic, Position position) {
         return isBeyondLimit(position)
                 ? CompletableFuture.completedFuture(Optional.empty())
                 : reads.computeIfAbsent(
@@ -79,19 +92,21 @@ final class EntryReads {
                                 () -> new TimeoutException("no answer within " + TIMEOUT.toSeconds() + " s")));
     }
 
-    private static CompletableFuture<Optional<Long>> begin(ManagedLedger topic, Position position) {
-        CompletableFuture<Optional<Long>> published = new CompletableFuture<>();
+    private static CompletableFuture<Optional<Header>> begin(ManagedLedger topic, Position position) {
+        CompletableFuture<Optional<Header>> header = new CompletableFuture<>();
         topic.asyncReadEntry(
                 position,
                 new ReadEntryCallback() {
                     @Override
                     public void readEntryComplete(Entry entry, Object context) {
                         try {
-                            published.complete(Optional.of(Commands.parseMessageMetadata(
-                                            entry.getDataBuffer().duplicate())
-                                    .getPublishTime()));
+                            MessageMetadata message = Commands.parseMessageMetadata(
+                                    entry.getDataBuffer().duplicate());
+                            header.complete(Optional.of(new Header(
+                                    message.getPublishTime(),
+                                    message.hasSchemaVersion() && message.getSchemaVersion().length > 0)));
                         } catch (RuntimeException notAMessage) {
-                            published.complete(Optional.empty());
+                            header.complete(Optional.empty());
                         } finally {
                             entry.release();
                         }
@@ -99,10 +114,10 @@ final class EntryReads {
 
                     @Override
                     public void readEntryFailed(ManagedLedgerException failure, Object context) {
-                        published.completeExceptionally(failure);
+                        header.completeExceptionally(failure);
                     }
                 },
                 null);
-        return published;
+        return header;
     }
 }

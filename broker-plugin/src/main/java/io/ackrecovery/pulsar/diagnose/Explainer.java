@@ -1,6 +1,7 @@
 package io.ackrecovery.pulsar.diagnose;
 
 import io.ackrecovery.admin.diagnose.Diagnosis;
+import io.ackrecovery.pulsar.diagnose.TopicDamage.Kind;
 import io.ackrecovery.pulsar.diagnose.TopicFacts.State;
 import io.ackrecovery.pulsar.diagnose.TopicFacts.Subscription;
 import io.ackrecovery.store.internal.Advice;
@@ -82,6 +83,10 @@ record Explainer(Observations seen, long now) {
         if (partition.owner().hasFailed()) {
             return List.of(new TopicFindings(seen).unexamined(partition));
         }
+        if (partition.damage(Kind.LOAD).filter(TopicDamage::hasDeletedLedger).isPresent()) {
+            // The steps of a recovery need a topic that loads.
+            return List.of(new TopicFindings(seen).notServed(partition, now).in(partition.topic(), null));
+        }
         List<Draft> found = new ArrayList<>();
         partition.recoveries().forEach(each -> found.add(recoveries().recovery(each)));
         if (isRecovering(partition, null)) {
@@ -92,7 +97,7 @@ record Explainer(Observations seen, long now) {
                 .forEach(
                         each -> found.add(new CursorFindings(each).inTopic(seen).in(partition.topic(), null)));
         if (partition.state() != State.LOADED) {
-            found.add(new TopicFindings(seen).notServed(partition).in(partition.topic(), null));
+            found.add(new TopicFindings(seen).notServed(partition, now).in(partition.topic(), null));
         } else if (partition.subscriptions().isEmpty() && found.isEmpty()) {
             found.add(new Draft(
                             Cause.NO_SUBSCRIPTION,
@@ -112,6 +117,10 @@ record Explainer(Observations seen, long now) {
                 }
             }
         }
+        partition.damage(Kind.SCHEMA).ifPresent(damage -> found.add(new TopicFindings(seen).schema(damage)));
+        partition
+                .damage(Kind.COMPACTED)
+                .ifPresent(damage -> found.add(new TopicFindings(seen).compacted(partition, damage)));
         return found;
     }
 

@@ -3,6 +3,7 @@ package io.ackrecovery.pulsar.diagnose;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.log.internal.loss.CopyFacts;
 import io.ackrecovery.pulsar.diagnose.StorageFacts.Symptom;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.time.Duration;
@@ -28,11 +29,12 @@ final class FailedLoads implements TopicEventsListener {
     private static final int REPEATED = 3;
 
     /** A client retries at least once a minute. */
-    private static final Duration RECENT = Duration.ofSeconds(70);
+    static final Duration RECENT = Duration.ofSeconds(70);
 
     private static final Duration KEPT = Duration.ofHours(1);
 
-    private record Failed(String topic, String error, boolean inStorage, int times, long at) {}
+    /** @param isOver whether a check has found no reason why it would happen again */
+    private record Failed(String topic, String error, boolean inStorage, int times, long at, boolean isOver) {}
 
     private final InstantSource clock;
 
@@ -67,7 +69,8 @@ final class FailedLoads implements TopicEventsListener {
                         Causes.text(cause),
                         cause instanceof PersistenceException,
                         earlier == null ? 1 : earlier.times() + 1,
-                        clock.millis()));
+                        clock.millis(),
+                        false));
         if (failed.size() > MAX_TOPICS) {
             failed.remove(failed.keySet().iterator().next());
         }
@@ -76,13 +79,33 @@ final class FailedLoads implements TopicEventsListener {
     private synchronized List<Failed> latest() {
         long now = clock.millis();
         failed.values().removeIf(each -> now - each.at() > KEPT.toMillis());
-        return failed.values().stream()
-                .skip(Math.max(0, failed.size() - MAX_CHECKED))
-                .toList();
+        List<Failed> open =
+                failed.values().stream().filter(each -> !each.isOver()).toList();
+        return open.subList(Math.max(0, open.size() - MAX_CHECKED), open.size());
     }
 
-    private synchronized void forget(Failed load) {
-        failed.remove(load.topic(), load);
+    synchronized boolean includes(String topic) {
+        return failed.containsKey(topic);
+    }
+
+    /** The failure of the topic's last load. Never fails. */
+    CompletableFuture<List<TopicDamage>> last(String topic, LedgerChecks checks, boolean asksLedgers) {
+        Failed load;
+        synchronized (this) {
+            load = failed.get(topic);
+        }
+        if (load == null) {
+            return completedFuture(List.of());
+        }
+        return (asksLedgers ? checks.obstacleToDeduplication(topic) : completedFuture(Optional.<CopyFacts>empty()))
+                .exceptionally(unknown -> Optional.empty())
+                .thenApply(ledger ->
+                        List.of(new TopicDamage(TopicDamage.Kind.LOAD, load.error(), ledger.orElse(null), load.at())));
+    }
+
+    private synchronized void setOver(Failed load) {
+        failed.replace(
+                load.topic(), load, new Failed(load.topic(), load.error(), load.inStorage(), 0, load.at(), true));
     }
 
     /** The latest failures that would happen again. No client may have retried since a repair, so each is checked. */
@@ -90,7 +113,7 @@ final class FailedLoads implements TopicEventsListener {
         return Stages.forEach(
                         latest(),
                         MAX_CHECKED,
-                        load -> checks.obstacleToLoad(load.topic())
+                        load -> obstacle(load.topic(), checks)
                                 .thenCompose(obstacle -> (obstacle.isPresent()
                                                 ? completedFuture(true)
                                                 : keepsFailing(load, checks.broker()))
@@ -100,10 +123,17 @@ final class FailedLoads implements TopicEventsListener {
                 .thenApply(found -> found.stream().flatMap(Optional::stream).toList());
     }
 
+    private static CompletableFuture<Optional<CopyFacts>> obstacle(String topic, LedgerChecks checks) {
+        return checks.obstacleToLoad(topic)
+                .thenCompose(found -> found.isPresent()
+                        ? completedFuture(found)
+                        : checks.obstacleToDeduplication(topic).exceptionally(unknown -> Optional.empty()));
+    }
+
     /** For a failure that no ledger explains now. */
     private CompletableFuture<Boolean> keepsFailing(Failed load, PulsarService broker) {
         if (load.inStorage() || clock.millis() - load.at() > RECENT.toMillis()) {
-            forget(load);
+            setOver(load);
             return completedFuture(false);
         }
         return load.times() < REPEATED

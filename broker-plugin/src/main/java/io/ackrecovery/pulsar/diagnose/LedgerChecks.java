@@ -3,6 +3,7 @@ package io.ackrecovery.pulsar.diagnose;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.TopicNames;
 import io.ackrecovery.log.bookkeeper.FailureContext;
@@ -10,6 +11,7 @@ import io.ackrecovery.log.bookkeeper.SnapshotDamage;
 import io.ackrecovery.log.bookkeeper.SnapshotFormat;
 import io.ackrecovery.log.bookkeeper.SnapshotTopics;
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.log.bookkeeper.StoredMetadata;
 import io.ackrecovery.log.internal.loss.CopyChecks;
 import io.ackrecovery.log.internal.loss.CopyFacts;
 import io.ackrecovery.log.internal.loss.Losses;
@@ -24,9 +26,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.common.naming.TopicName;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +44,9 @@ record LedgerChecks(PulsarService broker, TransactionLookup transactions, Unfini
 
     /** More than the findings that one diagnosis shows. */
     static final int MAX_RECOVERIES = 32;
+
+    private static final int MAX_LEDGERS = 128;
+    private static final String DEDUPLICATION = "pulsar.dedup";
 
     /**
      * Why the snapshots of a namespace cannot be read.
@@ -112,6 +119,35 @@ record LedgerChecks(PulsarService broker, TransactionLookup transactions, Unfini
                 () -> transactions
                         .storage()
                         .thenCompose(stored -> copies().obstacleToOpen(stored, TopicNames.managedLedgerOf(topic))));
+    }
+
+    /** The first deleted ledger after the snapshot of deduplication, which reads those ledgers during each load. */
+    CompletableFuture<Optional<CopyFacts>> obstacleToDeduplication(String topic) {
+        String log = TopicNames.managedLedgerOf(topic);
+        return within(
+                TIMEOUT,
+                () -> transactions
+                        .storage()
+                        .thenCompose(stored -> stored.markDelete(log, DEDUPLICATION)
+                                .thenCompose(snapshot -> snapshot.equals(LogPosition.EARLIEST)
+                                        ? completedFuture(Optional.empty())
+                                        : firstDeleted(stored, log, snapshot.ledgerId()))));
+    }
+
+    private static CompletableFuture<Optional<CopyFacts>> firstDeleted(StoredMetadata stored, String log, long from) {
+        return stored.ledgers(log)
+                .thenCompose(all -> Stages.forEach(
+                        all.stream()
+                                .filter(each -> each.id() >= from)
+                                .limit(MAX_LEDGERS)
+                                .toList(),
+                        MAX_LEDGERS,
+                        each -> stored.ledgerMetadata(each.id())
+                                .thenApply(found -> found.isPresent() ? Stream.<Long>empty() : Stream.of(each.id()))))
+                .thenApply(deleted -> deleted.stream()
+                        .flatMap(ids -> ids)
+                        .findFirst()
+                        .map(ledger -> new CopyFacts(ledger, new TreeMap<>())));
     }
 
     /** Reads the snapshot topics of the topic's namespace with their schemas. Fails if no ledger explains a failure. */

@@ -9,12 +9,12 @@ import io.ackrecovery.pulsar.diagnose.TopicFacts.Hold;
 import io.ackrecovery.pulsar.diagnose.TopicFacts.State;
 import io.ackrecovery.pulsar.hanging.evidence.TransactionLookup;
 import io.ackrecovery.store.record.TxnId;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -27,10 +27,17 @@ import org.jspecify.annotations.Nullable;
 
 /** Collects what this broker knows of its topics and coordinators. */
 record LocalFacts(
-        PulsarService broker, AdminContext node, UnfinishedRecoveries unfinished, TransactionLookup transactions) {
+        PulsarService broker,
+        AdminContext node,
+        UnfinishedRecoveries unfinished,
+        TransactionLookup transactions,
+        FailedLoads loads) {
 
     /** The limit of subscriptions in one answer, for all partitions together. */
     private static final int MAX_SUBSCRIPTIONS = Investigation.MAX_PARTITIONS;
+
+    /** The partitions of one answer whose ledgers are checked for {@link TopicDamage}. */
+    private static final int MAX_CHECKED = 16;
 
     private record Log(String id, Name name) {}
 
@@ -49,6 +56,7 @@ record LocalFacts(
         List<String> here = partitions.stream()
                 .limit(Investigation.MAX_PARTITIONS)
                 .filter(name -> recovering.containsKey(name)
+                        || loads.includes(name)
                         || broker.getBrokerService().getTopics().containsKey(name))
                 .toList();
         EntryReads reads = new EntryReads(checks());
@@ -58,12 +66,13 @@ record LocalFacts(
                         subscription,
                         recovering.getOrDefault(name, List.of()),
                         MAX_SUBSCRIPTIONS / here.size(),
-                        reads))
+                        reads,
+                        here.indexOf(name) < MAX_CHECKED))
                 .toList());
     }
 
     private CompletableFuture<TopicFacts> partition(
-            String name, @Nullable String only, List<Log> logs, int max, EntryReads reads) {
+            String name, @Nullable String only, List<Log> logs, int max, EntryReads reads, boolean isChecked) {
         Owner self = Owner.answering(broker.getBrokerId());
         // The partitions share the checks of bookies as they share the subscriptions.
         int maxChecks = Math.max(1, LedgerChecks.MAX_RECOVERIES * max / MAX_SUBSCRIPTIONS);
@@ -72,14 +81,16 @@ record LocalFacts(
         State unloaded = load == null || load.isDone() ? State.NOT_LOADED : State.LOADING;
         if (!(broker.getBrokerService().getTopicReference(name).orElse(null) instanceof PersistentTopic topic)) {
             return recoveries(listed, maxChecks, log -> Optional.empty())
-                    .thenApply(found ->
-                            new TopicFacts(name, self, unloaded, found, List.of(), List.of(), List.of(), List.of()));
+                    .thenCombine(
+                            loads.last(name, checks(), isChecked),
+                            (found, failed) -> new TopicFacts(
+                                    name, self, unloaded, found, List.of(), List.of(), List.of(), List.of(), failed));
         }
         LoadedTopic loaded = new LoadedTopic(topic);
         State state = topic.isClosingOrDeleting() ? State.CLOSING : loaded.isRecovered() ? State.LOADED : State.LOADING;
         List<PersistentSubscription> all = loaded.subscriptions(only);
         List<PersistentSubscription> subscriptions = all.stream().limit(max).toList();
-        List<String> omitted = new ArrayList<>();
+        List<String> omitted = new CopyOnWriteArrayList<>();
         if (all.size() > max) {
             omitted.add("the subscriptions after the first " + max + "; name one of them");
         }
@@ -99,14 +110,33 @@ record LocalFacts(
         CompletableFuture<List<Hold>> holds = all(loaded.heldMessages(reads))
                 .thenApply(sent ->
                         Stream.concat(sent.stream(), acknowledged.stream()).toList());
+        CompletableFuture<List<TopicDamage>> damage = isChecked && state == State.LOADED && !topic.isSystemTopic()
+                ? damage(new TopicChecks(checks(), topic), subscriptions, omitted)
+                : CompletableFuture.completedFuture(List.of());
         return recoveries(
                         listed,
                         maxChecks,
                         log -> Optional.of(loaded.backlog(log.subscription() == null ? only : log.subscription())))
-                .thenCompose(found -> replicators.thenCompose(stuck -> holds.thenCombine(
-                        delivery,
-                        (held, delivered) ->
-                                new TopicFacts(name, self, state, found, held, delivered, omitted, stuck))));
+                .thenCompose(found -> replicators.thenCompose(stuck -> holds.thenCompose(held -> delivery.thenCombine(
+                        damage,
+                        (delivered, damaged) ->
+                                new TopicFacts(name, self, state, found, held, delivered, omitted, stuck, damaged)))));
+    }
+
+    /** A schema is read only when a client connects, so it matters only if consumers are missing. */
+    private static CompletableFuture<List<TopicDamage>> damage(
+            TopicChecks checks, List<PersistentSubscription> subscriptions, List<String> omitted) {
+        boolean lacksConsumers = subscriptions.isEmpty()
+                || subscriptions.stream().anyMatch(each -> each.getConsumers().isEmpty());
+        return (lacksConsumers ? checks.schema() : CompletableFuture.completedFuture(Optional.<TopicDamage>empty()))
+                .exceptionally(failure -> {
+                    omitted.add("the schema of the topic");
+                    return Optional.empty();
+                })
+                .thenCombine(
+                        checks.compacted(),
+                        (schema, compacted) -> Stream.concat(schema.stream(), compacted.stream())
+                                .toList());
     }
 
     CompletableFuture<CoordinatorFacts> coordinators(List<TxnId> asked, long now) {

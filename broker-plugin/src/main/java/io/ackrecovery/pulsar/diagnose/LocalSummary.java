@@ -62,8 +62,20 @@ record LocalSummary(
                                         .map(RecoveryGroup::of)),
                                 status.total(),
                                 transactions,
-                                BypassedGuards.of(broker)),
+                                BypassedGuards.of(broker),
+                                full()),
                         thread);
+    }
+
+    private List<BrokerFacts.Full> full() {
+        long limit = broker.getConfiguration().getMaxActiveTransactionsPerCoordinator();
+        return limit == 0
+                ? List.of()
+                : Coordinators.local(broker).entrySet().stream()
+                        .map(each -> new BrokerFacts.Full(
+                                each.getKey(), each.getValue().unfinished().size(), limit))
+                        .filter(each -> each.open() >= limit)
+                        .toList();
     }
 
     private static boolean isCoordinator(String log) {

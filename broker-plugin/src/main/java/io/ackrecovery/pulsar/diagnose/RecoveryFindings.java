@@ -55,7 +55,9 @@ record RecoveryFindings(Observations seen, long now) {
 
     private Draft replaying(String subject, RecoveryFacts recovery) {
         if (recovery.phase() == RecoveryPhase.AWAITING_PERMIT) {
-            return new Draft(Cause.RECOVERING, subject + " waits for a permit.")
+            return new Draft(
+                            Cause.RECOVERING,
+                            subject + " waits for a permit, because the broker limits how many run at once.")
                     .ends("when other recoveries have finished", null)
                     .step(Advice.forMissingPermit());
         }
@@ -138,7 +140,7 @@ record RecoveryFindings(Observations seen, long now) {
                         "The snapshot topic " + damage.topic() + " has lost data in ledger " + damage.ledger() + ".")
                 .in(seen.topic(), null)
                 .detail(
-                        "A topic that is already recovered is not held back. At a load, a topic that lacks its snapshot is read whole while its consumers wait, and on a stock broker it may not load.")
+                        "Topics that are loaded keep working. At its next load, a topic without its snapshot is read whole, and its consumers wait. On a stock broker it may not load.")
                 .lasts()
                 .copies(snapshots.copies());
         return disks.callForRepair(Problem.LOST)

@@ -11,7 +11,6 @@ import io.ackrecovery.store.internal.BookieAdvice;
 import io.ackrecovery.store.internal.BookieAdvice.Disks;
 import io.ackrecovery.store.internal.CursorAdvice;
 import io.ackrecovery.store.internal.SnapshotAdvice;
-import io.ackrecovery.store.internal.TopicAdvice;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -31,7 +30,7 @@ record StorageFindings(ClusterFacts seen) {
                         symptoms(StorageFacts::failedLoads, Symptom::topic),
                         "topic cannot load.",
                         "topics cannot load.",
-                        topic -> new Advice(List.of(new TopicAdvice(topic, false).toLoad(), BookieAdvice.REPAIR)))
+                        topic -> new Advice(List.of(Advice.toDiagnose(topic), BookieAdvice.REPAIR)))
                 .ifPresent(found::add);
         finding(
                         Cause.SNAPSHOT_SKIPPED,

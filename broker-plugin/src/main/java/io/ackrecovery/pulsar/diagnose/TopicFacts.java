@@ -5,6 +5,8 @@ import io.ackrecovery.store.internal.CursorAdvice;
 import io.ackrecovery.store.internal.CursorAdvice.Role;
 import io.ackrecovery.store.record.TxnId;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param holds the oldest open transactions of each log
  * @param omitted what a limit has left out, as clauses
  * @param replicators those whose next entry cannot be read; null from a broker of release 1.1.0 or earlier
+ * @param damage null from a broker of release 1.2.0 or earlier
  */
 record TopicFacts(
         String topic,
@@ -23,7 +26,8 @@ record TopicFacts(
         List<Hold> holds,
         List<Subscription> subscriptions,
         List<String> omitted,
-        @Nullable List<StorageFacts.StuckCursor> replicators) {
+        @Nullable List<StorageFacts.StuckCursor> replicators,
+        @Nullable List<TopicDamage> damage) {
 
     enum State {
         LOADED,
@@ -103,6 +107,14 @@ record TopicFacts(
             @Nullable CopyFacts copies) {}
 
     static TopicFacts notLoaded(String topic, Owner owner) {
-        return new TopicFacts(topic, owner, State.NOT_LOADED, List.of(), List.of(), List.of(), List.of(), List.of());
+        return new TopicFacts(
+                topic, owner, State.NOT_LOADED, List.of(), List.of(), List.of(), List.of(), List.of(), List.of());
+    }
+
+    Optional<TopicDamage> damage(TopicDamage.Kind kind) {
+        return Stream.ofNullable(damage)
+                .flatMap(List::stream)
+                .filter(each -> each.kind() == kind)
+                .findFirst();
     }
 }

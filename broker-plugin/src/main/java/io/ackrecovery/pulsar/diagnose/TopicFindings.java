@@ -1,11 +1,13 @@
 package io.ackrecovery.pulsar.diagnose;
 
+import io.ackrecovery.log.TopicNames;
 import io.ackrecovery.log.internal.loss.CopyFacts;
 import io.ackrecovery.store.internal.BookieAdvice;
 import io.ackrecovery.store.internal.BookieAdvice.Disks;
 import io.ackrecovery.store.internal.TopicAdvice;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The findings about a topic that is not served, and about its owner. */
@@ -27,32 +29,101 @@ record TopicFindings(Observations seen) {
         return new TopicAdvice(seen.topic(), !partition.topic().equals(seen.topic()));
     }
 
-    Draft notServed(TopicFacts partition) {
-        CopyFacts obstacle = seen.obstacles().get(partition.topic());
+    Draft notServed(TopicFacts partition, long now) {
+        Optional<TopicDamage> failed = partition.damage(TopicDamage.Kind.LOAD);
+        CopyFacts obstacle = Optional.ofNullable(seen.obstacles().get(partition.topic()))
+                .or(() -> failed.map(TopicDamage::copies))
+                .orElse(null);
+        if (obstacle != null && obstacle.wasDeleted()) {
+            return withError(
+                            Cause.LOAD_FAILING,
+                            "The topic cannot load: deduplication must read ledger " + obstacle.ledger()
+                                    + ", which was deleted.",
+                            failed)
+                    .lasts()
+                    .steps(TopicAdvice.toLoadWithoutDeduplication(partition.topic()));
+        }
         if (obstacle != null) {
-            return new Draft(
+            return withError(
                             Cause.LOAD_FAILING,
                             "The load of the topic needs the end of ledger " + obstacle.ledger()
-                                    + ", which cannot be read.")
+                                    + ", which cannot be read.",
+                            failed)
                     .copies(obstacle)
                     .steps(BookieAdvice.forUnreadable(Disks.of(obstacle)));
         }
         String broker = "Broker " + partition.owner().broker();
         return switch (partition.state()) {
             case LOADING ->
-                withBookies(new Draft(Cause.LOADING, broker + " is still loading the topic."), List.of())
+                withBookies(withError(Cause.LOADING, broker + " is still loading the topic.", failed), List.of())
                         .step(TopicAdvice.whileLoading());
             case CLOSING ->
                 new Draft(Cause.CLOSING, broker + " is unloading or deleting the topic.")
                         .step(TopicAdvice.whileClosing());
             default ->
-                withBookies(
-                                new Draft(
-                                        Cause.NOT_LOADED,
-                                        "No broker has loaded the topic: no client is connected, or its load fails."),
-                                List.of())
+                withBookies(notLoaded(failed, now), List.of())
                         .step(advice(partition).toLoad());
         };
+    }
+
+    private static Draft notLoaded(Optional<TopicDamage> failed, long now) {
+        if (failed.isEmpty()) {
+            return new Draft(Cause.NOT_LOADED, "No broker has loaded the topic. Probably no client is connected.");
+        }
+        return now - failed.get().at() <= FailedLoads.RECENT.toMillis()
+                ? withError(Cause.LOAD_FAILING, "The last load of the topic has failed.", failed)
+                : withError(
+                        Cause.NOT_LOADED, "No broker has loaded the topic. No client has tried for a minute.", failed);
+    }
+
+    private static Draft withError(Cause cause, String summary, Optional<TopicDamage> failed) {
+        Draft draft = new Draft(cause, summary);
+        failed.ifPresent(load -> draft.detail("Error of its last load: " + load.error()));
+        return draft;
+    }
+
+    /** All partitions share the schema. */
+    Draft schema(TopicDamage damage) {
+        CopyFacts copies = damage.copies();
+        String topic = TopicNames.withoutPartition(seen.topic());
+        Draft draft;
+        if (copies == null) {
+            draft = new Draft(Cause.SCHEMA_LOST, "The topic has no schema, but its messages were written with one.")
+                    .detail(
+                            "Pulsar therefore refuses consumers that have a schema. It deletes a schema whose ledger is lost.")
+                    .lasts()
+                    .step(TopicAdvice.toUploadSchema(topic));
+        } else if (copies.wasDeleted()) {
+            draft = new Draft(
+                            Cause.SCHEMA_LOST,
+                            "A version of the topic's schema is lost: its ledger " + copies.ledger() + " was deleted.")
+                    .detail(
+                            "When a client next asks for a version, Pulsar deletes all of them. It then refuses consumers that have a schema.")
+                    .lasts()
+                    .step(TopicAdvice.toDeleteSchema(topic))
+                    .step(TopicAdvice.toUploadSchema(topic));
+        } else {
+            draft = new Draft(Cause.SCHEMA_UNREADABLE, "A version of the topic's schema cannot be read.")
+                    .detail("Clients that have a schema may be unable to connect, or to decode messages.")
+                    .copies(copies)
+                    .step(TopicAdvice.forUnreadableSchema())
+                    .steps(BookieAdvice.forUnreadable(Disks.of(copies)));
+        }
+        return draft.in(seen.topic(), null);
+    }
+
+    Draft compacted(TopicFacts partition, TopicDamage damage) {
+        Draft draft = new Draft(
+                        Cause.COMPACTED_UNREADABLE,
+                        "The topic's compacted ledger "
+                                + (damage.hasDeletedLedger() ? "was deleted." : "cannot be read."))
+                .in(partition.topic(), null)
+                .detail(damage.error())
+                .copies(damage.copies())
+                .detail("Table views and consumers with readCompacted stop at it.");
+        return damage.hasDeletedLedger()
+                ? draft.lasts().steps(TopicAdvice.toDropCompacted(partition.topic()))
+                : draft.steps(TopicAdvice.forFailedRead(partition.topic(), damage.copies()));
     }
 
     static String storedOn(List<String> storing, List<String> down) {

@@ -169,7 +169,7 @@ record TransactionFindings(Observations seen, long now) {
         } else if (ruling(transaction).isScalable()) {
             draft = held(Cause.TRANSACTION_HANGING, transaction)
                     .detail(
-                            "A client of Pulsar 5 has begun it in a scalable coordinator, which ends nothing in a regular"
+                            "A client of Pulsar 5 has begun it in a scalable coordinator. That coordinator ends nothing in a regular"
                                     + " topic or in the backlog of a migrated one.");
         } else if (transaction.holds().stream().anyMatch(Hold::inDoubt)) {
             draft = held(Cause.TRANSACTION_IN_DOUBT, transaction)
@@ -205,7 +205,11 @@ record TransactionFindings(Observations seen, long now) {
             draft.detail("It can end only without some of its topics: " + Draft.list(gone) + ".")
                     .lasts();
         }
-        draft.detail("Decision: " + ruling.outcome() + ", because " + ruling.reason() + ".");
+        draft.detail("Decision: " + ruling.outcome() + ". The evidence, strongest first:");
+        List<String> evidence = ruling.evidence();
+        for (int i = 0; i < evidence.size(); i++) {
+            draft.detail((i + 1) + ". " + evidence.get(i));
+        }
         ruling.unexamined().ifPresent(draft::detail);
         List<String> topics = Stream.concat(
                         transaction.holds().stream().map(Hold::topic),

@@ -75,7 +75,7 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
     /** A command waits for the coordinator, the topics, their logs and the participants in turn. */
     private static final int WAITS_OF_A_COMMAND = 5;
 
-    /** Limits the use of a look if no periodic check replaces it. */
+    /** How long the result of a look is reported, unless a periodic check replaces it earlier. */
     private static final Duration LOOK_COUNTS_FOR = Duration.ofMinutes(1);
 
     private record Look(HangingReport report, Instant expiresAt) {}
@@ -272,7 +272,8 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
                 ruling.unexamined().orElse(null),
                 ruling.needsSearch(),
                 view(ruling, Decision.COMMIT),
-                view(ruling, Decision.ABORT));
+                view(ruling, Decision.ABORT),
+                ruling.evidence());
     }
 
     private static RulingView.End view(Ruling ruling, Decision decision) {

@@ -190,7 +190,7 @@ class ClusterExplainerTest {
         gathered.answers()
                 .put(
                         "a:" + gathered.answers().size(),
-                        Json.tree(new BrokerFacts(ofCoordinators, groups, 1000, transactions, null)));
+                        Json.tree(new BrokerFacts(ofCoordinators, groups, 1000, transactions, null, null)));
     }
 
     private static RecoveryFacts recovery(int number, RecoveryPhase phase, Problem problem) {

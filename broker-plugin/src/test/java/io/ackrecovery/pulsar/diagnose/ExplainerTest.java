@@ -71,7 +71,7 @@ class ExplainerTest {
                 LogKind.logOfCoordinator(0), FakeSources.COORDINATOR, null, RecoveryPhase.STOPPED, Problem.LOST);
         cluster.coordinators.add(stopped);
         cluster.around = new ClusterFacts(
-                List.of(new BrokerFacts(List.of(stopped), List.of(), 1, BrokerFacts.Transactions.NONE, null)),
+                List.of(new BrokerFacts(List.of(stopped), List.of(), 1, BrokerFacts.Transactions.NONE, null, null)),
                 new TreeMap<>(Map.of("b:1", "broker b:1 does not have the plug-in")),
                 Optional.of(new BookieFacts(1, List.of(), List.of("bk2:3181", "bk3:3181"), 2)),
                 Optional.of(2));
@@ -132,7 +132,7 @@ class ExplainerTest {
                 LogKind.logOfCoordinator(0), FakeSources.COORDINATOR, null, RecoveryPhase.STOPPED, Problem.LOST);
         cluster.coordinators.add(stopped);
         cluster.around = new ClusterFacts(
-                List.of(new BrokerFacts(List.of(stopped), List.of(), 1, BrokerFacts.Transactions.NONE, null)),
+                List.of(new BrokerFacts(List.of(stopped), List.of(), 1, BrokerFacts.Transactions.NONE, null, null)),
                 new TreeMap<>(Map.of("b:1", "broker b:1 did not answer")),
                 Optional.of(new BookieFacts(1, List.of(), List.of("bk2:3181"), 1)),
                 Optional.of(2));
@@ -318,7 +318,7 @@ class ExplainerTest {
     @ParameterizedTest
     @CsvSource({
         "STOPPED,LOST,recovery_stopped,false,--kind transaction_buffer --yes",
-        "STOPPED,DAMAGED,recovery_stopped,false,Repair the bookies of ledger 44",
+        "STOPPED,DAMAGED,recovery_stopped,false,Restore an intact copy of ledger 44",
         "STOPPED,MALFORMED,recovery_stopped,false,upgrade",
         "STOPPED,REFUSED,recovery_stopped,false,managedLedgerPassword",
         "STOPPED,OTHER,recovery_stopped,false,report a bug",
@@ -430,7 +430,7 @@ class ExplainerTest {
     @CsvSource({"LOADED,no_subscription,0", "LOADING,loading,1", "CLOSING,closing,1", "NOT_LOADED,not_loaded,1"})
     void unreadSnapshotsMatterOnlyUntilTheTopicIsLoaded(State state, String cause, int incomplete) {
         cluster.snapshots = CompletableFuture.failedFuture(new TimeoutException());
-        cluster.put(new TopicFacts(TOPIC, OWNER, state, List.of(), List.of(), List.of(), List.of(), List.of()));
+        cluster.put(new TopicFacts(TOPIC, OWNER, state, List.of(), List.of(), List.of(), List.of(), List.of(), null));
         only(cause);
         assertThat(cluster.diagnose().incomplete()).hasSize(incomplete);
     }
@@ -504,7 +504,15 @@ class ExplainerTest {
 
     private void loaded(String topic, Subscription subscription, Hold... holds) {
         cluster.put(new TopicFacts(
-                topic, OWNER, State.LOADED, List.of(), List.of(holds), List.of(subscription), List.of(), List.of()));
+                topic,
+                OWNER,
+                State.LOADED,
+                List.of(),
+                List.of(holds),
+                List.of(subscription),
+                List.of(),
+                List.of(),
+                null));
     }
 
     private void recovering(RecoveryFacts recovery) {
@@ -516,7 +524,8 @@ class ExplainerTest {
                 List.of(),
                 List.of(waiting(NONE, "")),
                 List.of(),
-                List.of()));
+                List.of(),
+                null));
     }
 
     private static RecoveryFacts recovery(

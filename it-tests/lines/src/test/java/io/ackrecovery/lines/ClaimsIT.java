@@ -147,7 +147,12 @@ class ClaimsIT {
         String commit = command(found, "commit");
 
         assertThat(shell.paste(commit.replace(" --yes", "")))
-                .contains("Passed over lost entries: " + topic, "undecided", "has aborted it, but", "LOST ENTRIES");
+                .contains(
+                        "Passed over lost entries: " + topic,
+                        "undecided",
+                        "has aborted it",
+                        "that is no proof",
+                        "LOST ENTRIES");
         assertThat(found.get("facts").toString()).contains("entries_lost");
         assertThat(shell.pasteRefused("pulsar-admin ack-recovery end-transaction --commit --transaction '" + id + "'"))
                 .contains("which has a preview");

@@ -67,35 +67,42 @@ public final class Ruling {
      */
     public record End(Optional<String> refusal, Decision acknowledgements, String effect, boolean isBinding) {}
 
-    private record Basis(Outcome outcome, Optional<Decision> decision, String reason) {
+    /** @param evidence clauses, the one that decides first */
+    private record Basis(Outcome outcome, Optional<Decision> decision, List<String> evidence) {
 
-        static Basis of(Decision decision, String reason) {
-            return new Basis(decision == COMMIT ? Outcome.COMMIT : Outcome.ABORT, Optional.of(decision), reason);
+        static Basis of(Decision decision, String fact) {
+            return new Basis(decision == COMMIT ? Outcome.COMMIT : Outcome.ABORT, Optional.of(decision), List.of(fact));
         }
 
-        static Basis undecided(String reason) {
-            return new Basis(Outcome.UNDECIDED, Optional.empty(), reason);
+        static Basis undecided(String... facts) {
+            return new Basis(Outcome.UNDECIDED, Optional.empty(), List.of(facts));
         }
 
-        Basis unless(boolean isContradicted, String contradiction) {
-            return isContradicted ? new Basis(Outcome.CONFLICT, decision, reason + ", but " + contradiction) : this;
+        /** Adds a fact that makes the outcome a conflict. */
+        Basis unless(boolean isTrue, String fact) {
+            return isTrue ? new Basis(Outcome.CONFLICT, decision, plus(true, fact).evidence) : this;
         }
 
-        /** For a contradiction that loses no message. */
-        Basis although(boolean isContradicted, String contradiction) {
-            return isContradicted ? new Basis(outcome, decision, reason + ", although " + contradiction) : this;
+        /** Adds a fact that does not change the outcome. */
+        Basis plus(boolean isTrue, String fact) {
+            return isTrue
+                    ? new Basis(
+                            outcome,
+                            decision,
+                            Stream.concat(evidence.stream(), Stream.of(fact)).toList())
+                    : this;
         }
     }
 
     private static final String SEARCH =
             "; add --search to read all logs first, or --accept-loss to go on without that";
-    private static final String REPAIR =
-            "; the search could not read all logs: restore or repair those that it names, or"
+    private static final String RESTORE =
+            "; the search could not read all logs: restore those that it names or skip their losses, or"
                     + " check them in the application and add --accept-loss";
     private static final String IF_MIGRATED =
             " If that topic was migrated, stream consumers also get no new message of the scalable topic.";
-    private static final String LOST = " Its messages in a terminated topic are LOST with all later ones there, and"
-            + " Pulsar may already have acknowledged their inputs: send them again." + IF_MIGRATED;
+    private static final String LOST = " Its messages in a terminated topic are LOST, and so are all later ones there."
+            + " Pulsar may already have acknowledged their inputs, so send them again." + IF_MIGRATED;
     private static final String STAYS_BLOCKED =
             " A terminated topic still delivers no later message: send those again." + IF_MIGRATED;
     private static final String PASSES_OTHERS =
@@ -104,26 +111,27 @@ public final class Ruling {
     private static final String OVERRULE =
             "; if the application shows that this end is right for all that is open, add --accept-loss";
     private static final String UNASSIGNED =
-            "Its coordinator has not assigned this id, so it probably comes from another"
-                    + " Pulsar cluster, and no client has committed it here. If the coordinator's log was ever deleted or has"
-                    + " lost its end, it may be committed in part: stop transactional clients and ADD --search. Once one such"
-                    + " id has ended, Pulsar may abort the others. If the coordinator does not exist, do not add it while a"
-                    + " topic retains these messages.";
+            "This id probably comes from another Pulsar cluster, because its coordinator has not assigned it."
+                    + " In that case, no client has committed it here. Once one such id has ended, Pulsar may abort the others."
+                    + " If the coordinator's log was ever deleted or has lost its end, the id may be its own, and committed in part."
+                    + " Then stop transactional clients and ADD --search."
+                    + " If the coordinator does not exist, do not add it while a topic retains these messages.";
     private static final String COUNTER_WENT_BACK =
-            "A log has the commit of an unassigned id, so the coordinator may have lost its log. STOP TRANSACTIONAL"
-                    + " CLIENTS until all such transactions have ended: from the first command on, Pulsar may abort each.";
+            "The coordinator may have lost its log, because an id that it has not assigned was committed. STOP TRANSACTIONAL"
+                    + " CLIENTS until all such transactions have ended. After the first has ended, Pulsar may abort the others.";
     private static final String JUMPS =
             "The coordinator's counter JUMPS far beyond this id, unless it already has. A client that then fails back"
-                    + " within a transaction BLOCKS topics of the other Pulsar cluster, and a stock broker has no"
-                    + " command for that: first see docs/repair.md#geo-replication.";
+                    + " within a transaction BLOCKS topics of the other Pulsar cluster. A stock broker has no"
+                    + " command for that. First see docs/repair.md#geo-replication.";
     private static final String PASSED_LOSS =
             "An examined log has LOST ENTRIES, which may include messages or markers of this transaction.";
-    private static final String RELEASED = "a subscription has recorded an abort, so its inputs there come again";
-    private static final Basis DOUBTFUL_ABORT =
-            Basis.undecided("a topic or subscription has aborted it, but Pulsar also aborts a committed transaction"
-                    + " whose records are lost");
+    private static final String RELEASED =
+            "a subscription has recorded an abort, and delivers the acknowledged messages again";
+    private static final Basis DOUBTFUL_ABORT = Basis.undecided(
+            "a topic or subscription has aborted it",
+            "that is no proof: Pulsar also aborts a committed transaction whose records are lost");
     private static final Basis ABORT_MARKER = Basis.of(ABORT, "a topic or subscription has recorded its abort");
-    private static final String HIDDEN = "a topic has recorded its abort";
+    private static final String HIDDEN = "a topic has recorded its abort, and hides its messages";
 
     private final Set<Fact> facts;
 
@@ -159,14 +167,13 @@ public final class Ruling {
         }
         if (is(COMMITTING)) {
             return Basis.of(COMMIT, "its coordinator has recorded its commit")
-                    .although(
-                            has(OPERATOR_ABORT, ACKS_ABORTED),
-                            has(OPERATOR_ABORT) ? "an operator has decided to abort it" : RELEASED)
+                    .plus(has(OPERATOR_ABORT), "an operator has decided to abort it")
+                    .plus(has(ACKS_ABORTED), RELEASED)
                     .unless(has(MESSAGES_ABORTED), HIDDEN);
         }
         if (is(ABORTING)) {
             return Basis.of(ABORT, "its coordinator has recorded its abort")
-                    .although(has(OPERATOR_COMMIT), "an operator has decided to commit it")
+                    .plus(has(OPERATOR_COMMIT), "an operator has decided to commit it")
                     .unless(has(COMMIT_MARKER), "a topic or subscription has recorded its commit");
         }
         if (isScalable() && scalable != ScalableState.UNKNOWN) {
@@ -174,16 +181,14 @@ public final class Ruling {
         }
         if (has(COMMIT_MARKER)) {
             return Basis.of(COMMIT, "a topic or subscription has recorded its commit")
-                    .although(
-                            is(TIMED_OUT) || has(ACKS_ABORTED),
-                            is(TIMED_OUT) ? "it has timed out in its coordinator" : RELEASED)
-                    .unless(
-                            has(MESSAGES_ABORTED, OPERATOR_ABORT),
-                            has(MESSAGES_ABORTED) ? HIDDEN : "an operator has decided to abort it");
+                    .unless(has(OPERATOR_ABORT), "an operator has decided to abort it")
+                    .unless(has(MESSAGES_ABORTED), HIDDEN)
+                    .plus(is(TIMED_OUT), "it has timed out in its coordinator")
+                    .plus(has(ACKS_ABORTED), RELEASED);
         }
         if (has(OPERATOR_COMMIT)) {
             return Basis.of(COMMIT, "an operator has decided to commit it, which can still take effect")
-                    .although(has(ACKS_ABORTED), RELEASED)
+                    .plus(has(ACKS_ABORTED), RELEASED)
                     .unless(has(MESSAGES_ABORTED), HIDDEN);
         }
         if (has(OPERATOR_ABORT)) {
@@ -200,11 +205,11 @@ public final class Ruling {
             return Basis.undecided("the decision is unknown: " + scalable.clause());
         }
         if (is(NEVER_ASSIGNED) && !has(SEARCHED_ALL)) {
-            return Basis.undecided("no coordinator has assigned its id, and no operator has ended it");
+            return Basis.undecided("no coordinator has assigned its id", "no operator has ended it");
         }
         String searched =
                 has(SEARCHED_ALL) ? "no remaining log records a decision" : "the search for a decision is incomplete";
-        return Basis.undecided(searched + (hasLostRecords() ? ", and lost entries may have recorded one" : ""));
+        return Basis.undecided(searched).plus(hasLostRecords(), "lost entries may have recorded one");
     }
 
     private boolean hasLostRecords() {
@@ -258,12 +263,22 @@ public final class Ruling {
         return isAmbiguous() ? Optional.empty() : basis.decision();
     }
 
-    /** The reason for the outcome, as a clause. */
+    /** The {@link #evidence} in one line. */
     public String reason() {
-        return isAmbiguous()
-                ? "the decision is unknown: two transactions may have this id. For one, " + scalable.clause()
-                        + "; for the other, " + basis.reason()
-                : basis.reason();
+        return String.join("; ", evidence());
+    }
+
+    /** The facts behind the outcome, as clauses. The one that decides comes first. */
+    public List<String> evidence() {
+        if (!isAmbiguous()) {
+            return basis.evidence();
+        }
+        return Stream.concat(
+                        Stream.of(
+                                "the decision is unknown: two transactions may have this id",
+                                "for one, " + scalable.clause()),
+                        basis.evidence().stream().map(fact -> "for the other, " + fact))
+                .toList();
     }
 
     /** Why the transaction may have participants and markers that were not examined, as sentences. */
@@ -315,10 +330,14 @@ public final class Ruling {
      * @param hasDeletedTopic whether the coordinator waits for a topic that does not exist
      */
     public List<String> commands(TxnId transaction, Collection<String> topics, boolean hasDeletedTopic) {
-        return Stream.of(Decision.values())
-                .filter(this::offers)
+        return offered().stream()
                 .map(end -> EndCommand.of(transaction, end, topics, hasDeletedTopic || has(TERMINATED), needsSearch()))
                 .toList();
+    }
+
+    /** The ends of the {@link #commands}, in their order. */
+    public List<Decision> offered() {
+        return Stream.of(Decision.values()).filter(this::offers).toList();
     }
 
     /** Whether to print a command for this end. Both ends can be against a record, and neither is then printed. */
@@ -370,7 +389,7 @@ public final class Ruling {
                 .map(end -> sideEffect(end).strip());
     }
 
-    /** Also if the id counts as forgotten, because a broker doubts the counter. */
+    /** Whether this end moves the coordinator's counter. A broker that doubts the counter reports such an id as forgotten. */
     private boolean jumps(Decision end) {
         return isGone() && has(NEVER_ASSIGNED) && claimsId(end);
     }
@@ -388,8 +407,8 @@ public final class Ruling {
         }
         return basis.decision()
                 .filter(recorded -> recorded != wanted)
-                .map(recorded ->
-                        "the recorded decision is " + recorded + ": " + basis.reason() + "; end it with --" + recorded)
+                .map(recorded -> "the recorded decision is " + recorded + ": "
+                        + basis.evidence().get(0) + "; end it with --" + recorded)
                 .or(() -> has(LOSS_ACCEPTED) ? Optional.empty() : risk.or(this::riskOfGuessing));
     }
 
@@ -417,7 +436,7 @@ public final class Ruling {
     }
 
     private String remedy() {
-        return has(SEARCH_FAILED) ? REPAIR : SEARCH;
+        return has(SEARCH_FAILED) ? RESTORE : SEARCH;
     }
 
     private Optional<String> riskOfAcknowledging() {

@@ -10,6 +10,7 @@ import io.ackrecovery.store.record.TxnId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -136,7 +137,7 @@ public record Advice(List<Step> steps) {
         steps.add(new Step(
                 problem == Problem.UNAVAILABLE && known.disks().areBroken()
                         ? BookieAdvice.toRestore(known.disks()).action() + " Then retry."
-                        : repair(problem, known.ledger() == null ? "the ledger" : "ledger " + known.ledger()),
+                        : beforeRetry(problem, known.ledger() == null ? "the ledger" : "ledger " + known.ledger()),
                 log.kind() == LogKind.PENDING_ACKS ? List.of(RECONNECT) : List.of(),
                 log.command("retry")));
         if (known.disks().callForRepair(problem)) {
@@ -147,10 +148,10 @@ public record Advice(List<Step> steps) {
         return new Advice(steps);
     }
 
-    private static String repair(Problem problem, String ledger) {
+    private static String beforeRetry(Problem problem, String ledger) {
         return switch (problem) {
             case LOST -> "If you can restore " + ledger + ", do that and retry.";
-            case DAMAGED -> "Repair the bookies of " + ledger + ", then retry.";
+            case DAMAGED -> "Restore an intact copy of " + ledger + " on its bookies, then retry.";
             case MALFORMED ->
                 "Save the entry with inspect --entry. If a newer broker has written it, upgrade and retry.";
             case REFUSED -> "Correct managedLedgerPassword, the digest type or the path, then retry.";
@@ -202,13 +203,14 @@ public record Advice(List<Step> steps) {
                     case PENDING_ACKS ->
                         List.of("A skip loses no message, but some can be delivered again or stay pending.");
                     case TRANSACTION_BUFFER ->
-                        List.of("After a skip, the messages in the gap are LOST, and transactions can be in doubt.");
+                        List.of(
+                                "After a skip, the messages in the gap are LOST. A transaction whose end was among them is in doubt, and you must end it.");
                     case COORDINATOR ->
                         List.of(
-                                "STOP TRANSACTIONAL CLIENTS before a skip: it can leave transactions in doubt or forgotten, and Pulsar can"
-                                        + " abort a forgotten one when a later one ends.",
+                                "STOP TRANSACTIONAL CLIENTS before a skip. The coordinator can lose the outcome of transactions, or forget them."
+                                        + " Pulsar can abort a forgotten one when a later one ends.",
                                 "Every broker must have the plug-in, because a stock broker lets transactions in doubt time out.",
-                                "New ids are then at least 2^32 higher, so no client may fail over to another Pulsar cluster within a transaction.");
+                                "New transaction ids are then at least 2^32 higher. With geo-replication, no client may fail over to another Pulsar cluster within a transaction.");
                 });
         if (mayReturn && kind == LogKind.TRANSACTION_BUFFER) {
             warnings.add(
@@ -227,7 +229,7 @@ public record Advice(List<Step> steps) {
         return isRetrying
                 ? new Step("List all recoveries with their causes.", List.of(), TOOL + "list")
                 : new Step(
-                        "Those steps are for the first example; diagnose again for the next. After a repair of all,"
+                        "Those steps are for the first example; diagnose again for the next. When the data of all is restored,"
                                 + " retry them at once.",
                         List.of("All clients of their topics reconnect."),
                         TOOL + "retry --all-stopped --all-brokers");
@@ -251,6 +253,15 @@ public record Advice(List<Step> steps) {
     public static Step forSilentCoordinators() {
         return Step.of("Their topics may be held back. Resolve the findings above first. If this remains, see"
                 + " docs/operations.md#ackrecoveryhangingnotknown");
+    }
+
+    public static Advice forFullCoordinator(long coordinator) {
+        return inOrder(
+                Step.of(
+                        "List its open transactions, and let their applications end the old ones. This changes nothing.",
+                        "pulsar-admin transactions slow-transactions --coordinator-id " + coordinator + " --time 1s"),
+                Step.of(
+                        "If the applications need so many, raise maxActiveTransactionsPerCoordinator and restart the brokers."));
     }
 
     public static Step forBypassedGuards() {
@@ -297,15 +308,16 @@ public record Advice(List<Step> steps) {
         String decided = ruling.outcome() == Ruling.Outcome.CONFLICT
                 ? "Its records contradict each other, and only this end is allowed. Check in the application first."
                 : "End it.";
-        return new Advice(commands.stream()
-                .map(command -> {
-                    // The names in a command are encoded, so they contain no option.
-                    Decision end = command.contains(" --commit ") ? Decision.COMMIT : Decision.ABORT;
+        List<Decision> ends = ruling.offered();
+        return new Advice(IntStream.range(0, commands.size())
+                .mapToObj(index -> {
+                    Decision end = ends.get(index);
                     String action = ruling.decision().isPresent()
                             ? decided
                             : "If the application has " + (end == Decision.COMMIT ? "" : "not ") + "committed it, "
                                     + end + " it.";
-                    return new Step(action, List.of(ruling.end(end).effect(), "This cannot be undone."), command);
+                    return new Step(
+                            action, List.of(ruling.end(end).effect(), "This cannot be undone."), commands.get(index));
                 })
                 .toList());
     }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 public final class BookieAdvice {
     /** A tool replaces this with {@link #toRepair} when it has all facts, so that its commands name the same bookies. */
     public static final Step REPAIR = Step.of(
-            "If bookies have lost their data for good, name all of them to the command repair, as --bookies ID1,ID2."
+            "If bookies have lost their data for good, run 'ack-recovery repair --bookies ID1,ID2' with all of them."
                     + " Without --yes, it changes nothing.");
 
     /** Follows each request to start bookies. An empty bookie that denies entries makes BookKeeper cut open ledgers. */
@@ -62,7 +62,7 @@ public final class BookieAdvice {
         return Step.of(
                 switch (disks) {
                     case UNKNOWN, KNOWN ->
-                        "Start the bookies, or restore the way to them and to the metadata store. No retry or restart is needed. "
+                        "Start the bookies that are down. If all run, check the network to them and to the metadata store. No retry or restart is needed. "
                                 + EMPTY_DISK;
                     case EMPTY ->
                         "A bookie runs with an empty disk. Start any other bookie of this data that is down. "

@@ -30,7 +30,7 @@ public final class SnapshotAdvice {
     public static Step toAudit(String namespace) {
         return Step.of(
                 "DO NOT just delete the snapshot topic: that can deliver aborted messages. Stop the producers and"
-                        + " consumers of the namespace. This audit changes nothing, and prints the repair: save its"
+                        + " consumers of the namespace. This audit changes nothing, and prints the next steps: save its"
                         + " output. Adapt the path of broker.conf.",
                 "bin/ack-recovery audit --broker-conf /opt/pulsar/conf/broker.conf --namespace " + namespace);
     }
@@ -52,7 +52,7 @@ public final class SnapshotAdvice {
         // A mark loads the snapshot topic. Pulsar may then drop the lost ledger, and no later audit finds the damage.
         if (!isComplete) {
             return new Procedure(
-                    "the repair needs a verdict on every topic: load none of them, and audit the whole namespace "
+                    "the next step needs a verdict on every topic: load none of them, and audit the whole namespace "
                             + loss.namespace(),
                     List.of());
         }

@@ -1,9 +1,12 @@
 package io.ackrecovery.store.internal;
 
+import io.ackrecovery.log.TopicNames;
+import io.ackrecovery.log.internal.loss.CopyFacts;
 import io.ackrecovery.store.hanging.AdminCommands;
 import io.ackrecovery.store.internal.Advice.Step;
 import io.ackrecovery.store.record.TxnId;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The part of {@link Advice} about a topic, its consumers, and the transactions that hold it back.
@@ -54,8 +57,71 @@ public record TopicAdvice(String topic, boolean hasPartitions) {
                 + " for the topic, and run bin/ack-recovery audit.");
     }
 
-    public static Step forNoConsumer() {
-        return Step.of("Start a consumer. If one is running, its log says why it does not connect.");
+    public static Step forNoConsumer(boolean hasSchemaDamage) {
+        return Step.of(
+                hasSchemaDamage
+                        ? "Restore the schema first, as described above."
+                        : "If no consumer is running, start one. If one is running, its log says why it does not connect.");
+    }
+
+    /** The policy belongs to the partitioned topic. Its change needs no loaded topic. */
+    public static Advice toLoadWithoutDeduplication(String partition) {
+        String topic = TopicNames.withoutPartition(partition);
+        return Advice.inOrder(
+                Step.of(
+                        "Restore the ledger if you can. Otherwise turn off deduplication for this topic."
+                                + " A message that a producer sends again can then be stored TWICE.",
+                        AdminCommands.onTopic("topicPolicies set-deduplication --disable", topic)),
+                Step.of(
+                        "Load the topic. If this fails, repeat it after a few seconds.",
+                        AdminCommands.onTopic("topics stats", partition)),
+                Step.of(
+                        "Turn deduplication on again. Then diagnose the topic again, because its consumers stop at that ledger too.",
+                        AdminCommands.onTopic("topicPolicies set-deduplication --enable", topic)));
+    }
+
+    public static Step forUnreadableSchema() {
+        return Step.of(
+                "DO NOT read this schema or connect further clients. If a bookie denies the entry, Pulsar deletes all versions.");
+    }
+
+    public static Step toDeleteSchema(String topic) {
+        return Step.of(
+                "Get all versions of the schema from the application. Then delete ALL stored versions, also those that are intact.",
+                AdminCommands.onTopic("schemas delete --force", topic));
+    }
+
+    public static Step toUploadSchema(String topic) {
+        return Step.of(
+                "Upload each version of the schema before you start a producer. Begin with the oldest: messages name their version"
+                        + " by its number. With the version in FILE, run: "
+                        + AdminCommands.onTopic("schemas upload --filename FILE", topic));
+    }
+
+    /** For a compacted ledger that was deleted. */
+    public static Advice toDropCompacted(String topic) {
+        return Advice.inOrder(
+                Step.of(
+                        "Restore the ledger if you can. Otherwise delete the compaction, so that consumers read the topic itself."
+                                + " Keys whose messages the topic no longer retains are LOST.",
+                        AdminCommands.onTopic("topics unsubscribe --subscription __compaction", topic)),
+                toUnload("Then unload the topic.", topic));
+    }
+
+    /** A loaded topic keeps the bookies that a ledger had when it was opened, also after their replacement. */
+    public static Advice forFailedRead(String topic, @Nullable CopyFacts copies) {
+        return copies != null && copies.any(CopyFacts.State.STORED)
+                ? Advice.inOrder(toUnload(
+                        "A bookie has this entry, but the broker's read fails. The broker may still ask bookies that were replaced."
+                                + " If this lasts, unload the topic.",
+                        topic))
+                : BookieAdvice.forUnreadable(BookieAdvice.Disks.of(copies));
+    }
+
+    public static Step toRestartDispatch(String topic) {
+        return toUnload(
+                "If none of these applies and it still stands after a minute, unload the topic. That restarts its reads.",
+                topic);
     }
 
     public Step forUnackedLimit(boolean ofSubscription) {
@@ -72,7 +138,8 @@ public record TopicAdvice(String topic, boolean hasPartitions) {
 
     public Step forNoDispatch() {
         return withStatistics(
-                "Look for a dispatch rate limit, delayed messages, or a Key_Shared consumer that holds up the others.");
+                "Possible causes: Pulsar pauses for up to a minute after a failed read, which its log shows as 'Error reading entries'."
+                        + " A dispatch rate limit applies. The messages are delayed. A Key_Shared consumer holds up the others.");
     }
 
     public static Step forTerminated() {

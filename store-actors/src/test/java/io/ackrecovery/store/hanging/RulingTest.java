@@ -162,7 +162,17 @@ class RulingTest {
         "forgotten operator_commit acks_aborted"
     })
     void theReasonNamesAFactAgainstTheDecision(String facts) {
-        assertThat(Ruling.of(parse(facts)).reason()).contains(", although ");
+        assertThat(Ruling.of(parse(facts)).evidence()).hasSize(2);
+    }
+
+    @Test
+    void aConflictListsEachFactByItself() {
+        assertThat(Ruling.of(parse("forgotten commit_marker acks_aborted messages_aborted"))
+                        .evidence())
+                .containsExactly(
+                        "a topic or subscription has recorded its commit",
+                        "a topic has recorded its abort, and hides its messages",
+                        "a subscription has recorded an abort, and delivers the acknowledged messages again");
     }
 
     @ParameterizedTest

@@ -117,7 +117,7 @@ record FindHanging(BrokerApi api, Output out) {
         List<String> ends = subject.isEmpty() ? List.of() : EndHanging.offered(ruling);
         ArrayNode commands = finding.putArray("commands");
         ends.forEach(end -> commands.add(subject + " --" + end + flags + " --yes"));
-        Stream.of("decision", "outcome", "reason", "unexamined")
+        Stream.of("decision", "outcome", "reason", "evidence", "unexamined")
                 .forEach(field -> finding.set(field, ruling.get(field)));
     }
 

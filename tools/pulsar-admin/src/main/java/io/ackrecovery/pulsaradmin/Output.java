@@ -171,8 +171,14 @@ record Output(PrintStream out, boolean json) {
     }
 
     void ruling(JsonNode ruling) {
-        note("  Decision: " + ruling.path("outcome").asText() + ": "
-                + ruling.path("reason").asText());
+        note("  Decision: " + ruling.path("outcome").asText() + ". The evidence, strongest first:");
+        // A broker of release 1.2.0 or earlier sends only the reason.
+        Iterable<JsonNode> evidence =
+                ruling.hasNonNull("evidence") ? ruling.get("evidence") : List.of(ruling.path("reason"));
+        int number = 0;
+        for (JsonNode fact : evidence) {
+            note("    " + ++number + ". " + fact.asText());
+        }
         if (ruling.hasNonNull("unexamined")) {
             note("  " + ruling.get("unexamined").asText());
         }

@@ -101,9 +101,18 @@ record StoppedRecoveries(PulsarAdmin admin, Recoveries recoveries, RecoveryFilte
             }
         } catch (ExecutionException e) {
             recoveries.requireComplete();
-            throw AckRecoveryCommands.refusal("Cannot load topic " + filter.topic() + ": "
-                    + Objects.requireNonNullElse(e.getCause(), e).getMessage());
+            throw AckRecoveryCommands.refusal(
+                    "Cannot load topic " + filter.topic() + ": "
+                            + withoutStackTrace(Objects.requireNonNullElse(e.getCause(), e)),
+                    "A skip needs a topic that loads. Run diagnose for this topic first.");
         }
+    }
+
+    private static String withoutStackTrace(Throwable failure) {
+        return String.valueOf(failure.getMessage())
+                .replaceFirst("(?s)Stacktrace:.*", "")
+                .replaceAll("\\s+", " ")
+                .strip();
     }
 
     private boolean isTheOnlyPossible(JsonNode recovery) {

@@ -35,7 +35,7 @@ final class FullSearch {
 
     private static final int MAX_UNREADABLE = 100;
 
-    private static final String LOST = "entries are lost, and were not skipped; audit prints the repair";
+    private static final String LOST = "entries are lost, and were not skipped; audit prints what to do";
 
     /** How many timeouts the search may last without progress, or without a request for its progress. */
     private static final int PATIENCE = 6;

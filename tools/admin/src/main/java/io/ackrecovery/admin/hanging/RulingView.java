@@ -1,5 +1,6 @@
 package io.ackrecovery.admin.hanging;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** What follows from some facts about a transaction, as JSON; openapi.json explains the fields. */
@@ -10,7 +11,20 @@ public record RulingView(
         @Nullable String unexamined,
         boolean needsSearch,
         End commit,
-        End abort) {
+        End abort,
+        List<String> evidence) {
+
+    /** With the reason as the only evidence. */
+    public RulingView(
+            String outcome,
+            @Nullable String decision,
+            String reason,
+            @Nullable String unexamined,
+            boolean needsSearch,
+            End commit,
+            End abort) {
+        this(outcome, decision, reason, unexamined, needsSearch, commit, abort, List.of(reason));
+    }
 
     /** What one of the two commands would do. */
     public record End(@Nullable String refusal, String acknowledgements, String effect, boolean withheld) {

@@ -62,10 +62,11 @@ public record HangingTable(PrintWriter out, Colors paint, boolean all) {
         Ruling ruling = found.ruling();
         detail(
                 "decision",
-                ruling.outcome() + ": " + ruling.reason()
+                ruling.outcome()
                         + (found.commands().size() > 1
                                 ? "; it may have been committed, so choose one of these commands"
                                 : ""));
+        ruling.evidence().forEach(fact -> detail("evidence", fact));
         ruling.unexamined().ifPresent(text -> detail("search", text));
         for (Advice.Step step : Advice.toEnd(ruling, found.commands()).steps()) {
             detail("remedy", step.text());
