@@ -23,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.bookkeeper.conf.ClientConfiguration;
 import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
+import org.apache.bookkeeper.sasl.SASLClientProviderFactory;
 import org.apache.commons.io.FileUtils;
 import org.apache.pulsar.common.migration.MigrationPhase;
 import org.apache.pulsar.common.migration.MigrationState;
@@ -42,6 +43,10 @@ final class ClusterConnection {
     private static final List<String> PULSAR_PATHS = List.of("/loadbalance", "/namespace", "/admin", LogDirectory.ROOT);
 
     private static final String LEDGERS = "/ledgers";
+    private static final String NO_LOGIN =
+            "cannot log in to the bookies with SASL (Kerberos): name a JAAS file whose section"
+                    + " BookKeeper has valid credentials, with the JVM option -Djava.security.auth.login.config=FILE."
+                    + " bin/ack-recovery takes JVM options from ACK_RECOVERY_JAVA_OPTS";
 
     private final ClusterAddress address;
 
@@ -173,8 +178,18 @@ final class ClusterConnection {
             throw new CompletionException(new LogUnavailable("interrupted while connecting to BookKeeper", e));
         } catch (Exception e) {
             throw new CompletionException(
-                    new LogUnavailable("cannot connect to BookKeeper's metadata: " + e.getMessage(), e));
+                    isFailedLogin(e)
+                            ? new LogRefused(NO_LOGIN, e)
+                            : new LogUnavailable("cannot connect to BookKeeper's metadata: " + e.getMessage(), e));
         }
+    }
+
+    /** BookKeeper goes on without a login, and then fails at its null. The JDK refuses a file that it cannot read. */
+    private boolean isFailedLogin(Exception failure) {
+        return SASLClientProviderFactory.class
+                        .getName()
+                        .equals(address.clientSettings().get("clientAuthProviderFactoryClass"))
+                && (failure instanceof NullPointerException || failure instanceof SecurityException);
     }
 
     private static BookKeeper newClient(ClientConfiguration conf) {

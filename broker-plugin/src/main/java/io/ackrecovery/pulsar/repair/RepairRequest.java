@@ -3,9 +3,9 @@ package io.ackrecovery.pulsar.repair;
 import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.admin.recoveries.Request;
 import io.ackrecovery.log.survey.LogFilter;
+import io.ackrecovery.store.internal.BookieIds;
 import java.util.List;
 import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
@@ -22,8 +22,7 @@ record RepairRequest(SortedSet<String> bookies, String namespace, boolean isConf
     /** Throws a {@link Refusal} if the request is invalid. */
     static RepairRequest of(Request request) {
         request.allowParameters(List.of("bookies", "namespace", "confirmed"));
-        SortedSet<String> bookies =
-                new TreeSet<>(List.of(request.parameter("bookies").strip().split("[,\\s]+")));
+        SortedSet<String> bookies = BookieIds.parse(List.of(request.parameter("bookies")));
         if (bookies.isEmpty() || !bookies.stream().allMatch(BOOKIE.asMatchPredicate())) {
             throw new Refusal(400, "bookies must be the ids of bookies, separated by commas, as diagnose prints them");
         }

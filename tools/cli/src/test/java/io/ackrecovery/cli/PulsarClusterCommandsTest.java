@@ -292,6 +292,22 @@ class PulsarClusterCommandsTest {
 
         assertThat(ran.out()).contains("would lose entries without these bookies");
         assertThat(run("audit", "--bookie", "bookie-0").out()).doesNotContain("would lose entries");
+        assertThat(run("audit", "--bookie", "bookie-0,bookie-1").out())
+                .contains("would lose entries without these bookies");
+    }
+
+    @Test
+    void kerberosWithoutAJaasFileNamesWhatIsMissing() throws Exception {
+        Path conf = Files.writeString(
+                folder.resolve("broker.conf"),
+                "bookkeeperClientAuthenticationPlugin=org.apache.bookkeeper.sasl.SASLClientProviderFactory");
+
+        Ran ran = run("audit", "--broker-conf", conf.toString());
+
+        assertThat(ran.err())
+                .contains("Kerberos", "java.security.auth.login.config")
+                .doesNotContain("null");
+        assertThat(ran.code()).isEqualTo(1);
     }
 
     @Test

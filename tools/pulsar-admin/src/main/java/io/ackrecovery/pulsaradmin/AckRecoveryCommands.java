@@ -134,8 +134,9 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
                         "Shows what was lost with the disks of bookies and, with --yes, lets everything load without it",
                         List.of(
                                 option(
-                                        "The ids of the bookies whose data is gone, separated by commas",
-                                        Repair.BOOKIES),
+                                        "The bookies whose data is gone: ids separated by commas, or lines of listbookies",
+                                        Repair.BOOKIES,
+                                        "--bookie"),
                                 option(
                                         "Only this namespace, TENANT/NAMESPACE. The coordinators are in pulsar/system",
                                         NAMESPACE,

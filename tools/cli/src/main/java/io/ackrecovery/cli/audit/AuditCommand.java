@@ -14,6 +14,7 @@ import io.ackrecovery.cli.SettingsOptions;
 import io.ackrecovery.cli.hanging.HangingOptions;
 import io.ackrecovery.cli.hanging.LogAccess;
 import io.ackrecovery.store.RecoverySettings;
+import io.ackrecovery.store.internal.BookieIds;
 import io.ackrecovery.supervisor.policy.Ticker;
 import io.ackrecovery.supervisor.status.RecoveryLogger;
 import io.ackrecovery.supervisor.status.RecoveryObserver;
@@ -87,11 +88,11 @@ public final class AuditCommand implements Callable<Integer> {
     private boolean skipLostData;
 
     @Option(
-            names = "--bookie",
+            names = {"--bookie", "--bookies"},
             paramLabel = "ID",
             showDefaultValue = Visibility.NEVER,
             description =
-                    "List the logs that would lose entries if this bookie were lost. Repeat the option for several bookies.")
+                    "List the logs that would lose entries if these bookies were lost: ids separated by commas, or lines of listbookies. Can be repeated.")
     private Set<String> bookies = Set.of();
 
     @Option(
@@ -151,8 +152,12 @@ public final class AuditCommand implements Callable<Integer> {
     }
 
     private AuditReport audit(PrintWriter out) throws Exception {
+        Set<String> ids = BookieIds.parse(bookies);
+        if (ids.isEmpty() && !bookies.isEmpty()) {
+            throw CommandFailed.usage("--bookie needs the id of a bookie");
+        }
         AuditOptions options = new AuditOptions(
-                cluster.address(), filter.filter(), Shard.parse(shard), parallelism, skipLostData, logTimeout, bookies);
+                cluster.address(), filter.filter(), Shard.parse(shard), parallelism, skipLostData, logTimeout, ids);
         Config loaded = settingsOptions.load(Replays.defaults(options.parallelism()));
         RecoverySettings settings = Settings.recovery(loaded);
         if (settingsOptions.isVerbose()) {
