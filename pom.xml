@@ -10,7 +10,7 @@
   <packaging>pom</packaging>
 
   <name>Ack Recovery</name>
-  <description>Actor-based recovery supervisor for the pending-ack logs of Apache Pulsar brokers</description>
+  <description>Actor-based recovery supervisor for the transaction logs of Apache Pulsar brokers: subscriptions, topics and coordinators</description>
   <licenses>
     <license>
       <name>Apache-2.0</name>
@@ -699,7 +699,7 @@
             <configuration>
               <!-- A comment says only what the code cannot, so tags may be missing. -->
               <doclint>none</doclint>
-              <excludePackageNames>*.internal</excludePackageNames>
+              <excludePackageNames>*.internal:*.internal.*</excludePackageNames>
               <notimestamp>true</notimestamp>
               <quiet>true</quiet>
               <detectOfflineLinks>false</detectOfflineLinks>

@@ -30,3 +30,14 @@
 - docs/operations.md#ackrecoverytopicheldback
 - docs/performance.md
 - docs/upgrading.md
+# What d5b4ac4c (1.1.0) and f1e48707 (1.2.0) refer to in addition.
+- docs/development/differential.md
+- docs/development/faults.md
+- docs/development/tuning.md
+- docs/embedding.md
+- docs/install.md#upgrade-pulsar
+- docs/operations.md#remove-the-plug-in
+- docs/operations.md#repair-a-damaged-log
+- docs/operations.md#subscriptions-with-the-same-log-name
+- docs/operations.md#transactions-in-doubt
+- docs/repair.md#geo-replication

@@ -38,7 +38,7 @@ final class Turn {
         weight = Limit.weight(request, logs);
     }
 
-    /** Called for each entry, so it takes no lock. */
+    /** Notes that the bookie has responded. Called for each entry, so it takes no lock. */
     void onResponse(long now) {
         if (firstResponseNanos == Long.MAX_VALUE) {
             firstResponseNanos = now - sentAt;

@@ -152,7 +152,8 @@ class ReadWindowsTest {
             windows.submit(new TestRead(Limit.MIN, 0, Limit.MIN, "bookie" + i % 3), log, i < 3, HEDGE_AFTER);
         }
 
-        assertThat(sent).hasSize(6);
+        assertThat(List.of("bookie0", "bookie1", "bookie2"))
+                .allSatisfy(bookie -> assertThat(unanswered(bookie)).hasSize(2));
     }
 
     @Test

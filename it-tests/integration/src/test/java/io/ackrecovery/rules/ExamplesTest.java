@@ -26,7 +26,7 @@ class ExamplesTest {
 
     private static final Pattern BLOCK = Pattern.compile("(?s)```java\n(.*?)```");
     private static final Pattern EXCERPT =
-            Pattern.compile("(?s)From \\[[^]]*]\\(\\.\\./(examples/[^)]*)\\):\n\n```\\w+\n(.*?)```");
+            Pattern.compile("(?s)From \\[[^]]*]\\((?:\\.\\./)+(examples/[^)]*)\\):\n\n```\\w+\n(.*?)```");
 
     @TempDir
     private Path folder;
@@ -45,7 +45,7 @@ class ExamplesTest {
 
     @Test
     void excerptsAreInTheirFiles() {
-        assertThat(EXCERPT.matcher(Project.read("docs/embedding.md")).results())
+        assertThat(EXCERPT.matcher(Project.libraryManual()).results())
                 .hasSizeGreaterThan(6)
                 .allSatisfy(excerpt -> assertThat(
                                 Project.read(excerpt.group(1)).lines().map(String::strip))

@@ -23,6 +23,11 @@ final class Project {
         }
     }
 
+    /** The pages that teach the libraries, as one text. */
+    static String libraryManual() {
+        return read("docs/embedding.md") + read("docs/libraries/recover.md") + read("docs/libraries/simulate.md");
+    }
+
     static String read(String file) {
         try {
             return Files.readString(ROOT.resolve(file));

@@ -15,7 +15,7 @@ class PublicTypesTest {
     @Test
     void aNewTypeIsInternalUnlessTheManualTeachesIt() throws IOException {
         List<String> released = Project.read(RELEASED).lines().toList();
-        String manual = Project.read("docs/embedding.md");
+        String manual = Project.libraryManual();
         List<PublicTypes.Type> types = PublicTypes.of(Project.ROOT);
 
         assertThat(types)
@@ -29,7 +29,8 @@ class PublicTypesTest {
                                 .matcher(manual)
                                 .find())
                         .map(PublicTypes.Type::fullName))
-                .as("make these types package-private, move them to an internal package, or teach them in embedding.md")
+                .as(
+                        "make these types package-private, move them to an internal package, or teach them in docs/libraries")
                 .isEmpty();
     }
 }
