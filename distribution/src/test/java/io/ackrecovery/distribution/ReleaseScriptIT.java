@@ -37,6 +37,7 @@ class ReleaseScriptIT {
         Files.createDirectories(repository.resolve("bin"));
         Files.createDirectories(repository.resolve("module"));
         Files.copy(ROOT.resolve("bin/release"), repository.resolve("bin/release"));
+        Files.copy(ROOT.resolve("bin/release-files"), repository.resolve("bin/release-files"));
         Files.copy(ROOT.resolve("bin/stage"), repository.resolve("bin/stage"), StandardCopyOption.COPY_ATTRIBUTES);
         Files.writeString(repository.resolve(".gitignore"), "target/\n");
         Files.writeString(repository.resolve("pom.xml"), POM);
@@ -52,11 +53,7 @@ class ReleaseScriptIT {
         Ran release = release("true", "1.3.0");
 
         release.succeeded();
-        assertThat(release.output())
-                .contains(
-                        "git push origin main v1.3.0",
-                        "ack-recovery-1.3.0.tar.gz.sha512",
-                        "1.3.0-broker.tar.gz.sha512");
+        assertThat(release.output()).contains("git push origin main v1.3.0", "gh release edit v1.3.0");
         assertThat(git("show", "v1.3.0:module/pom.xml")).contains("<version>1.3.0</version>");
         assertThat(git("show", "v1.3.0:pom.xml")).doesNotContain("2020-01-01");
         assertThat(git("show", "v1.3.0:CHANGELOG.md"))
@@ -85,6 +82,23 @@ class ReleaseScriptIT {
 
         assertThat(release.output()).contains(archive);
         assertThat(Ran.in(repository, "tar", "-tzf", archive).output()).contains("repository/staged");
+    }
+
+    @Test
+    void collectsTheFilesOfAReleaseWithTheirChecksums() throws Exception {
+        String maven = "mkdir -p distribution/target/legal && cd distribution/target && touch legal/sbom.cdx.json"
+                + " && for f in ack-recovery-1.2.3-SNAPSHOT.tar.gz ack-recovery-1.2.3-SNAPSHOT-broker.tar.gz;"
+                + " do touch $f && sha512sum $f >$f.sha512; done";
+
+        assertThat(run("bin/release-files", maven, "1.3.0").output()).contains("pom.xml has the version 1.2.3");
+        run("bin/release-files", maven, "1.2.3-SNAPSHOT").succeeded();
+
+        assertThat(repository.resolve("target/release").toFile().list())
+                .hasSize(8)
+                .contains(
+                        "ack-recovery-1.2.3-SNAPSHOT-broker.tar.gz.sha512",
+                        "ack-recovery-1.2.3-SNAPSHOT-maven.tar.gz",
+                        "sbom.cdx.json.sha512");
     }
 
     @Test
@@ -129,8 +143,12 @@ class ReleaseScriptIT {
         assertThat(release("true", "1.3.0").output()).contains("uncommitted changes");
     }
 
-    /** Runs the script. Every call of Maven runs {@code maven} instead. */
     private Ran release(String maven, String version) throws Exception {
+        return run("bin/release", maven, version);
+    }
+
+    /** Runs a script. Every call of Maven runs {@code maven} instead. */
+    private Ran run(String command, String maven, String version) throws Exception {
         Path path = Files.createTempDirectory(folder, "path");
         Path script = Files.writeString(path.resolve("mvn"), "#!/bin/sh\n" + maven + "\n");
         Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
@@ -138,7 +156,7 @@ class ReleaseScriptIT {
                 repository,
                 Map.of("PATH", path + ":" + System.getenv("PATH"), "HOME", identity()),
                 "bash",
-                "bin/release",
+                command,
                 version);
     }
 

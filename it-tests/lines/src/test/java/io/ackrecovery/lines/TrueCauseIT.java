@@ -256,8 +256,9 @@ class TrueCauseIT {
     private static void replaceDoomedBookies(String topic) throws Exception {
         String zooKeeper =
                 broker.broker().getConfiguration().getMetadataStoreUrl().replaceFirst("^zk:", "");
-        try (BookKeeperAdmin recovery = new BookKeeperAdmin(
-                new ClientConfiguration().setMetadataServiceUri("zk+null://" + zooKeeper + "/ledgers"))) {
+        BookKeeperAdmin recovery = new BookKeeperAdmin(
+                new ClientConfiguration().setMetadataServiceUri("zk+null://" + zooKeeper + "/ledgers"));
+        try {
             for (int bookie : DOOMED) {
                 for (long ledger : broker.ledgersOf(topic)) {
                     CompletableFuture<Integer> code = new CompletableFuture<>();
@@ -272,6 +273,8 @@ class TrueCauseIT {
                 }
                 bookies.stop(List.of(bookie));
             }
+        } finally {
+            recovery.close();
         }
     }
 
