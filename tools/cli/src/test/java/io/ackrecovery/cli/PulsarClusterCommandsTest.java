@@ -304,7 +304,7 @@ class PulsarClusterCommandsTest {
 
         Ran ran = run("audit", "--broker-conf", conf.toString());
 
-        assertThat(ran.err())
+        assertThat(String.join("\n", ran.err()))
                 .contains("Kerberos", "java.security.auth.login.config")
                 .doesNotContain("null");
         assertThat(ran.code()).isEqualTo(1);
