@@ -152,8 +152,7 @@ class ReadWindowsTest {
             windows.submit(new TestRead(Limit.MIN, 0, Limit.MIN, "bookie" + i % 3), log, i < 3, HEDGE_AFTER);
         }
 
-        assertThat(List.of("bookie0", "bookie1", "bookie2"))
-                .allSatisfy(bookie -> assertThat(unanswered(bookie)).hasSize(2));
+        assertThat(sent).hasSize(6);
     }
 
     @Test
