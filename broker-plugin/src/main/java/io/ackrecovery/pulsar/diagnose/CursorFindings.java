@@ -42,7 +42,7 @@ record CursorFindings(StorageFacts.StuckCursor cursor) {
                     : BookieAdvice.forUnreadable(Disks.UNKNOWN);
         }
         if (hasCopy()) {
-            return TopicAdvice.forFailedRead(cursor.topic(), entry.copies());
+            return TopicAdvice.forFailedRead(cursor.topic());
         }
         CursorAdvice advice = new CursorAdvice(cursor.topic(), cursor.name(), entry.role(), entry.topicReplicated());
         return entry.gap() == null

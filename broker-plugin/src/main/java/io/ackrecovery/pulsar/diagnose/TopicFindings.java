@@ -123,7 +123,7 @@ record TopicFindings(Observations seen) {
                 .detail("Table views and consumers with readCompacted stop at it.");
         return damage.hasDeletedLedger()
                 ? draft.lasts().steps(TopicAdvice.toDropCompacted(partition.topic()))
-                : draft.steps(TopicAdvice.forFailedRead(partition.topic(), damage.copies()));
+                : draft.steps(TopicAdvice.forUnreadableCompacted(partition.topic(), damage.copies()));
     }
 
     static String storedOn(List<String> storing, List<String> down) {

@@ -220,6 +220,7 @@ class TrueCauseIT {
             assertThat(shell.paste(commands(finding).get(0) + " --namespace public/compacted-down"))
                     .contains("compacted-down/orders");
             bookies.restore();
+            shell.paste(commands(finding).get(1));
             assertThat(receive(consumer, 5)).containsExactly(0, 1, 2, 3, 4);
         }
     }

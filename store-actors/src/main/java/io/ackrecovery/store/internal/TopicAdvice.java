@@ -109,13 +109,20 @@ public record TopicAdvice(String topic, boolean hasPartitions) {
     }
 
     /** A loaded topic keeps the bookies that a ledger had when it was opened, also after their replacement. */
-    public static Advice forFailedRead(String topic, @Nullable CopyFacts copies) {
+    public static Advice forFailedRead(String topic) {
+        return Advice.inOrder(toUnload(
+                "A bookie has this entry, but the broker's read fails. The broker may still ask bookies that were replaced."
+                        + " If this lasts, unload the topic.",
+                topic));
+    }
+
+    public static Advice forUnreadableCompacted(String topic, @Nullable CopyFacts copies) {
         return copies != null && copies.any(CopyFacts.State.STORED)
-                ? Advice.inOrder(toUnload(
-                        "A bookie has this entry, but the broker's read fails. The broker may still ask bookies that were replaced."
-                                + " If this lasts, unload the topic.",
-                        topic))
-                : BookieAdvice.forUnreadable(BookieAdvice.Disks.of(copies));
+                ? forFailedRead(topic)
+                : Advice.inOrder(
+                        BookieAdvice.toRestore(BookieAdvice.Disks.of(copies)),
+                        BookieAdvice.REPAIR,
+                        toUnload("If consumers still stand when the bookies are back, unload the topic.", topic));
     }
 
     public static Step toRestartDispatch(String topic) {
