@@ -54,6 +54,8 @@ class TrueCauseIT {
         broker = bookies.broker();
         shell = bookies.shell(folder);
         diagnosis = new DiagnosisResource(broker);
+        // Creates the namespace's snapshot topic on the bookies that stay.
+        bookies.abort(withBacklog("first"));
     }
 
     @AfterEach
@@ -123,9 +125,10 @@ class TrueCauseIT {
 
     @Test
     void deduplicationThatMeetsADeletedLedgerIsTurnedOffForOneLoad() throws Exception {
-        String topic = topic("deduplicated");
+        String topic = "persistent://public/deduplicated/orders";
+        bookies.admin().namespaces().createNamespace("public/deduplicated");
+        bookies.admin().namespaces().setDeduplicationStatus("public/deduplicated", true);
         broker.client().subscribe(topic).close();
-        bookies.admin().topicPolicies().setDeduplicationStatus(topic, true);
         Pause.until(() -> broker.loaded(topic).getMessageDeduplication().isEnabled());
         broker.client().produce(topic, 0, 3);
         long lost = broker.ledgersOf(topic).get(0);
