@@ -49,12 +49,17 @@ class TakeoverIT {
 
     private static OtherReads neighbour;
 
-    /** The client never gives up a hanging bookie, so only the plug-in can get past one. */
+    /**
+     * The client never gives up a hanging bookie, so only the plug-in can get past one. On a busy machine, an open or
+     * Pulsar's handle can take longer than the default of {@code stalled-after}, and that attempt would lose its permit.
+     * {@code TakeoverSimulationTest} shows with the default that waiting for a window costs no permit.
+     */
     @BeforeAll
     static void start() throws Exception {
         cluster = new ProductionCluster(BrokerCluster.OURS, conf -> {
             BrokerCluster.serveApi(conf);
             conf.setBookkeeperClientTimeoutInSeconds(3_600);
+            conf.getProperties().put("ackRecoverySupervisorStalledAfter", "1h");
         });
         neighbour = new OtherReads(cluster.brokers().get(0).broker().getBookKeeperClient());
     }
