@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.collect.Maps;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.bookkeeper.StoredMetadata;
 import io.ackrecovery.log.internal.Reply;
@@ -16,10 +17,12 @@ import io.ackrecovery.log.internal.loss.LastLedgerRecovery;
 import io.ackrecovery.log.internal.loss.LedgerCopies;
 import io.ackrecovery.log.internal.loss.LedgerEnd;
 import io.ackrecovery.log.internal.loss.StoredLosses;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -31,8 +34,11 @@ import org.apache.bookkeeper.client.BookKeeperAdmin;
 import org.apache.bookkeeper.client.LedgerHandle;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.bookkeeper.conf.ClientConfiguration;
+import org.apache.bookkeeper.mledger.ManagedLedger;
+import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
 import org.apache.bookkeeper.net.BookieId;
 import org.apache.commons.io.FileUtils;
+import org.apache.pulsar.metadata.api.MetadataStore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -171,11 +177,61 @@ class LostDiskTest {
         assertThat(found.cut()).containsExactly("(ledger " + onFirst.get(0).getId() + ")");
 
         bookies.stopBookie(0);
+        await().until(() -> !LedgerCopies.registered(client).get().contains(FIRST));
+        assertThat(emptied().ledgers())
+                .as("while it is stopped, the ledgers that have not changed since")
+                .isEqualTo(98);
         new BookKeeperAdmin(client, new ClientConfiguration().setUseV2WireProtocol(true))
                 .recoverBookieData(Set.of(FIRST));
         bookies.startBookie(0);
         assertThat(emptied()).isEqualTo(EmptiedBookies.NONE);
         assertThat(metadata(onFirst.get(2)).getLastEntryId()).isEqualTo(1);
+    }
+
+    @Test
+    void aLedgerWithoutAnyCopyCountsWhileItsOwnerNeedsIt() throws Exception {
+        start(1);
+        ManagedLedger snapshots = bookies.newManagedLedgerFactory(client)
+                .open(
+                        "public/default/persistent/__transaction_buffer_snapshot",
+                        new ManagedLedgerConfig()
+                                .setEnsembleSize(1)
+                                .setWriteQuorumSize(1)
+                                .setAckQuorumSize(1));
+        snapshots.addEntry(ENTRY);
+        snapshots.close();
+        writeFor(Map.of("application", "other"));
+        writeFor(Map.of("pulsar/schemaId", "public/default/dropped"));
+        writeFor(Map.of("pulsar/compactedTopic", "persistent://public/default/replaced"));
+        writeFor(Map.of("pulsar/managed-ledger", snapshots.getName(), "pulsar/cursor", "rewound"));
+        byte schema = (byte) writeFor(Map.of("pulsar/schemaId", "public/default/used"));
+        // A locator with one version, whose position has only a ledger id.
+        bookies.metadataStore()
+                .put("/schemas/public/default/used", new byte[] {18, 4, 18, 2, 8, schema}, Optional.empty())
+                .get();
+        format();
+
+        assertThat(emptied().withoutCopy())
+                .as("the snapshots, the schema in use, and the ledger of another application")
+                .isEqualTo(3);
+    }
+
+    @Test
+    void aRefillIsReportedUntilTheLastEntriesAreBack() throws Exception {
+        start(3);
+        LedgerHandle ledger = write(3, 3, 1);
+        await().until(() -> copies(ledger).of(FIRST, 0).get().exists());
+        bookies.stopBookie(0);
+        ledger.addEntry(ENTRY);
+        close(ledger, 1);
+        bookies.startBookie(0);
+        // As the check leaves the cookie, without its refill.
+        String cookie = "/ledgers/cookies/" + FIRST;
+        MetadataStore store = bookies.metadataStore();
+        store.put(cookie, store.get(cookie).get().orElseThrow().getValue(), Optional.empty())
+                .get();
+
+        await().untilAsserted(() -> assertThat(emptied().bookies()).containsExactly(FIRST.getId()));
     }
 
     @Test
@@ -208,6 +264,19 @@ class LostDiskTest {
             ledger.addEntry(ENTRY);
         }
         return ledger;
+    }
+
+    private long writeFor(Map<String, String> owner) throws Exception {
+        LedgerHandle ledger = client.createLedger(
+                1,
+                1,
+                1,
+                BookKeeper.DigestType.CRC32C,
+                new byte[0],
+                Maps.transformValues(owner, value -> value.getBytes(StandardCharsets.UTF_8)));
+        ledger.addEntry(ENTRY);
+        ledger.close();
+        return ledger.getId();
     }
 
     private void format() throws Exception {

@@ -111,7 +111,9 @@ public final class BrokerDiagnoses implements Diagnoses, AutoCloseable {
                                 ? TenantView.of(seen, tenant.client()::mayReadTopic)
                                 : CompletableFuture.completedFuture(seen))
                         .thenCombineAsync(
-                                sources.cluster(true),
+                                caller instanceof OnBehalfOf
+                                        ? sources.cluster(true)
+                                        : withEmptiedBookies(sources.cluster(true)),
                                 (seen, cluster) -> new Explainer(seen, clock.millis()).explain(cluster),
                                 thread))
                 .whenComplete((diagnosis, failure) -> running.release());
@@ -122,10 +124,12 @@ public final class BrokerDiagnoses implements Diagnoses, AutoCloseable {
     public CompletionStage<ClusterDiagnosis> diagnoseCluster(Brokers brokers, Caller caller) {
         return new ChecksAfterSkip(brokers, caller)
                 .diagnose(
-                        () -> run(() -> sources(brokers, caller)
-                                .cluster(false)
-                                .thenCombineAsync(storage.emptiedBookies(), ClusterFacts::with, thread)),
+                        () -> run(() -> withEmptiedBookies(sources(brokers, caller).cluster(false))),
                         cluster -> new ClusterExplainer(cluster, clock.millis()).explain());
+    }
+
+    private CompletableFuture<ClusterFacts> withEmptiedBookies(CompletableFuture<ClusterFacts> cluster) {
+        return cluster.thenCombineAsync(storage.emptiedBookies(), ClusterFacts::with, thread);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.ackrecovery.lines;
 import static io.ackrecovery.lines.DiagnosisResource.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.Coordinators;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RunningBroker;
@@ -21,15 +22,20 @@ import org.apache.pulsar.client.api.transaction.Transaction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Bookies without the data integrity check come back empty under their old ids. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 class EmptyBookiesIT {
     private static final String TOPIC = "persistent://public/default/orders";
 
-    @Test
-    void logsWithACopyLoadWholeAndByThemselves(@TempDir Path folder) throws Exception {
-        try (FragileCluster cluster = new FragileCluster(folder, 2, 2)) {
+    /** A log that was cut to nothing looks idle. */
+    @ParameterizedTest(name = "keep idle logs closed: {0}")
+    @ValueSource(booleans = {false, true})
+    void logsWithACopyLoadWholeAndByThemselves(boolean keepsClosed, @TempDir Path folder) throws Exception {
+        try (FragileCluster cluster =
+                new FragileCluster(folder, 2, 2, keepsClosed ? BrokerCluster::keepIdleLogsClosed : conf -> {})) {
             RunningBroker broker = cluster.broker;
             Coordinators coordinators = Coordinators.of(broker.broker());
             Transaction transaction = broker.client().begin();
@@ -54,6 +60,8 @@ class EmptyBookiesIT {
                 }
             }
             assertThat(commands(cluster.diagnosis.ofCluster("bookies_emptied", "may have been cut")))
+                    .containsExactly(restore(cluster.ids.subList(0, 1)));
+            assertThat(commands(cluster.diagnosis.ofTopic(TOPIC, "bookies_emptied", "may have been cut")))
                     .containsExactly(restore(cluster.ids.subList(0, 1)));
 
             // This time, the open ledger has no entry.

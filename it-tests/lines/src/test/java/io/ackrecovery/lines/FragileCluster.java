@@ -10,12 +10,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.bookkeeper.client.LedgerMetadataBuilder;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.bookkeeper.meta.LedgerManager;
 import org.apache.bookkeeper.net.BookieId;
 import org.apache.commons.io.FileUtils;
+import org.apache.pulsar.broker.ServiceConfiguration;
 
 /** A broker on bookies that can lose their disks. Each ledger is written to all that run. Blocking. */
 final class FragileCluster implements AutoCloseable {
@@ -26,8 +28,12 @@ final class FragileCluster implements AutoCloseable {
 
     private final Path folder;
 
-    /** One further bookie is gone with its cookie, so that no tool counts it as down. */
     FragileCluster(Path folder, int running, int ackQuorum) throws Exception {
+        this(folder, running, ackQuorum, conf -> {});
+    }
+
+    /** One further bookie is gone with its cookie, so that no tool counts it as down. */
+    FragileCluster(Path folder, int running, int ackQuorum, Consumer<ServiceConfiguration> settings) throws Exception {
         this.folder = folder;
         storage = new BrokerCluster(running + 1, folder.resolve("data"));
         ids = storage.bookieIds();
@@ -40,6 +46,7 @@ final class FragileCluster implements AutoCloseable {
             conf.setManagedLedgerCacheSizeMB(0);
             BrokerCluster.setCopies(conf, running);
             conf.setManagedLedgerDefaultAckQuorum(ackQuorum);
+            settings.accept(conf);
         });
         destroyDisk(running);
         diagnosis = new DiagnosisResource(broker);

@@ -47,8 +47,8 @@ public record EmptiedBookieAdvice(EmptiedBookies found) {
         List<String> unprotected = found.unprotected();
         List<Step> steps = new ArrayList<>();
         if (!unprotected.isEmpty()) {
-            steps.add(Step.of("Stop " + String.join(", ", unprotected) + " now."
-                    + " While such a bookie runs, BookKeeper believes it that open ledgers have no entries."));
+            steps.add(Step.of("Stop " + String.join(", ", unprotected) + " now, unless you have."
+                    + " An emptied bookie answers that open ledgers have no entries, and BookKeeper then cuts them."));
         }
         if (unprotected.size() < found.bookies().size()) {
             steps.add(Step.of("A bookie that has kept its cookie copies the entries back with its data integrity check."

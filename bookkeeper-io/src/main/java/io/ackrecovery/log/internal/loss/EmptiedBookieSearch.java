@@ -14,6 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.bookkeeper.meta.LedgerManager.LedgerRangeIterator;
 import org.apache.bookkeeper.net.BookieId;
+import org.apache.pulsar.metadata.api.GetResult;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,12 +31,18 @@ public final class EmptiedBookieSearch {
     private static final long LIST_TIMEOUT_MILLIS = 30_000;
 
     /**
-     * The cookie of a running bookie.
+     * The cookie of a bookie.
      *
      * @param written milliseconds since 1970
      * @param wasKept whether the bookie has overwritten an earlier one, as the data integrity check does
      */
-    record Cookie(BookieId bookie, long written, boolean wasKept) {}
+    record Cookie(BookieId bookie, long written, boolean wasKept, boolean isRunning) {
+
+        /** Whether a search that has found nothing with this cookie also holds for the later one. */
+        boolean covers(Cookie later) {
+            return written == later.written && (isRunning || !later.isRunning);
+        }
+    }
 
     private final Map<BookieId, Cookie> complete = new ConcurrentHashMap<>();
     private @Nullable CompletableFuture<EmptiedBookies> latest;
@@ -56,21 +63,37 @@ public final class EmptiedBookieSearch {
         return known;
     }
 
+    /** Leaves out a stopped bookie that has kept its cookie, because only it knows how far its refill has come. */
     private CompletableFuture<List<Cookie>> cookies(CopyChecks checks) {
-        return LedgerCopies.registered(checks.client())
-                .thenCompose(running -> Stages.forEach(
-                        List.copyOf(running),
-                        AT_ONCE,
-                        bookie -> checks.store()
-                                .get(LedgerCopies.COOKIES + bookie)
-                                .thenApply(found -> found.map(cookie -> new Cookie(
-                                        bookie,
-                                        cookie.getStat().getModificationTimestamp(),
-                                        !cookie.getStat().isFirstVersion())))))
+        return checks.client()
+                .getMetadataClientDriver()
+                .getRegistrationClient()
+                .getAllBookies()
+                .thenCombine(
+                        LedgerCopies.registered(checks.client()),
+                        (all, running) -> Stages.forEach(
+                                List.copyOf(all.getValue()),
+                                AT_ONCE,
+                                bookie -> cookie(checks, bookie, running.contains(bookie))))
+                .thenCompose(reading -> reading)
                 .thenApply(all -> all.stream()
                         .flatMap(Optional::stream)
-                        .filter(cookie -> cookie.written() > 0 && !cookie.equals(complete.get(cookie.bookie())))
+                        .filter(cookie -> cookie.written() > 0 && (cookie.isRunning() || !cookie.wasKept()))
+                        .filter(cookie -> !isComplete(cookie))
                         .toList());
+    }
+
+    private static CompletableFuture<Optional<Cookie>> cookie(CopyChecks checks, BookieId bookie, boolean isRunning) {
+        return checks.store()
+                .get(LedgerCopies.COOKIES + bookie)
+                .thenApply(found -> found.map(GetResult::getStat)
+                        .map(stat ->
+                                new Cookie(bookie, stat.getModificationTimestamp(), !stat.isFirstVersion(), isRunning)));
+    }
+
+    private boolean isComplete(Cookie cookie) {
+        Cookie examined = complete.get(cookie.bookie());
+        return examined != null && examined.covers(cookie);
     }
 
     private CompletableFuture<EmptiedBookies> search(LackingCopies lacking) {

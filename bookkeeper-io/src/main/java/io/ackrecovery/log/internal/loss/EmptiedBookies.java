@@ -5,7 +5,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The running bookies that have lost a disk, and lack copies on which ledgers count. The numbers are lower bounds, and
+ * The bookies that have lost a disk, and lack copies on which ledgers count. The numbers are lower bounds, and
  * the ledgers are examples. The components are fields of the JSON of an audit.
  *
  * @param unprotected those that have started without their cookie, and so without the data integrity check

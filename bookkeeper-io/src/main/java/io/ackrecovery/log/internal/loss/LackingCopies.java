@@ -2,19 +2,18 @@ package io.ackrecovery.log.internal.loss;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.ackrecovery.log.TopicNames;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.bookkeeper.StoredMetadata;
+import io.ackrecovery.log.internal.Reply;
 import io.ackrecovery.log.internal.loss.EmptiedBookieSearch.Cookie;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.bookkeeper.net.BookieId;
 import org.apache.bookkeeper.proto.BookieProtocol;
+import org.apache.bookkeeper.util.StringUtils;
 
 /**
  * Asks the bookies that are younger than a ledger whether they have their copies of it. Changes nothing.
@@ -46,7 +45,32 @@ record LackingCopies(CopyChecks checks, StoredMetadata stored, List<Cookie> cook
     }
 
     CompletableFuture<EmptiedBookies> of(LedgerMetadata ledger) {
-        List<Sample> samples = youngerThan(ledger).stream()
+        List<Cookie> younger = youngerThan(ledger).stream()
+                .filter(cookie -> ledger.getAllEnsembles().values().stream()
+                        .anyMatch(ensemble -> ensemble.contains(cookie.bookie())))
+                .toList();
+        if (younger.stream().allMatch(Cookie::isRunning)) {
+            return of(ledger, younger);
+        }
+        // A stopped bookie cannot be asked. But if the ledger has named it before its cookie existed, it was formatted.
+        return changedAt(ledger)
+                .thenCompose(changed -> of(
+                        ledger,
+                        younger.stream()
+                                .filter(cookie -> cookie.isRunning() || cookie.written() > changed)
+                                .toList()));
+    }
+
+    /** When the metadata of the ledger was last written, in milliseconds since 1970. */
+    private CompletableFuture<Long> changedAt(LedgerMetadata ledger) {
+        return checks.store()
+                .get(LedgerCopies.ROOT + StringUtils.getHybridHierarchicalLedgerPath(ledger.getLedgerId()))
+                .thenApply(found -> found.map(metadata -> metadata.getStat().getModificationTimestamp())
+                        .orElse(Long.MAX_VALUE));
+    }
+
+    private CompletableFuture<EmptiedBookies> of(LedgerMetadata ledger, List<Cookie> suspects) {
+        List<Sample> samples = suspects.stream()
                 .flatMap(cookie ->
                         ledger.getAllEnsembles().keySet().stream().flatMap(first -> samples(ledger, cookie, first)))
                 .distinct()
@@ -68,12 +92,12 @@ record LackingCopies(CopyChecks checks, StoredMetadata stored, List<Cookie> cook
 
     /**
      * The bookie's first entry of a fragment, which a lost disk takes, and one of its last, which a refill brings last.
-     * If the ack quorum is below the write quorum, a sound bookie can lack the last ones.
+     * If the ack quorum is below the write quorum, a bookie that is simply new can lack the last ones.
      */
     private static Stream<Sample> samples(LedgerMetadata ledger, Cookie cookie, long first) {
         Long next = ledger.getAllEnsembles().higherKey(first);
         long last = next == null ? ledger.getLastEntryId() : next - 1;
-        Stream<Long> starts = ledger.getAckQuorumSize() < ledger.getWriteQuorumSize()
+        Stream<Long> starts = ledger.getAckQuorumSize() < ledger.getWriteQuorumSize() && !cookie.wasKept()
                 ? Stream.of(first)
                 : Stream.of(first, Math.max(first, last - LedgerCopies.stripes(ledger) + 1));
         return starts.flatMap(from -> LedgerCopies.firstOn(ledger, cookie.bookie(), from).stream()
@@ -82,8 +106,10 @@ record LackingCopies(CopyChecks checks, StoredMetadata stored, List<Cookie> cook
     }
 
     private CompletableFuture<Answer> ask(LedgerMetadata ledger, Sample sample) {
-        return checks.copy(ledger, sample.cookie().bookie(), sample.entry())
-                .thenCompose(own -> own.isMissing() && (sample.isCertain() || !ledger.isClosed())
+        CompletableFuture<Copy> onBookie = sample.cookie().isRunning()
+                ? checks.copy(ledger, sample.cookie().bookie(), sample.entry())
+                : completedFuture(Copy.none(Reply.NO_LEDGER));
+        return onBookie.thenCompose(own -> own.isMissing() && (sample.isCertain() || !ledger.isClosed())
                         ? askAll(ledger, LedgerCopies.bookiesOf(ledger, sample.entry()), sample.entry())
                                 .thenApply(all -> {
                                     if (!all.stream().allMatch(Copy::isAnswer)) {
@@ -105,16 +131,17 @@ record LackingCopies(CopyChecks checks, StoredMetadata stored, List<Cookie> cook
                 emptied.stream().filter(cookie -> !cookie.wasKept()).toList();
         List<BookieId> lastEnsemble = ledger.getAllEnsembles().lastEntry().getValue();
         boolean canBeCut = unprotected.stream().map(Cookie::bookie).anyMatch(lastEnsemble::contains);
+        LedgerOwner owner = new LedgerOwner(ledger);
         boolean hasCopy = lacking.stream().allMatch(Answer::hasOtherCopy);
-        return isSettled(ledger, hasCopy)
-                .thenApply(isSettled -> isSettled
+        return owner.needsLedger(stored, checks.store())
+                .thenApply(isNeeded -> !isNeeded
                         ? EmptiedBookies.NONE
                         : new EmptiedBookies(
                                 ids(emptied),
                                 ids(unprotected),
                                 1,
                                 hasCopy ? 0 : 1,
-                                canBeCut && !ledger.isClosed() ? List.of(name(ledger)) : List.of(),
+                                canBeCut && !ledger.isClosed() ? List.of(owner.name()) : List.of(),
                                 List.of(),
                                 null));
     }
@@ -129,50 +156,11 @@ record LackingCopies(CopyChecks checks, StoredMetadata stored, List<Cookie> cook
                         .anyMatch(cookie -> !cookie.wasKept() && ensemble.contains(cookie.bookie()));
         return askAll(ledger, isSuspect ? ensemble : List.of(), BookieProtocol.LAST_ADD_CONFIRMED)
                 .thenApply(ends -> ends.stream().anyMatch(end -> end.entry() > ledger.getLastEntryId())
-                        ? new EmptiedBookies(List.of(), List.of(), 0, 0, List.of(), List.of(name(ledger)), null)
+                        ? new EmptiedBookies(List.of(), List.of(), 0, 0, List.of(), List.of(new LedgerOwner(ledger).name()), null)
                         : EmptiedBookies.NONE);
-    }
-
-    /**
-     * Whether a repair may have dealt with the ledger, or nothing reads it any more. A repair leaves no record of the
-     * ledgers of cursors, schemas and system topics that it replaces, so those count only while they can be restored.
-     */
-    private CompletableFuture<Boolean> isSettled(LedgerMetadata ledger, boolean hasCopy) {
-        return property(ledger, "pulsar/managed-ledger")
-                .filter(log -> property(ledger, "pulsar/cursor").isEmpty() && !log.contains("/persistent/__"))
-                .map(log -> isSettled(log, ledger.getLedgerId()))
-                .orElse(completedFuture(!hasCopy));
-    }
-
-    private CompletableFuture<Boolean> isSettled(String log, long ledger) {
-        return stored.metaStore()
-                .asyncExists(log)
-                .thenCompose(exists -> exists ? stored.ledgers(log) : completedFuture(List.of()))
-                .thenCombine(
-                        new StoredLosses(checks.store()).of(log),
-                        (listed, losses) -> losses.concerns(ledger)
-                                || listed.stream()
-                                        .noneMatch(each -> each.id() == ledger
-                                                && each.offloaded().isEmpty()));
     }
 
     private static List<String> ids(List<Cookie> cookies) {
         return cookies.stream().map(cookie -> cookie.bookie().getId()).toList();
-    }
-
-    private static String name(LedgerMetadata ledger) {
-        return property(ledger, "pulsar/managed-ledger")
-                        .map(log -> TopicNames.topicOf(log).orElse(log) + " ")
-                        .orElse("")
-                + "("
-                + property(ledger, "pulsar/cursor")
-                        .map(cursor -> "cursor " + cursor + ", ")
-                        .orElse("")
-                + "ledger " + ledger.getLedgerId() + ")";
-    }
-
-    private static Optional<String> property(LedgerMetadata ledger, String key) {
-        return Optional.ofNullable(ledger.getCustomMetadata().get(key))
-                .map(value -> new String(value, StandardCharsets.UTF_8));
     }
 }

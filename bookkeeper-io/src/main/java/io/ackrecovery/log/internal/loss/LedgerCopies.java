@@ -36,7 +36,8 @@ import org.apache.pulsar.metadata.api.Stat;
  */
 public record LedgerCopies(BookKeeper client, MetadataStore store, LedgerMetadata ledger) implements Copies {
 
-    static final String COOKIES = "/ledgers/cookies/";
+    static final String ROOT = "/ledgers";
+    static final String COOKIES = ROOT + "/cookies/";
 
     /** The bookies that the entry was written to. */
     public static List<BookieId> bookiesOf(LedgerMetadata ledger, long entry) {
