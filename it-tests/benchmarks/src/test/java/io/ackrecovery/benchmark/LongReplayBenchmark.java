@@ -2,6 +2,7 @@ package io.ackrecovery.benchmark;
 
 import io.ackrecovery.it.support.BookieLoad;
 import io.ackrecovery.it.support.ClientLog;
+import io.ackrecovery.it.support.Interception;
 import io.ackrecovery.it.support.ProductionCluster;
 import io.ackrecovery.it.support.ProductionCluster.Fault;
 import io.ackrecovery.it.support.ProductionCluster.Quorums;
@@ -10,25 +11,35 @@ import io.ackrecovery.it.support.SubscriptionLogs;
 import io.ackrecovery.it.support.TopicWriter;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
 import org.apache.pulsar.broker.transaction.pendingack.TransactionPendingAckStoreProvider;
 import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleDisabled;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.policies.data.RetentionPolicies;
+import org.apache.pulsar.metadata.impl.AbstractMetadataStore;
 
-/** The time to replay one long log, on each of two {@link Sides}. */
+/** The time to replay one long log, on each of two {@link Sides}, and what limits it: the reads, and Pulsar's handle. */
 final class LongReplayBenchmark implements Sides.Workload {
 
-    private static final List<String> CASES = List.of("small", "small-striped", "large", "parts", "client", "holes");
+    private static final List<String> CASES = List.of("small", "small-striped", "large", "parts", "client", "holes", "short");
+    private static final Set<String> WITH_LIMITS = Set.of("small", "small-striped", "parts", "client");
     private static final int CLIENT_RECORDS = 55_000;
     private static final int RECORDS_WITH_HOLES = 3_000;
+
+    /** So long that all other work disappears behind it. */
+    private static final Duration ROUND_TRIP = Duration.ofMillis(200);
+
     private static final int LARGE_ENTRIES = 1_500;
     private static final int LARGE_BYTES = 128_000;
     private static final int LARGE_AT_ONCE = 50;
@@ -36,12 +47,22 @@ final class LongReplayBenchmark implements Sides.Workload {
     private final ProductionCluster cluster;
     private final RunningBroker broker;
     private final Options options;
+    private final TransactionPendingAckStoreProvider provider;
     private Callable<Map<String, Double>> replay;
+    private PendingAckLog pendingAcks;
+
+    /** Loads a subscription with a provider, and returns the seconds. */
+    private interface Load {
+        double seconds(TransactionPendingAckStoreProvider provider) throws Exception;
+    }
+
+    private record PendingAckLog(List<Long> ledgers, Load load) {}
 
     LongReplayBenchmark(ProductionCluster cluster, Options options) {
         this.cluster = cluster;
         this.broker = cluster.brokers().get(0);
         this.options = options;
+        provider = broker.broker().getTransactionPendingAckStoreProvider();
     }
 
     static void compare(Options options) throws Exception {
@@ -55,7 +76,9 @@ final class LongReplayBenchmark implements Sides.Workload {
             for (String name : cases) {
                 sides.prepare("write " + name);
                 Samples samples = sides.measure("replay", rounds).withRatio("ours/stock speed", "stock s", "ours s");
-
+                for (int round = 0; WITH_LIMITS.contains(name) && round < rounds.counted(); round++) {
+                    sides.ask("stock", "limits").forEach(samples::add);
+                }
                 findings.add(name, samples.medians());
             }
         }
@@ -67,6 +90,9 @@ final class LongReplayBenchmark implements Sides.Workload {
         if (command.get(0).equals("replay")) {
             return replay.call();
         }
+        if (command.get(0).equals("limits")) {
+            return limits();
+        }
         String name = command.get(1);
         Quorums quorums = switch (name) {
             case "small-striped" -> Quorums.STRIPED;
@@ -76,13 +102,41 @@ final class LongReplayBenchmark implements Sides.Workload {
         String namespace = cluster.createNamespace(broker, name, quorums);
         broker.broker().getAdminClient().namespaces().setRetention("public/" + name, new RetentionPolicies(-1, -1));
         PersistentTopic topic = load(namespace + "topic");
-        replay = switch (name) {
-            case "large" -> largeMessages(topic);
+        if (name.equals("large")) {
+            replay = largeMessages(topic);
+            return Map.of();
+        }
+        pendingAcks = switch (name) {
             case "client" -> replayOf(topic, writeWithClient(topic, CLIENT_RECORDS));
             case "holes" -> replayOf(topic, withHoles(writeWithClient(topic, RECORDS_WITH_HOLES)));
-            default -> pendingAcks(topic, name.equals("parts"));
+            case "short" -> generated(topic, 1, false);
+            default -> generated(topic, options.number("--records", 100_000), name.equals("parts"));
         };
+        replay = name.equals("short")
+                ? this::roundTrips
+                : () -> Map.of("s", pendingAcks.load().seconds(provider));
         return Map.of();
+    }
+
+    private Map<String, Double> limits() throws Exception {
+        Map<String, Double> figures = new LinkedHashMap<>();
+        List<byte[]> entries = List.of();
+        for (boolean inBatches : List.of(false, true)) {
+            long began = System.nanoTime();
+            entries = new BareReads(broker.broker().getBookKeeperClient(), inBatches).read(pendingAcks.ledgers());
+            figures.put(inBatches ? "batch reads s" : "single reads s", (System.nanoTime() - began) / 1e9);
+        }
+        figures.put("handle s", pendingAcks.load().seconds(HandleAlone.of(entries)));
+        Interception.setField(PulsarService.class, "transactionPendingAckStoreProvider", broker.broker(), provider);
+        return figures;
+    }
+
+    /** Counts the requests to the metadata store that a first load waits for, one after the other. */
+    private Map<String, Double> roundTrips() throws Exception {
+        ((AbstractMetadataStore) broker.broker().getLocalMetadataStore()).invalidateAll();
+        double seconds = cluster.withMetadataRoundTrip(
+                ROUND_TRIP, () -> pendingAcks.load().seconds(provider));
+        return Map.of("s", seconds, "round trips", Math.floor(seconds * 1000 / ROUND_TRIP.toMillis()));
     }
 
     private ClientLog writeWithClient(PersistentTopic topic, int records) throws Exception {
@@ -97,19 +151,19 @@ final class LongReplayBenchmark implements Sides.Workload {
         return log;
     }
 
-    private Callable<Map<String, Double>> replayOf(PersistentTopic topic, ClientLog log) throws Exception {
+    private PendingAckLog replayOf(PersistentTopic topic, ClientLog log) throws Exception {
         PersistentSubscription subscription = broker.subscription(topic.getName());
         subscription.getPendingAckHandle().closeAsync().get(1, TimeUnit.MINUTES);
-        return () -> {
+        return new PendingAckLog(log.ledgers(), with -> {
             // A subscription whose own handle is closed counts as unloaded.
             RealLog.install(subscription, new PendingAckHandleDisabled());
-            try (Loading loading = Loading.of(List.of(new BrokerLog(subscription, log.entries(), log.ledgers())))) {
+            try (Loading loading = new BenchmarkBroker(topic).begin(with, List.of(new BrokerLog(subscription, log.entries(), log.ledgers())))) {
                 RealLog.install(subscription, loading.handles().get(0));
                 double seconds = loading.untilReplayed(TimeUnit.MINUTES.toSeconds(10));
                 requireOneOpen(loading.handles().get(0).getStats(false).ongoingTxnSize);
-                return Map.of("s", seconds, "entries", (double) log.entries());
+                return seconds;
             }
-        };
+        });
     }
 
     private static void requireOneOpen(long transactions) {
@@ -119,10 +173,9 @@ final class LongReplayBenchmark implements Sides.Workload {
     }
 
     /** @param hasParts whether messages and writes are batched, and the subscription's cursor is lost */
-    private Callable<Map<String, Double>> pendingAcks(PersistentTopic topic, boolean hasParts) throws Exception {
-        RealLog log = RealLog.write(new BenchmarkBroker(topic), options.number("--records", 100_000), hasParts);
-        TransactionPendingAckStoreProvider provider = broker.broker().getTransactionPendingAckStoreProvider();
-        return () -> Map.of("s", log.seconds(provider, hasParts));
+    private PendingAckLog generated(PersistentTopic topic, int records, boolean hasParts) throws Exception {
+        RealLog log = RealLog.write(new BenchmarkBroker(topic), records, hasParts);
+        return new PendingAckLog(log.ledgers(), with -> log.seconds(with, hasParts));
     }
 
     /** The messages follow a transaction that stays open, so the snapshot does not advance. */

@@ -96,6 +96,10 @@ final class RealLog {
         return new AckedPosition(entry.getLedgerId(), entry.getEntryId(), batchSize, ackSet);
     }
 
+    List<Long> ledgers() {
+        return log.ledgers();
+    }
+
     /** @param isCursorLost whether the replay has to acknowledge all committed messages again */
     double seconds(TransactionPendingAckStoreProvider provider, boolean isCursorLost) throws Exception {
         if (isCursorLost) {

@@ -13,11 +13,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pulsar.broker.PulsarService;
 
 /** A port on the loopback address that passes each connection to the next of some other local ports. */
@@ -28,7 +29,7 @@ final class TcpRelay implements AutoCloseable {
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
     private final ThreadFactory threads = new DefaultThreadFactory("tcp-relay", true);
     private final List<Integer> targets;
-    private final Duration latency;
+    private volatile Duration latency;
 
     /** Delays each response by {@code latency}, without limiting the throughput. */
     TcpRelay(List<Integer> targets, Duration latency) throws IOException {
@@ -44,6 +45,10 @@ final class TcpRelay implements AutoCloseable {
                         .map(running -> port.apply(running.broker()).orElseThrow())
                         .toList(),
                 Duration.ZERO);
+    }
+
+    void setLatency(Duration next) {
+        latency = next;
     }
 
     String address() {
@@ -65,30 +70,40 @@ final class TcpRelay implements AutoCloseable {
         try {
             Socket target = new Socket(LOOPBACK, port);
             sockets.add(target);
-            threads.newThread(() -> copy(client, target, Duration.ZERO)).start();
-            threads.newThread(() -> copy(target, client, latency)).start();
+            threads.newThread(() -> copy(client, target, () -> Duration.ZERO)).start();
+            threads.newThread(() -> copy(target, client, () -> latency)).start();
         } catch (IOException refused) {
             drop(client);
         }
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // The tasks handle their failures.
-    private void copy(Socket from, Socket to, Duration delay) {
-        ScheduledExecutorService writer = Executors.newSingleThreadScheduledExecutor(threads);
+    private void copy(Socket from, Socket to, Supplier<Duration> delay) {
+        ExecutorService writer = Executors.newSingleThreadExecutor(threads);
         byte[] buffer = new byte[65_536];
         try {
             to.setTcpNoDelay(true);
             InputStream in = from.getInputStream();
             for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
                 byte[] bytes = Arrays.copyOf(buffer, count);
-                writer.schedule(() -> write(to, bytes), delay.toNanos(), TimeUnit.NANOSECONDS);
+                writer.execute(after(delay.get(), () -> write(to, bytes)));
             }
         } catch (IOException closed) {
             drop(from);
         } finally {
-            writer.schedule(() -> drop(to), delay.toNanos(), TimeUnit.NANOSECONDS);
+            writer.execute(after(delay.get(), () -> drop(to)));
             writer.shutdown();
         }
+    }
+
+    /** Waits in the task, so that the bytes keep their order if the delay shrinks. */
+    private static Runnable after(Duration delay, Runnable task) {
+        long due = System.nanoTime() + delay.toNanos();
+        return () -> {
+            while (System.nanoTime() - due < 0) {
+                LockSupport.parkNanos(due - System.nanoTime());
+            }
+            task.run();
+        };
     }
 
     private void write(Socket to, byte[] bytes) {
