@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.ToIntFunction;
 import org.apache.bookkeeper.client.api.BookKeeper;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.bookkeeper.client.api.OpenBuilder;
@@ -31,21 +30,21 @@ import org.apache.pulsar.common.protocol.Commands;
 /**
  * Opens ledgers for reading. Only {@link #recoverEntryCount} recovers one, which fences its writer.
  *
- * @param neededBytes how many bytes of an entry are needed; the rest is not copied
+ * @param keepsHeaders whether the entries are messages, whose payloads are not copied
  */
 record LedgerOpener(
-        BookKeeper client, ManagedLedgerConfig config, BatchReads batches, ToIntFunction<ByteBuf> neededBytes) {
+        BookKeeper client, ManagedLedgerConfig config, BatchReads batches, boolean keepsHeaders) {
 
     private static final String BOOKKEEPERS_HANDLE = "org.apache.bookkeeper.client.ReadOnlyLedgerHandle";
 
     /** Copies whole entries. */
     LedgerOpener(BookKeeper client, ManagedLedgerConfig config, BatchReads batches) {
-        this(client, config, batches, ByteBuf::readableBytes);
+        this(client, config, batches, false);
     }
 
     /** Copies messages without their payloads. */
     static LedgerOpener ofMessages(BookKeeper client, ManagedLedgerConfig config, BatchReads batches) {
-        return new LedgerOpener(client, config, batches, LedgerOpener::headerBytes);
+        return new LedgerOpener(client, config, batches, true);
     }
 
     /** The length of a message up to the end of its metadata; 0 if it has none. */
@@ -96,14 +95,15 @@ record LedgerOpener(
                 return new BookieSource(
                         handle,
                         new ClientLedger(ledger.id(), own, digests.get(), batches, batchClient, new AtomicLong(-1)),
-                        this::copy);
+                        this::copy,
+                        keepsHeaders);
             }
         }
         return new HandleSource(handle, HandleSource.UNKNOWN_BOOKIES, this::copy);
     }
 
     private byte[] copy(ByteBuf entry) {
-        byte[] payload = new byte[neededBytes.applyAsInt(entry)];
+        byte[] payload = new byte[keepsHeaders ? headerBytes(entry) : entry.readableBytes()];
         entry.getBytes(entry.readerIndex(), payload);
         return payload;
     }

@@ -31,7 +31,10 @@ final class LedgerReader {
     private static final int MAX_BATCHED_ENTRY_BYTES = 16 << 10;
 
     /** How much more than the limit in bytes a read may fetch if only a part of each entry is kept, as of a topic. */
-    private static final int MAX_FETCHED_PER_KEPT = 8;
+    private static final int MAX_FETCHED_PER_KEPT = 64;
+
+    /** The same for a batch, which is one response. */
+    private static final int MAX_BATCHED_PER_KEPT = 8;
 
     /**
      * The windows of a node, as one log uses them.
@@ -49,7 +52,7 @@ final class LedgerReader {
     private final long ledgerAverageBytes;
 
     private volatile long averageBytes;
-    private volatile long fetchedPerKept = 1;
+    private volatile long fetchedPerKept;
 
     /** @param averageBytes of an entry; 0 if unknown, in which case the first read returns a single entry */
     LedgerReader(ReadHandle handle, EntrySource source, long averageBytes, Lane lane, ReadBudget budget) {
@@ -59,6 +62,7 @@ final class LedgerReader {
         this.averageBytes = averageBytes;
         ledgerAverageBytes =
                 averageBytes > 0 ? averageBytes : handle.getLength() / Math.max(1, handle.getLastAddConfirmed() + 1);
+        fetchedPerKept = source.gainsFromLargerReads() ? MAX_FETCHED_PER_KEPT : 1;
         pipeline = new ReadPipeline(this, budget, ReadPipeline.EXPIRY);
     }
 
@@ -80,7 +84,12 @@ final class LedgerReader {
 
     /** What a read takes from the {@link ReadBudget}, in bytes. An average does not bound the next entries. */
     long cost(int count, int maxBytes) {
-        return Math.max(count * expectedBytes(), maxBytes);
+        return Math.max(count * expectedBytes() / fetchedPerKept, maxBytes);
+    }
+
+    /** The bytes that a read may fetch if it may keep this many. */
+    private long fetchable(int maxBytes) {
+        return maxBytes * (isWorthBatches() ? Math.min(MAX_BATCHED_PER_KEPT, fetchedPerKept) : fetchedPerKept);
     }
 
     private long expectedBytes() {
@@ -128,7 +137,8 @@ final class LedgerReader {
 
     /** The number of entries to request; at least 1. */
     int entriesPerRead(long first, long available, int maxEntries, int maxBytes) {
-        long bySize = averageBytes == 0 ? 1 : Math.max(1, maxBytes * fetchedPerKept / expectedBytes());
+        long bytes = Math.min(fetchable(maxBytes), lane.windows().bytesPerRead());
+        long bySize = averageBytes == 0 ? 1 : Math.max(1, bytes / expectedBytes());
         int fitting = source.entriesPerRead(first, lane.windows());
         fitting = isWorthBatches() ? fitting : Math.min(fitting, EntrySource.MAX_SINGLE_READS);
         return (int) Math.min(Math.min(available, maxEntries), Math.min(bySize, fitting));
@@ -143,7 +153,7 @@ final class LedgerReader {
         EntrySource.Range range = source.range(
                 first,
                 count,
-                isWorthBatches() ? (int) Math.min(Integer.MAX_VALUE, maxBytes * fetchedPerKept) : 0,
+                isWorthBatches() ? (int) Math.min(Integer.MAX_VALUE, fetchable(maxBytes)) : 0,
                 expectedBytes());
         CompletableFuture<List<LogEntry>> answer = new CompletableFuture<>();
         AtomicInteger open = new AtomicInteger(range.parts().size());

@@ -10,7 +10,10 @@ import java.util.Set;
  * adds little to the queue of a bookie that is only slow. Guarded by {@link ReadWindows}.
  */
 final class LedgerProbes {
-    /** A tick adds at most this much {@link Limit#weight} to the unanswered probes. */
+    /** A probe weighs one unit, or one for each such part of a large entry. */
+    private static final int BYTES_PER_UNIT = 64 << 10;
+
+    /** A tick adds at most this much weight to the unanswered probes. */
     private static final int WEIGHT_PER_TICK = 8;
 
     private static final int MAX_WEIGHT = Window.MAX_MESSAGES;
@@ -27,7 +30,7 @@ final class LedgerProbes {
     }
 
     Probe begin(Turn turn, Read.OfLedger read, long now) {
-        long ofOneEntry = Math.max(1, Limit.weight(turn.request, 1) / Math.max(1, turn.request.entries()));
+        long ofOneEntry = Math.max(1, turn.request.bytes() / BYTES_PER_UNIT / Math.max(1, turn.request.entries()));
         Probe probe = new Probe(turn.ticket, read, ofOneEntry, now);
         unanswered.put(read.ledger(), probe);
         weight += probe.weight();

@@ -3,7 +3,7 @@ package io.ackrecovery.log.internal;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The size of one {@link Window}, in units of {@link #weight}. It grows while answers are prompt, and falls back to its
+ * The size of one {@link Window}, in entries. It grows while answers are prompt, and falls back to its
  * share of a stock broker's load when requests queue. Queueing lowers the limit no further, because the load of other
  * readers would then make a recovery slower than on a stock broker. Only a refusal or a timeout takes it below the
  * share.
@@ -17,16 +17,14 @@ final class Limit {
     /** Keeps a fast bookie busy. Other readers wait for that many entries if the bookie slows down all at once. */
     static final int MAX = 3_000;
 
-    private static final int BYTES_PER_UNIT = 64 << 10;
-
     /** How much longer than the fastest response an answer may take. Other readers of the bookie wait as long. */
     private static final long PROMPT_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     /**
-     * The limit grows by one unit for this many units that are answered: slowly, since a cache can make a disk look
+     * The limit grows by one entry for this many that are answered: slowly, since a cache can make a disk look
      * fast.
      */
-    private static final int ANSWERS_PER_UNIT = 8;
+    private static final int ANSWERS_PER_ENTRY = 8;
 
     /** Up to here, prompt answers double the limit in each round trip. */
     private static final int DOUBLES_BELOW = 400;
@@ -40,23 +38,13 @@ final class Limit {
         shrunkAt = now - 1;
     }
 
-    /**
-     * One unit for each entry, or more if the entries are large. The share of each further log adds entries, but no
-     * bytes.
-     *
-     * @param logs how many logs contribute to the share
-     */
-    static long weight(Read.Request request, int logs) {
-        return Math.max(request.entries(), request.bytes() * logs / BYTES_PER_UNIT);
-    }
-
     long get(int share) {
         return Math.min(ceiling, Math.max(share, grown));
     }
 
     void onAnswered(Turn turn, int share, long now) {
         long took = now - turn.sentAt;
-        long growth = (turn.weight + ANSWERS_PER_UNIT - 1) / ANSWERS_PER_UNIT;
+        long growth = (turn.weight + ANSWERS_PER_ENTRY - 1) / ANSWERS_PER_ENTRY;
         fastestResponse = Math.min(fastestResponse, Math.min(took, turn.firstResponseNanos));
         ceiling = Math.min(MAX, ceiling + growth);
         if (took > fastestResponse + PROMPT_NANOS) {

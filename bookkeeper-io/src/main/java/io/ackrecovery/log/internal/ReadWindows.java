@@ -31,6 +31,7 @@ public final class ReadWindows {
     public static final int STOCK_ENTRIES_PER_THREAD = 100;
 
     private static final int DEFAULT_STOCK_THREADS = 8;
+    private static final long DEFAULT_MAX_BYTES = 32 << 20;
     private static final long TICK = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** A read leaves its copy only to save this much, because each bookie reads ahead in its ledger. */
@@ -59,6 +60,7 @@ public final class ReadWindows {
     private final Multiset<Priority> reading = HashMultiset.create();
 
     private int stockThreads = DEFAULT_STOCK_THREADS;
+    private long maxBytes = DEFAULT_MAX_BYTES;
     private int tokens = MAX_TOKENS;
     private long lastNumber;
     private boolean ticking;
@@ -76,6 +78,16 @@ public final class ReadWindows {
     /** Lets the windows together begin with the load of a stock broker that has so many replay threads. */
     public synchronized void matchStockThreads(int threads) {
         stockThreads = threads;
+    }
+
+    /** Sets the bytes that the windows in use divide among them. They do not grow beyond that. */
+    public synchronized void limitBytes(long most) {
+        maxBytes = most;
+    }
+
+    /** How many bytes a read should have at most, so that several fit into a window. */
+    public synchronized long bytesPerRead() {
+        return bytesPerWindow() / Window.READS;
     }
 
     /** For a log that is being opened. */
@@ -149,6 +161,10 @@ public final class ReadWindows {
         return share(busy.size());
     }
 
+    private long bytesPerWindow() {
+        return maxBytes / Math.max(1, busy.size());
+    }
+
     /** How many logs a stock broker would be reading: one on each thread. */
     private int stockLogs() {
         return Math.max(1, Math.min(stockThreads, reading.elementSet().size()));
@@ -189,7 +205,7 @@ public final class ReadWindows {
     }
 
     private void enqueue(Ticket ticket, Window window, boolean isHedge, long now) {
-        Turn turn = new Turn(ticket, window, isHedge, stockLogs());
+        Turn turn = new Turn(ticket, window, isHedge);
         ticket.waiting = turn;
         window.add(turn);
         busy.add(window);
@@ -206,7 +222,9 @@ public final class ReadWindows {
     }
 
     private void admit(Window window, long now) {
-        for (Optional<Turn> next = window.admit(share(), now); next.isPresent(); next = window.admit(share(), now)) {
+        for (Optional<Turn> next = window.admit(share(), bytesPerWindow(), now);
+                next.isPresent();
+                next = window.admit(share(), bytesPerWindow(), now)) {
             Turn turn = next.get();
             turn.ticket.waiting = null;
             turn.ticket.notAsked.remove(window.bookie);

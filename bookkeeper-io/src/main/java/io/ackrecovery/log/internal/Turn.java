@@ -30,12 +30,12 @@ final class Turn {
     /** Whether there was a response since the window has found the turn hanging. Written without the monitor. */
     volatile boolean resumed;
 
-    Turn(Ticket ticket, Window window, boolean isHedge, int logs) {
+    Turn(Ticket ticket, Window window, boolean isHedge) {
         this.ticket = ticket;
         this.window = window;
         this.isHedge = isHedge;
         request = ticket.read.requestTo(window.bookie);
-        weight = Limit.weight(request, logs);
+        weight = request.entries();
     }
 
     /** Called for each entry, so it takes no lock. */

@@ -27,7 +27,7 @@ final class Window {
     static final int MAX_MESSAGES = 800;
 
     /** So many reads fit into a window, and the bookie has work while an answer travels. */
-    private static final int READS = 4;
+    static final int READS = 4;
 
     private static final long MIN_PATIENCE = MILLISECONDS.toNanos(500);
     static final long MAX_PATIENCE = SECONDS.toNanos(10);
@@ -58,6 +58,7 @@ final class Window {
     private long waitingWeight;
     private long weight;
     private int messages;
+    private long bytes;
 
     /** The duration of the slowest recent answer, in nanoseconds. */
     private long latency;
@@ -87,19 +88,20 @@ final class Window {
     }
 
     /** Moves the first waiting turn that needs no probe into the window, if it fits. */
-    Optional<Turn> admit(int share, long now) {
+    Optional<Turn> admit(int share, long maxBytes, long now) {
         for (Turn turn : waiting) {
             if (!needsProbe(turn)) {
-                return admit(turn, share, now);
+                return admit(turn, share, maxBytes, now);
             }
         }
         return Optional.empty();
     }
 
     /** A window that is empty, or has only hanging reads, has room for a read of any size. */
-    private Optional<Turn> admit(Turn next, int share, long now) {
+    private Optional<Turn> admit(Turn next, int share, long maxBytes, long now) {
         boolean fits = weight + next.weight <= widened(limit.get(share), turn -> turn.weight)
-                && messages + next.request.messages() <= widened(MAX_MESSAGES, turn -> turn.request.messages());
+                && messages + next.request.messages() <= widened(MAX_MESSAGES, turn -> turn.request.messages())
+                && bytes + next.request.bytes() <= widened(maxBytes, turn -> turn.request.bytes());
         if (!fits && inFlight.size() > hanging.size()) {
             return Optional.empty();
         }
@@ -107,6 +109,7 @@ final class Window {
         inFlight.add(next);
         weight += next.weight;
         messages += next.request.messages();
+        bytes += next.request.bytes();
         next.sentAt = now;
         next.testsLimit = weight >= limit.get(share) / (READS + 1);
         if (!owesResponse) {
@@ -216,6 +219,7 @@ final class Window {
             hanging.remove(turn);
             weight -= turn.weight;
             messages -= turn.request.messages();
+            bytes -= turn.request.bytes();
         }
         usedAt = now;
     }

@@ -129,12 +129,25 @@ class ReadWindowsTest {
     }
 
     @Test
-    void largeEntriesTakeMoreRoom() {
-        for (int i = 0; i < 500; i++) {
-            submit(new TestRead(2, 640 << 10, 2, "a"));
+    void largeEntriesGetTheShareOfAStockBrokerIfTheyFit() {
+        windows.limitBytes(128 << 20);
+        for (int i = 0; i < 30; i++) {
+            submit(new TestRead(100, 100 * 128_000, 100, "a"));
         }
 
-        assertThat(unanswered("a").size() * (640 << 10)).isBetween(6 << 20, 9 << 20);
+        assertThat(unanswered("a")).hasSize(STOCK_LOAD / 100);
+    }
+
+    @Test
+    void theBookiesShareTheLimitInBytesHoweverPromptTheyAre() {
+        windows.limitBytes(64 << 20);
+        for (int i = 0; i < 500; i++) {
+            submit(new TestRead(1, 1 << 20, 1, "bookie" + i % 2));
+        }
+        answerRounds(3, "bookie0", ofMillis(1));
+
+        assertThat(windows.use()).extracting(ReadWindows.Use::inFlight).containsExactly(32L, 32L);
+        assertThat(windows.bytesPerRead()).isEqualTo(8 << 20);
     }
 
     @Test
@@ -152,7 +165,9 @@ class ReadWindowsTest {
             windows.submit(new TestRead(Limit.MIN, 0, Limit.MIN, "bookie" + i % 3), log, i < 3, HEDGE_AFTER);
         }
 
-        assertThat(sent).hasSize(6);
+        assertThat(sent)
+                .extracting(Sent::bookie)
+                .containsExactlyInAnyOrder("bookie0", "bookie0", "bookie1", "bookie1", "bookie2", "bookie2");
     }
 
     @Test

@@ -9,12 +9,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import org.apache.pulsar.broker.PulsarService;
+import org.apache.pulsar.common.util.DirectMemoryUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Sizes the read windows of a broker's BookKeeper client, and reports their use until it is closed. */
 final class BrokerReads implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerReads.class);
+
+    /** Reads in flight may take one of so many parts. Responses wait there until their headers are copied. */
+    private static final int PARTS_OF_DIRECT_MEMORY = 4;
 
     private final List<ObservableDoubleGauge> gauges = new ArrayList<>();
 
@@ -27,6 +31,7 @@ final class BrokerReads implements AutoCloseable {
             return;
         }
         windows.matchStockThreads(broker.getConfiguration().getNumTransactionReplayThreadPoolSize());
+        windows.limitBytes(DirectMemoryUtils.jvmMaxDirectMemory() / PARTS_OF_DIRECT_MEMORY);
         Supplier<List<Reads>> reads = () -> windows.use().stream()
                 .map(use -> new Reads(use.bookie(), use.inFlight(), use.waiting()))
                 .toList();

@@ -45,6 +45,7 @@ public final class BookieSource implements EntrySource {
     private final ReadHandle handle;
     private final BookieLedger.OfClient ledger;
     private final Function<ByteBuf, byte[]> copy;
+    private final boolean keepsHeaders;
 
     /** The bookie that has answered last comes first: it has read ahead, and it has the entries. */
     private final Map<Stripe, List<BookieId>> copies = new ConcurrentHashMap<>();
@@ -57,8 +58,13 @@ public final class BookieSource implements EntrySource {
 
     private volatile LongPredicate isOmitted = entry -> false;
 
-    /** @param copy returns the needed bytes of a payload */
-    public BookieSource(ReadHandle handle, BookieLedger.OfClient ledger, Function<ByteBuf, byte[]> copy) {
+    /**
+     * @param copy returns the needed bytes of a payload
+     * @param keepsHeaders whether those are only the headers of a message
+     */
+    public BookieSource(
+            ReadHandle handle, BookieLedger.OfClient ledger, Function<ByteBuf, byte[]> copy, boolean keepsHeaders) {
+        this.keepsHeaders = keepsHeaders;
         this.handle = handle;
         this.ledger = ledger;
         this.copy = copy;
@@ -98,7 +104,7 @@ public final class BookieSource implements EntrySource {
 
     @Override
     public boolean gainsFromLargerReads() {
-        return true;
+        return keepsHeaders;
     }
 
     @Override

@@ -49,7 +49,7 @@ public interface EntrySource {
     /** Whether a range from this entry on would be read as a batch, whose size the bookie limits. */
     boolean readsBatch(long first);
 
-    /** Whether a range should have more entries if only a part of each entry is kept. */
+    /** Whether a range should have more entries because only a part of each entry is kept. */
     boolean gainsFromLargerReads();
 
     /**
