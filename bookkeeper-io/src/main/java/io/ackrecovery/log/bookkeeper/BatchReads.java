@@ -1,7 +1,6 @@
 package io.ackrecovery.log.bookkeeper;
 
 import com.google.common.collect.MapMaker;
-import io.ackrecovery.log.internal.bookie.BookieSource;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -94,7 +93,7 @@ public final class BatchReads implements AutoCloseable {
      * @param owner the client of the ledger's log, which may use another BookKeeper cluster
      */
     CompletableFuture<Optional<BookKeeper>> clientFor(long ledger, LedgerMetadata metadata, BookKeeper owner) {
-        if (!settings.batches() || BookieSource.isStriped(metadata)) {
+        if (!settings.batches()) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         return client.get()

@@ -10,6 +10,8 @@ public interface Read {
     enum Result {
         /** The read needs no other copy. */
         COMPLETE,
+        /** The bookie has delivered the entries that it stores, and other copies have the rest. */
+        PARTIAL,
         /** The bookie has responded, but entries are missing or damaged. */
         INCOMPLETE,
         /** The queue of the bookie is full. */
@@ -19,7 +21,7 @@ public interface Read {
 
         /** Whether a read thread of the bookie has handled the request. */
         public boolean isServed() {
-            return this == COMPLETE || this == INCOMPLETE;
+            return this == COMPLETE || this == PARTIAL || this == INCOMPLETE;
         }
     }
 
@@ -38,7 +40,7 @@ public interface Read {
      * What the read asks of one bookie.
      *
      * @param bytes an estimate
-     * @param messages places that the request takes in the bookie's queue: one for a batch, otherwise one for each
+     * @param messages places that the request takes in the bookie's queue: one for each batch, otherwise one for each
      *     entry
      * @param send must not block. Runs its argument at each response, and completes when none is outstanding
      */

@@ -290,6 +290,9 @@ public final class ReadWindows {
             admit(turn.window, now);
             if (result == Result.COMPLETE) {
                 onCompleted(turn);
+            } else if (result == Result.PARTIAL && turn.isHedge && ticket.hasCopyToAsk()) {
+                // The same hedge goes on, because the slow copy has still not answered.
+                enqueue(ticket, choose(ticket.notAsked, now), true, now);
             } else if (ticket.inFlight.isEmpty() && ticket.waiting == null) {
                 askNextCopy(ticket, now);
             }
@@ -308,7 +311,7 @@ public final class ReadWindows {
     }
 
     private void askNextCopy(Ticket ticket, long now) {
-        if (ticket.needed && !ticket.notAsked.isEmpty()) {
+        if (ticket.hasCopyToAsk()) {
             enqueue(ticket, choose(ticket.notAsked, now), false, now);
         } else {
             finish(ticket, false);

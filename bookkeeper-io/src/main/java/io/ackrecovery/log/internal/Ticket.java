@@ -38,6 +38,10 @@ public final class Ticket {
         notAsked = new ArrayList<>(read.copies());
     }
 
+    boolean hasCopyToAsk() {
+        return needed && waiting == null && !notAsked.isEmpty();
+    }
+
     /** True when a copy has completed the read; false when none has, and none will be asked any more. */
     public CompletableFuture<Boolean> done() {
         return done;

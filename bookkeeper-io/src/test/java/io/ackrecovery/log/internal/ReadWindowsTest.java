@@ -118,6 +118,20 @@ class ReadWindowsTest {
     }
 
     @Test
+    void aHedgeThatNeedsTwoBookiesCostsNoMoreThanOne() {
+        List<Ticket> hanging = Stream.generate(() -> submit(new TestRead(10, 0, 5, "a", "b", "c")))
+                .limit(30)
+                .toList();
+
+        for (int round = 0; round < 20; round++) {
+            answer("b", ofMillis(50), Result.PARTIAL);
+            answer("c", ofMillis(50), Result.COMPLETE);
+        }
+
+        assertThat(hanging).allSatisfy(ticket -> assertThat(ticket.done()).isCompletedWithValue(true));
+    }
+
+    @Test
     void busyBookiesShareThatLoad() {
         windows.matchStockThreads(4);
         for (int i = 0; i < 30; i++) {

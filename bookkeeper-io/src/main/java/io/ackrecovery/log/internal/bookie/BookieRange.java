@@ -18,6 +18,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 import org.apache.bookkeeper.client.BKException;
@@ -89,13 +90,13 @@ final class BookieRange implements EntrySource.Range {
     }
 
     /**
-     * Adds the entries at {@code offset}, {@code offset + step} and so on. Only before the range is read.
+     * Adds the entries of these stripes. Only before the range is read.
      *
      * @param onServed receives the bookie that has completed the part
      * @param hasMoved whether the metadata name other bookies by now, so that the answers of these prove no loss
      */
-    void addPart(int offset, int step, List<BookieId> bookies, Consumer<BookieId> onServed, BooleanSupplier hasMoved) {
-        Part part = new Part(offset, step, bookies, onServed, hasMoved);
+    void addPart(Stripes stripes, Consumer<BookieId> onServed, BooleanSupplier hasMoved) {
+        Part part = new Part(stripes, onServed, hasMoved);
         if (part.missing().length > 0) {
             parts.add(part);
         }
@@ -126,7 +127,7 @@ final class BookieRange implements EntrySource.Range {
         }
         Part part = (Part) failed;
         for (int offset : part.missing()) {
-            if (failedCopies[offset] >= part.bookies.size()) {
+            if (failedCopies[offset] >= part.stripes.bookiesOf(offset).size()) {
                 throw part.hasMoved.getAsBoolean() ? EntrySource.abandoned() : failureAt(offset);
             }
         }
@@ -220,19 +221,33 @@ final class BookieRange implements EntrySource.Range {
         return ReadCodes.isNoResponse(code) ? Read.Result.UNREACHABLE : Read.Result.INCOMPLETE;
     }
 
+    /** Consecutive offsets. */
+    private record Run(int start, int length) {
+
+        static List<Run> of(int[] ascending) {
+            List<Run> runs = new ArrayList<>();
+            int from = 0;
+            for (int to = 1; to <= ascending.length; to++) {
+                if (to == ascending.length || ascending[to] != ascending[to - 1] + 1) {
+                    runs.add(new Run(ascending[from], to - from));
+                    from = to;
+                }
+            }
+            return runs;
+        }
+    }
+
     private final class Part implements Read.OfLedger {
-        private final int start;
-        private final int step;
+        private final Stripes stripes;
         private final List<BookieId> bookies;
         private final List<String> names;
         private final Consumer<BookieId> onServed;
         private final BooleanSupplier hasMoved;
 
-        Part(int start, int step, List<BookieId> bookies, Consumer<BookieId> onServed, BooleanSupplier hasMoved) {
+        Part(Stripes stripes, Consumer<BookieId> onServed, BooleanSupplier hasMoved) {
             this.hasMoved = hasMoved;
-            this.start = start;
-            this.step = step;
-            this.bookies = bookies;
+            this.stripes = stripes;
+            bookies = stripes.all();
             this.onServed = onServed;
             names = names(bookies);
         }
@@ -244,11 +259,23 @@ final class BookieRange implements EntrySource.Range {
 
         /** The offsets that have not arrived, among the first {@link EntrySource#MAX_SINGLE_READS} of the range. */
         int[] missing() {
+            return missing(offset -> true);
+        }
+
+        private int[] missingOn(BookieId bookie) {
+            return stripes.width() == 1 ? missing() : missing(offset -> stores(bookie, offset));
+        }
+
+        private boolean stores(BookieId bookie, int offset) {
+            return stripes.contains(offset) && stripes.bookiesOf(offset).contains(bookie);
+        }
+
+        private int[] missing(IntPredicate isWanted) {
             synchronized (BookieRange.this) {
                 int[] offsets = new int[codes.length];
                 int count = 0;
-                for (int offset = start; offset < codes.length; offset += step) {
-                    if (received[offset] == null) {
+                for (int offset = stripes.start(); offset < codes.length; offset++) {
+                    if (received[offset] == null && stripes.contains(offset) && isWanted.test(offset)) {
                         offsets[count++] = offset;
                     }
                 }
@@ -259,8 +286,18 @@ final class BookieRange implements EntrySource.Range {
         @Override
         public Request requestTo(String name) {
             BookieId bookie = bookies.get(names.indexOf(name));
-            int missing = missing().length;
-            if (maxBatchBytes > 0 && missing == codes.length && missing > 1 && ledger.supportsBatches(bookie)) {
+            int[] offsets = missingOn(bookie);
+            int missing = offsets.length;
+            boolean mayBatch = maxBatchBytes > 0 && missing > 1 && ledger.supportsBatches(bookie);
+            List<Run> runs = mayBatch && stripes.width() > 1 ? Run.of(offsets) : List.of();
+            if (!runs.isEmpty() && runs.size() < missing) {
+                return new Request(
+                        missing,
+                        missing * expectedBytes,
+                        runs.size(),
+                        onResponse -> served(bookie, batches(bookie, runs, onResponse)));
+            }
+            if (mayBatch && missing == codes.length) {
                 int count = received.length;
                 return new Request(
                         count, count * expectedBytes, 1, onResponse -> served(bookie, batch(bookie, onResponse)));
@@ -279,11 +316,12 @@ final class BookieRange implements EntrySource.Range {
 
         @Override
         public CompletionStage<Result> probe(String name) {
-            int offset = IntStream.of(missing()).findFirst().orElse(start);
+            BookieId bookie = bookies.get(names.indexOf(name));
+            int offset = IntStream.of(missingOn(bookie)).findFirst().orElse(stripes.start());
             CompletableFuture<Result> answer = new CompletableFuture<>();
-            ledger.read(bookies.get(names.indexOf(name)), new long[] {first + offset}, (code, entryId, unused) -> {
+            ledger.read(bookie, new long[] {first + offset}, (code, entryId, unused) -> {
                 Result result = resultOf(code);
-                if (!result.isServed()) {
+                if (!result.isServed() && stores(bookie, offset)) {
                     addFailure(offset, code);
                 }
                 answer.complete(result);
@@ -300,17 +338,44 @@ final class BookieRange implements EntrySource.Range {
             });
         }
 
-        private CompletionStage<Result> batch(BookieId bookie, Runnable onResponse) {
+        /** Returns the code for the first entry. */
+        private CompletableFuture<Integer> readBatch(BookieId bookie, Run run) {
             CompletableFuture<Integer> answer = new CompletableFuture<>();
-            ledger.readBatch(bookie, first, received.length, maxBatchBytes, (code, entries) -> {
-                int ofFirst = receive(0, code, entries.isEmpty() ? null : entries.get(0));
+            ledger.readBatch(bookie, first + run.start(), run.length(), maxBatchBytes, (code, entries) -> {
+                int ofFirst = receive(run.start(), code, entries.isEmpty() ? null : entries.get(0));
                 int latest = ofFirst;
-                for (int i = 1; latest == Code.OK && i < Math.min(entries.size(), received.length); i++) {
-                    latest = receive(i, code, entries.get(i));
+                for (int i = 1; latest == Code.OK && i < Math.min(entries.size(), run.length()); i++) {
+                    latest = receive(run.start() + i, code, entries.get(i));
                 }
                 answer.complete(ofFirst);
             });
-            return answer.thenCompose(code -> {
+            return answer;
+        }
+
+        /** What the batches leave out is requested entry by entry, so that each entry gets its own answer. */
+        private CompletionStage<Result> batches(BookieId bookie, List<Run> runs, Runnable onResponse) {
+            AtomicInteger unserved = new AtomicInteger(Code.OK);
+            CompletableFuture<?>[] answers = runs.stream()
+                    .map(run -> readBatch(bookie, run).thenAccept(code -> {
+                        if (!ReadCodes.isNoResponse(code)) {
+                            onResponse.run();
+                        }
+                        if (code != Code.BookieHandleNotAvailableException && !resultOf(code).isServed()) {
+                            unserved.set(code);
+                        }
+                    }))
+                    .toArray(CompletableFuture<?>[]::new);
+            return CompletableFuture.allOf(answers).thenCompose(all -> {
+                if (unserved.get() == Code.OK) {
+                    return singles(bookie, onResponse);
+                }
+                IntStream.of(missingOn(bookie)).forEach(offset -> addFailure(offset, unserved.get()));
+                return CompletableFuture.completedFuture(resultOf(unserved.get()));
+            });
+        }
+
+        private CompletionStage<Result> batch(BookieId bookie, Runnable onResponse) {
+            return readBatch(bookie, new Run(0, received.length)).thenCompose(code -> {
                 if (code == Code.BookieHandleNotAvailableException) {
                     // A bookie older than 4.17 closes the connection when it receives a batch read.
                     return singles(bookie, onResponse);
@@ -323,11 +388,11 @@ final class BookieRange implements EntrySource.Range {
         }
 
         private CompletionStage<Result> singles(BookieId bookie, Runnable onResponse) {
-            int[] offsets = missing();
+            int[] offsets = missingOn(bookie);
             long[] entryIds = new long[offsets.length];
             Arrays.setAll(entryIds, i -> first + offsets[i]);
             if (entryIds.length == 0) {
-                return CompletableFuture.completedFuture(Result.COMPLETE);
+                return CompletableFuture.completedFuture(outcome(bookie, Result.INCOMPLETE));
             }
             CompletableFuture<Result> answer = new CompletableFuture<>();
             AtomicInteger outstanding = new AtomicInteger(entryIds.length);
@@ -343,10 +408,17 @@ final class BookieRange implements EntrySource.Range {
                     failure.compareAndSet(Result.INCOMPLETE, resultOf(code));
                 }
                 if (outstanding.decrementAndGet() == 0) {
-                    answer.complete(missing().length == 0 ? Result.COMPLETE : failure.get());
+                    answer.complete(outcome(bookie, failure.get()));
                 }
             });
             return answer;
+        }
+
+        private Result outcome(BookieId bookie, Result ifFailed) {
+            if (missing().length == 0) {
+                return Result.COMPLETE;
+            }
+            return missingOn(bookie).length == 0 ? Result.PARTIAL : ifFailed;
         }
     }
 }

@@ -14,6 +14,7 @@ import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.apache.bookkeeper.client.BookiesHealthInfo;
 import org.apache.bookkeeper.client.DistributionSchedule.WriteSet;
 import org.apache.bookkeeper.client.RoundRobinDistributionSchedule;
@@ -70,7 +71,7 @@ public final class BookieSource implements EntrySource {
         this.copy = copy;
     }
 
-    /** No bookie of a striped ledger has consecutive entries, so it has no batches. */
+    /** A bookie of a striped ledger has only short runs of consecutive entries. */
     public static boolean isStriped(LedgerMetadata metadata) {
         return metadata.getEnsembleSize() != metadata.getWriteQuorumSize();
     }
@@ -83,7 +84,7 @@ public final class BookieSource implements EntrySource {
     public int entriesPerRead(long first, ReadWindows windows) {
         LedgerMetadata metadata = handle.getLedgerMetadata();
         List<BookieId> bookies = copies(metadata, stripe(metadata, first));
-        bookies.forEach(ledger::probe);
+        metadata.getEnsembleAt(first).forEach(ledger::probe);
         int fitting = windows.entriesPerRead(BookieRange.names(bookies)) * stripes(metadata);
         return inEnsemble(metadata, first, readsBatch(first) ? fitting : Math.min(fitting, MAX_SINGLE_READS));
     }
@@ -92,6 +93,7 @@ public final class BookieSource implements EntrySource {
     public boolean readsBatch(long first) {
         LedgerMetadata metadata = handle.getLedgerMetadata();
         return !hasHoles
+                && !isStriped(metadata)
                 && first <= handle.getLastAddConfirmed()
                 && ledger.supportsBatches(
                         copies(metadata, stripe(metadata, first)).get(0));
@@ -112,23 +114,34 @@ public final class BookieSource implements EntrySource {
         LedgerMetadata metadata = handle.getLedgerMetadata();
         boolean mayBatch = maxBatchBytes > 0
                 && !hasHoles
-                && !isStriped(metadata)
                 && first + wanted - 1 <= handle.getLastAddConfirmed();
-        int count = inEnsemble(metadata, first, mayBatch ? wanted : Math.min(wanted, MAX_SINGLE_READS));
+        int count = inEnsemble(metadata, first, mayBatch && !isStriped(metadata) ? wanted : Math.min(wanted, MAX_SINGLE_READS));
         BookieRange range = new BookieRange(ledger, copy, first, count, mayBatch ? maxBatchBytes : 0, averageBytes);
         if (isStriped(metadata)) {
             range.omit(isOmitted);
         }
-        for (int offset = 0; offset < Math.min(count, stripes(metadata)); offset++) {
-            Stripe stripe = stripe(metadata, first + offset);
+        int width = mayBatch ? runLength(metadata, first) : 1;
+        int step = width * stripes(metadata);
+        for (int start = 0; start < Math.min(count, step); start += width) {
+            List<Stripe> stripes = LongStream.range(first + start, first + Math.min(count, start + width))
+                    .mapToObj(entry -> stripe(metadata, entry))
+                    .toList();
             range.addPart(
-                    offset,
-                    stripes(metadata),
-                    copies(metadata, stripe),
-                    bookie -> onServed(range, stripe, bookie),
+                    new Stripes(
+                            start,
+                            step,
+                            stripes.stream().map(each -> copies(metadata, each)).toList()),
+                    bookie -> onServed(range, stripes, bookie),
                     () -> !handle.getLedgerMetadata().getAllEnsembles().equals(metadata.getAllEnsembles()));
         }
         return range;
+    }
+
+    /** Runs leave no choice of the copy, so they are only for an ensemble whose bookies have all answered a probe. */
+    private int runLength(LedgerMetadata metadata, long first) {
+        return isStriped(metadata) && metadata.getEnsembleAt(first).stream().allMatch(ledger::supportsBatches)
+                ? Stripes.runLength(metadata.getEnsembleSize(), metadata.getWriteQuorumSize())
+                : 1;
     }
 
     /** Only in a striped ledger, where reads that ended at each lost entry would have a few entries each. */
@@ -144,7 +157,7 @@ public final class BookieSource implements EntrySource {
             BookieRange range =
                     new BookieRange(ledger, payload -> new byte[0], entries.get(0), MAX_SINGLE_READS, 0, averageBytes);
             range.omit(entry -> Collections.binarySearch(entries, entry) < 0);
-            range.addPart(0, 1, List.of(bookie), served -> {}, () -> false);
+            range.addPart(new Stripes(0, 1, List.of(List.of(bookie))), served -> {}, () -> false);
             return send.apply(range.parts().get(0)).thenApply(ended -> range::replyFor);
         });
     }
@@ -171,10 +184,14 @@ public final class BookieSource implements EntrySource {
                 .toList();
     }
 
-    private void onServed(BookieRange range, Stripe stripe, BookieId bookie) {
+    private void onServed(BookieRange range, List<Stripe> stripes, BookieId bookie) {
         hasHoles = range.hasMetHole() || (hasHoles && !range.hasLastEntry());
+        stripes.forEach(stripe -> prefer(stripe, bookie));
+    }
+
+    private void prefer(Stripe stripe, BookieId bookie) {
         copies.computeIfPresent(stripe, (same, before) -> {
-            if (before.get(0).equals(bookie)) {
+            if (before.indexOf(bookie) <= 0) {
                 return before;
             }
             List<BookieId> after = new ArrayList<>(before);

@@ -11,10 +11,12 @@ import io.ackrecovery.log.bookkeeper.FailureClassifier;
 import io.ackrecovery.log.bookkeeper.FailureContext;
 import io.ackrecovery.log.internal.Read;
 import io.ackrecovery.log.internal.Read.Result;
+import io.ackrecovery.log.internal.Reply;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -32,6 +34,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 class BookieRangeTest {
     private static final BookieId A = BookieId.parse("a");
     private static final BookieId B = BookieId.parse("b");
+    private static final BookieId C = BookieId.parse("c");
+
+    /** With the quorums 3/2/2, B has the entries 0 and 1, 6 and 7, and so on. */
+    private static final Stripes RUNS_ON_B = new Stripes(0, 6, List.of(List.of(A, B), List.of(B, C)));
 
     private static final LogGap GAP = new LogGap(new LogPosition(1, 0), new LogPosition(1, 1), 1);
 
@@ -97,7 +103,7 @@ class BookieRangeTest {
 
     private BookieRange range(int count) {
         BookieRange range = new BookieRange(bookies, ByteBufUtil::getBytes, 0, count, 1 << 20, Long.BYTES);
-        range.addPart(0, 1, List.of(A, B), served -> {}, () -> hasMoved);
+        range.addPart(new Stripes(0, 1, List.of(List.of(A, B))), served -> {}, () -> hasMoved);
         return range;
     }
 
@@ -212,7 +218,7 @@ class BookieRangeTest {
                 3,
                 0,
                 1);
-        range.addPart(0, 1, List.of(A), served -> {}, () -> false);
+        range.addPart(new Stripes(0, 1, List.of(List.of(A))), served -> {}, () -> false);
         Read part = range.parts().get(0);
 
         assertThat(ask(part, "a")).isEqualTo(Result.INCOMPLETE);
@@ -244,6 +250,76 @@ class BookieRangeTest {
                 assertThat(readable).as("seed %d", seed).isLessThan(8);
             }
         }
+    }
+
+    private BookieRange runs() {
+        BookieRange range = new BookieRange(bookies, ByteBufUtil::getBytes, 0, 8, 1 << 20, Long.BYTES);
+        range.addPart(RUNS_ON_B, served -> {}, () -> false);
+        return range;
+    }
+
+    @Test
+    void aBookieOfAStripedLedgerGetsOneRequestForEachRun() {
+        bookies.withBatches.addAll(List.of(A, B, C));
+        Read part = runs().parts().get(0);
+
+        assertThat(part.copies()).containsExactly("b", "a", "c");
+        assertThat(part.requestTo("b").messages()).isEqualTo(2);
+        assertThat(ask(part, "b")).isEqualTo(Result.COMPLETE);
+        assertThat(bookies.requests).containsExactly("b batch of 2", "b batch of 2");
+    }
+
+    @Test
+    void theOtherCopiesOfARunAreAskedOnlyForWhatTheyStore() {
+        bookies.withBatches.addAll(List.of(A, B, C));
+        Read part = runs().parts().get(0);
+
+        assertThat(ask(part, "c")).isEqualTo(Result.PARTIAL);
+        assertThat(ask(part, "a")).isEqualTo(Result.COMPLETE);
+        assertThat(bookies.requests).containsExactly("c 2 from 1", "a 2 from 0");
+    }
+
+    @Test
+    void aRunCountsAsLostOnlyIfEachCopyOfAnEntryHasDeniedIt() {
+        int[] faults = {Code.NoSuchEntryException, Code.NoSuchEntryException, Code.TimeoutException};
+        List<Integer> entries = List.of(0, 1, 6, 7);
+        bookies.withBatches.addAll(List.of(A, B, C));
+        for (int seed = 0; seed < 2_000; seed++) {
+            Random random = new Random(seed);
+            bookies.codes.clear();
+            for (BookieId bookie : List.of(A, B, C)) {
+                random.ints(3, 0, 8)
+                        .forEach(id -> bookies.codes.put(bookie.toString() + id, faults[random.nextInt(3)]));
+            }
+            BookieRange range = runs();
+            Read part = range.parts().get(0);
+            List<String> copies = new ArrayList<>(part.copies());
+            Collections.shuffle(copies, random);
+
+            boolean complete = copies.stream().anyMatch(copy -> ask(part, copy) == Result.COMPLETE);
+
+            for (int entry : entries) {
+                List<Integer> codes = RUNS_ON_B.bookiesOf(entry).stream()
+                        .map(bookie -> bookies.code(bookie, entry))
+                        .toList();
+                Reply reply = range.replyFor(entry);
+                assertThat(!reply.isDenial() || Set.copyOf(codes).equals(Set.of(Code.NoSuchEntryException)))
+                        .as("seed %d: %s for %s", seed, reply, codes)
+                        .isTrue();
+                assertThat(!complete || reply == Reply.INTACT).as("seed %d", seed).isTrue();
+            }
+            if (!complete) {
+                assertThatThrownBy(() -> range.entriesWithout(part))
+                        .as("seed %d", seed)
+                        .isInstanceOf(BKException.class);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 2, 2", "4, 3, 3", "5, 2, 2", "4, 2, 1", "6, 4, 1", "9, 3, 2", "3, 1, 1"})
+    void runsGiveEachBookieItsTurn(int ensemble, int writeQuorum, int length) {
+        assertThat(Stripes.runLength(ensemble, writeQuorum)).isEqualTo(length);
     }
 
     @Test
