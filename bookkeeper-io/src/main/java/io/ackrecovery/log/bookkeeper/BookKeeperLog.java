@@ -39,7 +39,7 @@ import java.util.function.Supplier;
  * entries of the current one are read. Subclasses define who owns the log. Stages complete on threads of BookKeeper and
  * the managed ledger. Thread-safe.
  */
-abstract class BookKeeperLog implements PendingAckLog, Losses.Reader {
+abstract class BookKeeperLog implements PendingAckLog {
 
     /** Limits of one read. */
     private record Limits(int entries, int bytes) {}
@@ -61,13 +61,13 @@ abstract class BookKeeperLog implements PendingAckLog, Losses.Reader {
     private final AtomicReference<CompletableFuture<Void>> closed = new AtomicReference<>();
     private final AtomicLong reads = new AtomicLong();
     private volatile Duration failoverTime = Duration.ZERO;
-    private volatile Losses losses = Losses.NONE;
+    private final Losses losses;
 
     private final Supplier<Set<Long>> approvedLedgers =
             Suppliers.memoize(() -> approved().ledgers());
 
-    /** What the caller has skipped in this instance. */
-    private final AtomicReference<Losses> omitted = new AtomicReference<>(Losses.NONE);
+    /** The entries that no read requests: the {@link #losses}, and what the caller has skipped in this instance. */
+    private final AtomicReference<Losses> omitted;
 
     /** Of the latest read; null before the first. */
     private volatile FailedRange latest;
@@ -75,7 +75,9 @@ abstract class BookKeeperLog implements PendingAckLog, Losses.Reader {
     /** The read that the caller waits for. Cleared at its end, so that an idle log keeps no entries. */
     private final AtomicReference<LedgerRead> awaited = new AtomicReference<>();
 
-    BookKeeperLog(LedgerOpener opener, LedgerChain chain, LogPosition markDelete, Set<Long> abandoned) {
+    BookKeeperLog(LedgerOpener opener, LedgerChain chain, LogPosition markDelete, Set<Long> abandoned, Losses losses) {
+        this.losses = losses;
+        omitted = new AtomicReference<>(losses);
         this.opener = opener;
         this.chain = chain;
         this.markDelete = markDelete;
@@ -134,11 +136,6 @@ abstract class BookKeeperLog implements PendingAckLog, Losses.Reader {
     }
 
     @Override
-    public final void leaveOut(Losses givenUp) {
-        losses = givenUp;
-    }
-
-    @Override
     public final List<LogGap> givenUp() {
         return losses.gaps(
                 Math.max(markDelete.ledgerId(), chain.firstLedger()),
@@ -148,11 +145,11 @@ abstract class BookKeeperLog implements PendingAckLog, Losses.Reader {
     }
 
     private LogPosition skipUnneeded(LogPosition from) {
-        return omitted.get().skipGone(losses.skipGone(skipDeleted(from)));
+        return omitted.get().skipGone(skipDeleted(from));
     }
 
     private boolean isLost(LogPosition entry) {
-        return losses.isGone(entry) || omitted.get().isGone(entry);
+        return omitted.get().isGone(entry);
     }
 
     private boolean isNeeded(LogPosition entry) {
@@ -301,7 +298,7 @@ abstract class BookKeeperLog implements PendingAckLog, Losses.Reader {
         latest = offloaded ? FailedRange.whole(rest) : reader.ifFailed(rest);
         long nextLost = reader.omit(unneededIn(start.ledgerId()))
                 ? Long.MAX_VALUE
-                : Math.min(losses.nextGone(start), omitted.get().nextGone(start));
+                : omitted.get().nextGone(start);
         long end = Math.min(start.entryId() + rest.entries(), nextLost);
         LedgerRead read = reader.pipeline().read(start.entryId(), end, limits.entries(), limits.bytes());
         awaited.set(read);

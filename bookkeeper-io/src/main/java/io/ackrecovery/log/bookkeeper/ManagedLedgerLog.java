@@ -4,6 +4,7 @@ import io.ackrecovery.log.ApprovedGaps;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.PendingAckLog;
+import io.ackrecovery.log.internal.loss.Losses;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Ledger;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +31,7 @@ public final class ManagedLedgerLog extends BookKeeperLog {
     private ManagedLedgerLog(
             LogParts parts,
             Set<Long> abandoned,
+            Losses losses,
             boolean owning,
             boolean skipsDeleted,
             Consumer<LogPosition> beforeTrim) {
@@ -37,7 +39,8 @@ public final class ManagedLedgerLog extends BookKeeperLog {
                 new LedgerOpener(parts.client(), parts.managedLedger().getConfig(), parts.batches()),
                 LedgerChain.of(parts.managedLedger()),
                 parts.markDelete(),
-                abandoned);
+                abandoned,
+                losses);
         this.parts = parts;
         this.topicStart = null;
         this.owning = owning;
@@ -50,20 +53,39 @@ public final class ManagedLedgerLog extends BookKeeperLog {
      * A trim keeps the last entry.
      *
      * @param abandoned ledgers to skip if they are lost
+     * @param losses what a repair has given up, which the log leaves out
      * @param beforeTrim receives each position before the log is trimmed up to it; must not block
      */
+    public static PendingAckLog over(
+            LogParts parts, Set<Long> abandoned, Losses losses, Consumer<LogPosition> beforeTrim) {
+        return new ManagedLedgerLog(parts, abandoned, losses, false, true, beforeTrim);
+    }
+
+    /** @deprecated fails at the entries that a repair has given up; use the overload with {@code losses} */
+    @Deprecated
     public static PendingAckLog over(LogParts parts, Set<Long> abandoned, Consumer<LogPosition> beforeTrim) {
-        return new ManagedLedgerLog(parts, abandoned, false, true, beforeTrim);
+        return over(parts, abandoned, Losses.NONE, beforeTrim);
     }
 
     /** Like {@link #over}, but with the entries that were deleted individually. They are stored until a trim. */
+    public static PendingAckLog withDeleted(LogParts parts, Set<Long> abandoned, Losses losses) {
+        return new ManagedLedgerLog(parts, abandoned, losses, false, false, upTo -> {});
+    }
+
+    /** @deprecated fails at the entries that a repair has given up; use the overload with {@code losses} */
+    @Deprecated
     public static PendingAckLog withDeleted(LogParts parts, Set<Long> abandoned) {
-        return new ManagedLedgerLog(parts, abandoned, false, false, upTo -> {});
+        return withDeleted(parts, abandoned, Losses.NONE);
     }
 
     private ManagedLedgerLog(
-            LogParts parts, LedgerOpener opener, LedgerChain chain, LogPosition after, Set<Long> abandoned) {
-        super(opener, chain, after, abandoned);
+            LogParts parts,
+            LedgerOpener opener,
+            LedgerChain chain,
+            LogPosition after,
+            Set<Long> abandoned,
+            Losses losses) {
+        super(opener, chain, after, abandoned, losses);
         this.parts = parts;
         this.topicStart = after;
         this.owning = false;
@@ -78,12 +100,19 @@ public final class ManagedLedgerLog extends BookKeeperLog {
      * @param after the log starts after this position
      * @param abandoned ledgers to skip if they are lost
      */
-    public static CompletableFuture<PendingAckLog> ofTopic(LogParts parts, LogPosition after, Set<Long> abandoned) {
+    public static CompletableFuture<PendingAckLog> ofTopic(
+            LogParts parts, LogPosition after, Set<Long> abandoned, Losses losses) {
         LedgerOpener opener =
                 LedgerOpener.ofMessages(parts.client(), parts.managedLedger().getConfig(), parts.batches());
         return new UncountedEntries(parts.managedLedger(), opener)
                 .chain(after.ledgerId())
-                .thenApply(chain -> new ManagedLedgerLog(parts, opener, chain, after, abandoned));
+                .thenApply(chain -> new ManagedLedgerLog(parts, opener, chain, after, abandoned, losses));
+    }
+
+    /** @deprecated fails at the entries that a repair has given up; use the overload with {@code losses} */
+    @Deprecated
+    public static CompletableFuture<PendingAckLog> ofTopic(LogParts parts, LogPosition after, Set<Long> abandoned) {
+        return ofTopic(parts, after, abandoned, Losses.NONE);
     }
 
     @Override
@@ -97,7 +126,7 @@ public final class ManagedLedgerLog extends BookKeeperLog {
 
     /** A log that also closes the cursor and the managed ledger. */
     static PendingAckLog owning(LogParts parts, Set<Long> abandoned) {
-        return new ManagedLedgerLog(parts, abandoned, true, true, upTo -> {});
+        return new ManagedLedgerLog(parts, abandoned, Losses.NONE, true, true, upTo -> {});
     }
 
     @Override

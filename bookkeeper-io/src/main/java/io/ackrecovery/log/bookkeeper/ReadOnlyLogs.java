@@ -5,6 +5,8 @@ import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.PendingAckLogs;
+import io.ackrecovery.log.internal.loss.Losses;
+import io.ackrecovery.log.internal.loss.StoredLosses;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Ledger;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
@@ -29,6 +32,7 @@ public final class ReadOnlyLogs implements PendingAckLogs {
     private final LedgerOpener opener;
     private final LedgerOpener messages;
     private final BufferSnapshots snapshots;
+    private final Function<String, CompletableFuture<Losses>> losses;
 
     /**
      * @param metaStore metadata store of the managed ledgers
@@ -51,7 +55,21 @@ public final class ReadOnlyLogs implements PendingAckLogs {
 
     /** @param snapshots shared, so that they are read only once */
     public ReadOnlyLogs(StoredMetadata stored, BatchReads batches, BufferSnapshots snapshots) {
+        this(stored, batches, snapshots, log -> CompletableFuture.completedFuture(Losses.NONE));
+    }
+
+    /** For the logs of a Pulsar cluster, which leave out what a repair has given up. */
+    public ReadOnlyLogs(StoredMetadata stored, BatchReads batches, BufferSnapshots snapshots, StoredLosses losses) {
+        this(stored, batches, snapshots, losses::of);
+    }
+
+    private ReadOnlyLogs(
+            StoredMetadata stored,
+            BatchReads batches,
+            BufferSnapshots snapshots,
+            Function<String, CompletableFuture<Losses>> losses) {
         this.stored = stored;
+        this.losses = losses;
         this.snapshots = snapshots;
         opener = new LedgerOpener(stored.client(), stored.config(), batches);
         messages = LedgerOpener.ofMessages(stored.client(), stored.config(), batches);
@@ -108,15 +126,16 @@ public final class ReadOnlyLogs implements PendingAckLogs {
         CompletableFuture<StoredCursor> first = cursor.get();
         return checked.thenCompose(ok -> stored.listing(name))
                 .thenCompose(listing -> withLastLedgerCounted(listing.ledgers())
-                        .thenCombine(
-                                first,
-                                (ledgers, found) -> new ReadOnlyLog(
+                        .thenCompose(ledgers -> first.thenCombine(
+                                losses.apply(name),
+                                (found, givenUp) -> new ReadOnlyLog(
                                         reader,
                                         chain(name, ledgers),
                                         cursor,
                                         found,
                                         abandoned,
-                                        StoredApprovals.read(name, listing.properties(), found.markDelete()))));
+                                        givenUp,
+                                        StoredApprovals.read(name, listing.properties(), found.markDelete())))));
     }
 
     /** The entries that a replay would read. */
@@ -150,6 +169,7 @@ public final class ReadOnlyLogs implements PendingAckLogs {
                         () -> CompletableFuture.completedFuture(StoredCursor.NONE),
                         StoredCursor.NONE,
                         Set.of(),
+                        Losses.NONE,
                         ApprovedGaps.NONE));
     }
 
@@ -194,8 +214,9 @@ public final class ReadOnlyLogs implements PendingAckLogs {
                 Supplier<CompletableFuture<StoredCursor>> current,
                 StoredCursor cursor,
                 Set<Long> abandoned,
+                Losses givenUp,
                 ApprovedGaps approved) {
-            super(reader, chain, cursor.markDelete(), abandoned);
+            super(reader, chain, cursor.markDelete(), abandoned, givenUp);
             this.current = current;
             this.cursor = cursor;
             this.approved = approved;

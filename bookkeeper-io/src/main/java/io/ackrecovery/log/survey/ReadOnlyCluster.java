@@ -113,12 +113,11 @@ public final class ReadOnlyCluster implements AutoCloseable {
         ReadSettings allowed = canBatch ? reads : reads.withoutBatches();
         BatchReads batches = new BatchReads(allowed, batchClient);
         allBatches.add(batches);
-        PendingAckLogs logs = new ReadOnlyLogs(stored, batches, snapshots);
+        PendingAckLogs logs = new ReadOnlyLogs(stored, batches, snapshots, new StoredLosses(store));
         TopicApprovals approvals = new TopicApprovals(store);
         return (name, abandoned) -> Stages.classified(
                 requireRecoverable(name)
                         .thenCompose(recoverable -> logs.open(name, abandoned))
-                        .thenCompose(new StoredLosses(store)::applyTo)
                         .thenCompose(log -> LogKind.of(name) == LogKind.TRANSACTION_BUFFER
                                 ? approvals.confirmed(log, stored.metaStore())
                                 : CompletableFuture.completedFuture(log)),
@@ -300,9 +299,8 @@ public final class ReadOnlyCluster implements AutoCloseable {
     public CompletionStage<Void> history(String log, LogPosition from, Predicate<LogEntry> entries) {
         BatchReads single = new BatchReads(ReadSettings.DEFAULT.withoutBatches(), batchClient);
         return Stages.classified(
-                new ReadOnlyLogs(stored, single, snapshots)
+                new ReadOnlyLogs(stored, single, snapshots, new StoredLosses(store))
                         .openWhole(log)
-                        .thenCompose(new StoredLosses(store)::applyTo)
                         .thenCompose(whole -> new LogHistory(whole, executor, entries).readFrom(from)),
                 FailureContext.of(log, "read its earlier entries"));
     }

@@ -43,7 +43,10 @@ public final class StoredLogs {
         this.executor = executor;
         snapshots = new BufferSnapshots(stored);
         logs = new ReadOnlyLogs(
-                stored, new BatchReads(ReadSettings.DEFAULT.withoutBatches(), CompletableFuture::new), snapshots);
+                stored,
+                new BatchReads(ReadSettings.DEFAULT.withoutBatches(), CompletableFuture::new),
+                snapshots,
+                new StoredLosses(store));
     }
 
     public StoredMetadata metadata() {
@@ -131,7 +134,7 @@ public final class StoredLogs {
     }
 
     private CompletableFuture<PendingAckLog> openWhole(String log) {
-        return Stages.call(() -> logs.openWhole(log)).thenCompose(new StoredLosses(store)::applyTo);
+        return Stages.call(() -> logs.openWhole(log));
     }
 
     private static long countUpTo(PendingAckLog log, LogPosition last) {
@@ -167,7 +170,7 @@ public final class StoredLogs {
 
     /** See {@link ReadOnlyLogs#open}. */
     public CompletableFuture<PendingAckLog> open(String log, Set<Long> abandoned) {
-        return Stages.call(() -> logs.open(log, abandoned)).thenCompose(new StoredLosses(store)::applyTo);
+        return Stages.call(() -> logs.open(log, abandoned));
     }
 
     /** Reads what a replay would read, without what is lost, and closes the log. Returns as {@link #readLast}. */

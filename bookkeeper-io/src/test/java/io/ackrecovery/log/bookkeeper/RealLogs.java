@@ -4,6 +4,7 @@ import io.ackrecovery.log.Answers;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.embedded.EmbeddedBookKeeper;
+import io.ackrecovery.log.internal.loss.Losses;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -120,6 +121,7 @@ final class RealLogs implements AutoCloseable {
                         reader,
                         BatchReads.through(client, reads)),
                 Set.of(),
+                Losses.NONE,
                 upTo -> {});
     }
 

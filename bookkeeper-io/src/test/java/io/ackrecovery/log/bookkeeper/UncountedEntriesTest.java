@@ -6,6 +6,7 @@ import io.ackrecovery.log.Answers;
 import io.ackrecovery.log.LedgerLost;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.PendingAckLog;
+import io.ackrecovery.log.internal.loss.Losses;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,7 +88,7 @@ class UncountedEntriesTest {
     private PendingAckLog open(ManagedLedger topic, LogPosition after) {
         BatchReads batches = BatchReads.through(logs.client, RealLogs.READS.withoutBatches());
         LogParts parts = new LogParts(topic, null, logs.factory.getMetaStore(), logs.counting(opens), batches);
-        return Answers.of(ManagedLedgerLog.ofTopic(parts, after, Set.of()));
+        return Answers.of(ManagedLedgerLog.ofTopic(parts, after, Set.of(), Losses.NONE));
     }
 
     /** The writer's managed ledger, without the entries that follow this one in its ledger. */

@@ -313,9 +313,11 @@ final class BufferLoadRequest implements LoadRequest {
                 return defer();
             }
             return reading.thenCompose(read -> start)
-                    .thenCompose(from ->
-                            ManagedLedgerLog.ofTopic(parts, Positions.fromManagedLedger(from.after()), abandoned))
-                    .thenApply(recovery.losses()::withoutGone)
+                    .thenCompose(from -> ManagedLedgerLog.ofTopic(
+                            parts,
+                            Positions.fromManagedLedger(from.after()),
+                            abandoned,
+                            recovery.losses().current()))
                     .thenCompose(opened -> BufferProvider.approvals(topic).confirmed(opened, parts.metaStore()))
                     .thenApply(opened -> recovery.losses().recordingGaps(opened, transactions::gaps));
         }

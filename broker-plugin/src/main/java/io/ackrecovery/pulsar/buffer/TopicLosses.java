@@ -76,8 +76,8 @@ final class TopicLosses {
                         && ledgers.getLedgersInfo().lowerKey(ledger) != null);
     }
 
-    PendingAckLog withoutGone(PendingAckLog log) {
-        return losses.applyTo(log);
+    Losses current() {
+        return losses;
     }
 
     /**

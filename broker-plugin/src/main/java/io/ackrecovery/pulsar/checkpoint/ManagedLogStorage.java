@@ -71,7 +71,7 @@ public record ManagedLogStorage(
 
     @Override
     public PendingAckLog reader() {
-        return losses.get().applyTo(ManagedLedgerLog.over(log, Set.of(), beforeTrim));
+        return ManagedLedgerLog.over(log, Set.of(), losses.get(), beforeTrim);
     }
 
     @Override

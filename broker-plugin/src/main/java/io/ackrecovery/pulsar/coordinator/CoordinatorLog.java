@@ -44,8 +44,8 @@ final class CoordinatorLog extends ForwardingLog {
 
     /** @param firstBatch completed by this log; the same for all attempts of a replay */
     CoordinatorLog(LogParts parts, Set<Long> abandoned, Losses losses, CompletableFuture<LogPosition> firstBatch) {
-        super(losses.applyTo(ManagedLedgerLog.over(parts, abandoned, upTo -> {})));
-        withDeleted = losses.applyTo(ManagedLedgerLog.withDeleted(parts, abandoned));
+        super(ManagedLedgerLog.over(parts, abandoned, losses, upTo -> {}));
+        withDeleted = ManagedLedgerLog.withDeleted(parts, abandoned, losses);
         this.firstBatch = firstBatch;
     }
 

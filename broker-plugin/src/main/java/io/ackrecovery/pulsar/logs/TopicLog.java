@@ -4,6 +4,7 @@ import io.ackrecovery.log.LogEntry;
 import io.ackrecovery.log.LogRefused;
 import io.ackrecovery.log.PendingAckLogs;
 import io.ackrecovery.log.bookkeeper.BatchReads;
+import io.ackrecovery.log.bookkeeper.BufferSnapshots;
 import io.ackrecovery.log.bookkeeper.ManagedLedgerLogs;
 import io.ackrecovery.log.bookkeeper.ReadOnlyLogs;
 import io.ackrecovery.log.bookkeeper.Stages;
@@ -56,10 +57,10 @@ public record TopicLog(
 
     /** Opens the broker's pending-ack logs read-only: does not fence the owner or write anything. */
     public static PendingAckLogs readOnly(BrokerService broker, BatchReads batches) {
+        StoredLosses losses = new StoredLosses(broker.getPulsar().getLocalMetadataStore());
         return (name, abandoned) -> Stages.call(() -> of(broker, name).ledgers())
-                .thenCompose(found -> found.map(ledgers -> ledgers.readOnly(batches)
-                                .open(name, abandoned)
-                                .thenCompose(new StoredLosses(broker.getPulsar().getLocalMetadataStore())::applyTo))
+                .thenCompose(found -> found.map(
+                                ledgers -> ledgers.readOnly(batches, losses).open(name, abandoned))
                         .orElseGet(() -> CompletableFuture.failedFuture(new LogRefused(
                                 "log " + name + " cannot be read: it is not stored in BookKeeper", null))));
     }
@@ -146,8 +147,9 @@ public record TopicLog(
     /** What is needed to open the log's ledgers. */
     private record Ledgers(ManagedLedgerFactoryImpl factory, BookKeeper client, ManagedLedgerConfig config) {
 
-        ReadOnlyLogs readOnly(BatchReads batches) {
-            return new ReadOnlyLogs(factory.getMetaStore(), client, config, batches);
+        ReadOnlyLogs readOnly(BatchReads batches, StoredLosses losses) {
+            StoredMetadata stored = new StoredMetadata(factory.getMetaStore(), client, config);
+            return new ReadOnlyLogs(stored, batches, new BufferSnapshots(stored), losses);
         }
     }
 

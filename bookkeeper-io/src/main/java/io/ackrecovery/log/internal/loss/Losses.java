@@ -2,7 +2,6 @@ package io.ackrecovery.log.internal.loss;
 
 import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogPosition;
-import io.ackrecovery.log.PendingAckLog;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
@@ -32,13 +31,6 @@ public record Losses(
 
     private static final BitSet NO_ENTRIES = new BitSet();
 
-    /** A log that can leave out the entries that are gone. */
-    public interface Reader {
-
-        /** Only before the first read. */
-        void leaveOut(Losses losses);
-    }
-
     public Losses {
         gone = withoutEmpty(gone);
         ends = Map.copyOf(ends);
@@ -49,12 +41,6 @@ public record Losses(
         return ledgers.entrySet().stream()
                 .filter(ledger -> !ledger.getValue().isEmpty())
                 .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
-    }
-
-    /** Returns the same log, which must not have been read or wrapped yet. */
-    public PendingAckLog applyTo(PendingAckLog log) {
-        ((Reader) log).leaveOut(this);
-        return log;
     }
 
     public boolean isGone(LogPosition entry) {

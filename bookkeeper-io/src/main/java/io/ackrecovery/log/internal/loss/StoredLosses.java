@@ -4,7 +4,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.ackrecovery.log.LogUnavailable;
-import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.bookkeeper.Stages;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -41,11 +40,6 @@ public record StoredLosses(MetadataStore store) {
     /** Like {@link #of}, without a cache. */
     public CompletableFuture<Losses> latest(String managedLedger) {
         return asUnavailable(managedLedger, () -> store.get(path(managedLedger)).thenApply(StoredLosses::parse));
-    }
-
-    /** Lets a log that was just opened leave out its entries that are gone. */
-    public CompletableFuture<PendingAckLog> applyTo(PendingAckLog log) {
-        return of(log.name()).thenApply(losses -> losses.applyTo(log));
     }
 
     /** Fails if another broker changes the losses at the same time. Can be repeated. */
