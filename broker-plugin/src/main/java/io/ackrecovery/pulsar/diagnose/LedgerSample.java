@@ -8,7 +8,7 @@ import io.ackrecovery.log.TopicNames;
 import io.ackrecovery.log.bookkeeper.BufferSnapshots;
 import io.ackrecovery.log.bookkeeper.Positions;
 import io.ackrecovery.log.bookkeeper.Stages;
-import io.ackrecovery.log.internal.loss.CopyFacts;
+import io.ackrecovery.log.internal.Reply;
 import io.ackrecovery.log.internal.loss.SchemaLedgers;
 import io.ackrecovery.pulsar.diagnose.StorageFacts.Symptom;
 import java.util.Collection;
@@ -142,7 +142,7 @@ record LedgerSample(LedgerChecks checks) {
                     return (copies.hasNoCopy() ? isSettled(log, ledger) : completedFuture(true))
                             .thenApply(isSettled -> new Result(
                                     isSettled ? List.of() : List.of(symptom),
-                                    copies.that(CopyFacts.State.EMPTY, CopyFacts.State.DOWN)));
+                                    copies.that(Reply.NO_LEDGER, Reply.DISCONNECTED)));
                 });
     }
 

@@ -9,6 +9,7 @@ import io.ackrecovery.admin.diagnose.Diagnosis.Finding;
 import io.ackrecovery.admin.hanging.Participant;
 import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.log.LogKind;
+import io.ackrecovery.log.internal.Reply;
 import io.ackrecovery.log.internal.loss.CopyFacts;
 import io.ackrecovery.pulsar.diagnose.RecoveryFacts.Failure;
 import io.ackrecovery.pulsar.diagnose.TopicFacts.Consumers;
@@ -399,8 +400,7 @@ class ExplainerTest {
     @Test
     void oneRepairNamesTheBookiesThatAreDownOrEmptyButNotToATenant() {
         recovering(recovery(BUFFER, TOPIC, null, RecoveryPhase.STOPPED, Problem.LOST)
-                .with(new CopyFacts(
-                        44, new TreeMap<>(Map.of("a;b", CopyFacts.State.EMPTY, "sound", CopyFacts.State.MISSING)))));
+                .with(new CopyFacts(44, new TreeMap<>(Map.of("a;b", Reply.NO_LEDGER, "sound", Reply.NO_ENTRY)))));
 
         assertThat(commands(only("recovery_stopped")))
                 .endsWith("pulsar-admin ack-recovery repair --bookies 'a;b,bk2:3181'")

@@ -1,7 +1,7 @@
 package io.ackrecovery.store.internal;
 
+import io.ackrecovery.log.internal.Reply;
 import io.ackrecovery.log.internal.loss.CopyFacts;
-import io.ackrecovery.log.internal.loss.CopyFacts.State;
 import io.ackrecovery.store.hanging.AdminCommands;
 import io.ackrecovery.store.internal.Advice.Step;
 import java.util.Collection;
@@ -31,10 +31,10 @@ public final class BookieAdvice {
             if (copies == null || copies.wasDeleted()) {
                 return UNKNOWN;
             }
-            if (copies.any(State.FAULTY)) {
+            if (copies.any(Reply.READ_ERROR)) {
                 return FAULTY;
             }
-            return copies.any(State.EMPTY) ? EMPTY : KNOWN;
+            return copies.any(Reply.NO_LEDGER) ? EMPTY : KNOWN;
         }
 
         boolean areBroken() {

@@ -12,7 +12,6 @@ import io.ackrecovery.log.bookkeeper.SnapshotFormat;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.bookkeeper.StoredMetadata;
 import io.ackrecovery.log.internal.Reply;
-import io.ackrecovery.log.internal.loss.CopyFacts.State;
 import io.ackrecovery.log.metadata.MetaStoreAnswer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -138,7 +137,9 @@ public record CopyChecks(BookKeeper client, MetadataStore store, Duration timeou
         return end(ledger).thenApply(copies -> {
             boolean blocks = ledger.isClosed()
                     ? copies.hasNoCopy()
-                    : copies.that(State.DOWN, State.FAULTY, State.EMPTY).size() >= ledger.getAckQuorumSize();
+                    : copies.that(Reply.DISCONNECTED, Reply.READ_ERROR, Reply.NO_LEDGER)
+                                    .size()
+                            >= ledger.getAckQuorumSize();
             return blocks ? Optional.of(copies) : Optional.empty();
         });
     }
@@ -236,9 +237,9 @@ public record CopyChecks(BookKeeper client, MetadataStore store, Duration timeou
                         AT_ONCE,
                         edge -> entry(ledger, edge).thenApply(copies -> {
                             List<String> holders = edge <= confirmed
-                                    ? copies.that(State.STORED, State.DOWN, State.SILENT)
-                                    : copies.that(State.STORED);
-                            return given.containsAll(copies.that(State.STORED))
+                                    ? copies.that(Reply.INTACT, Reply.DISCONNECTED, Reply.NONE)
+                                    : copies.that(Reply.INTACT);
+                            return given.containsAll(copies.that(Reply.INTACT))
                                     && !Collections.disjoint(given, holders);
                         }))
                 .thenApply(depends -> depends.contains(true));
@@ -277,11 +278,11 @@ public record CopyChecks(BookKeeper client, MetadataStore store, Duration timeou
                 LedgerCopies.bookiesOf(ledger, entry),
                 bookie -> copy(ledger, bookie, entry).thenCompose(copy -> {
                     if (copy.reply() == Reply.NO_LEDGER) {
-                        return completedFuture(State.EMPTY);
+                        return completedFuture(Reply.NO_LEDGER);
                     }
                     return copy.reply().isDenial()
                             ? whyMissing(ledger, bookie)
-                            : completedFuture(State.of(copy.reply()));
+                            : completedFuture(ofRegistered(copy.reply()));
                 }));
     }
 
@@ -299,22 +300,35 @@ public record CopyChecks(BookKeeper client, MetadataStore store, Duration timeou
                                         && copy.endsBefore(first)
                                         && ledger.getEnsembleAt(0).contains(bookie)
                                 ? whyMissing(ledger, bookie)
-                                : completedFuture(State.of(copy.reply()))));
+                                : completedFuture(ofRegistered(copy.reply()))));
     }
 
-    private CompletableFuture<State> whyMissing(LedgerMetadata ledger, BookieId bookie) {
-        return copies(ledger).isYounger(bookie).thenApply(isYounger -> isYounger ? State.EMPTY : State.MISSING);
+    /** The reply of a registered bookie, in the terms of {@link CopyFacts}. A denial alone shows no lost disk. */
+    private static Reply ofRegistered(Reply reply) {
+        return switch (reply) {
+            case WRONG_DIGEST -> Reply.INTACT;
+            case NO_LEDGER -> Reply.NO_ENTRY;
+            case UNKNOWN -> Reply.NO_LEDGER;
+            case DISCONNECTED -> Reply.NONE;
+            default -> reply;
+        };
+    }
+
+    private CompletableFuture<Reply> whyMissing(LedgerMetadata ledger, BookieId bookie) {
+        return copies(ledger).isYounger(bookie).thenApply(isYounger -> isYounger ? Reply.NO_LEDGER : Reply.NO_ENTRY);
     }
 
     private CompletableFuture<CopyFacts> ask(
-            LedgerMetadata ledger, List<BookieId> bookies, Function<BookieId, CompletableFuture<State>> request) {
-        SortedMap<String, State> answers = new ConcurrentSkipListMap<>();
+            LedgerMetadata ledger, List<BookieId> bookies, Function<BookieId, CompletableFuture<Reply>> request) {
+        SortedMap<String, Reply> answers = new ConcurrentSkipListMap<>();
         return registered()
                 .thenCompose(running -> Stages.forEach(
                         bookies,
                         AT_ONCE,
-                        bookie -> (running.contains(bookie) ? request.apply(bookie) : completedFuture(State.DOWN))
-                                .thenAccept(state -> answers.put(bookie.getId(), state))))
+                        bookie -> (running.contains(bookie)
+                                        ? request.apply(bookie)
+                                        : completedFuture(Reply.DISCONNECTED))
+                                .thenAccept(reply -> answers.put(bookie.getId(), reply))))
                 .thenApply(all -> new CopyFacts(ledger.getLedgerId(), answers));
     }
 

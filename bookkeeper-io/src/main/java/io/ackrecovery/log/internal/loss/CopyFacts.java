@@ -7,71 +7,51 @@ import java.util.SortedMap;
 /**
  * What the bookies of one entry, or of the end of a ledger, have answered. Brokers exchange this as JSON.
  *
- * @param bookies by id; empty if the metadata of the ledger was deleted
+ * @param bookies by id; empty if the metadata of the ledger was deleted. {@code DISCONNECTED} means that the bookie is
+ *     not registered, and {@code NO_LEDGER} that it has lost the whole ledger or begun with empty disks
  */
-public record CopyFacts(long ledger, SortedMap<String, State> bookies) {
-
-    /** How reports word a {@link Reply}, given the cookie and registration of the bookie. The names are part of the JSON. */
-    public enum State {
-        STORED("has a copy"),
-        MISSING("lacks the entry"),
-        /** It lacks the whole ledger, or has begun with empty disks since the ledger was created. */
-        EMPTY("empty"),
-        FAULTY("read error"),
-        /** It is not registered, with or without a cookie. */
-        DOWN("down"),
-        SILENT("registered");
-
-        private final String label;
-
-        State(String label) {
-            this.label = label;
-        }
-
-        static State of(Reply reply) {
-            return switch (reply) {
-                case INTACT, WRONG_DIGEST -> STORED;
-                case NO_LEDGER, NO_ENTRY -> MISSING;
-                case UNKNOWN -> EMPTY;
-                case READ_ERROR -> FAULTY;
-                case DISCONNECTED, NONE -> SILENT;
-            };
-        }
-
-        public String label() {
-            return label;
-        }
-    }
+public record CopyFacts(long ledger, SortedMap<String, Reply> bookies) {
 
     public boolean wasDeleted() {
         return bookies.isEmpty();
     }
 
-    public List<String> that(State... states) {
+    public List<String> that(Reply... replies) {
         return bookies.keySet().stream()
-                .filter(bookie -> List.of(states).contains(bookies.get(bookie)))
+                .filter(bookie -> List.of(replies).contains(bookies.get(bookie)))
                 .toList();
     }
 
-    public boolean any(State... states) {
-        return !that(states).isEmpty();
+    public boolean any(Reply... replies) {
+        return !that(replies).isEmpty();
     }
 
     /** False in case of doubt, because a silent bookie may only be slow. */
     public boolean hasNoCopy() {
-        return !wasDeleted() && !any(State.STORED, State.SILENT);
+        return !wasDeleted() && !any(Reply.INTACT, Reply.NONE);
     }
 
     /** The bookies to name to a repair. One that lacks single entries counts only if nothing else explains the loss. */
     public List<String> suspects() {
-        List<String> broken = that(State.DOWN, State.EMPTY, State.FAULTY);
-        return broken.isEmpty() && hasNoCopy() ? that(State.MISSING) : broken;
+        List<String> broken = that(Reply.DISCONNECTED, Reply.NO_LEDGER, Reply.READ_ERROR);
+        return broken.isEmpty() && hasNoCopy() ? that(Reply.NO_ENTRY) : broken;
     }
 
     /** Each bookie with its answer. */
     public List<String> answers() {
         return bookies.entrySet().stream()
-                .map(each -> each.getKey() + " (" + each.getValue().label() + ")")
+                .map(each -> each.getKey() + " (" + label(each.getValue()) + ")")
                 .toList();
+    }
+
+    private static String label(Reply reply) {
+        return switch (reply) {
+            case INTACT, WRONG_DIGEST -> "has a copy";
+            case NO_ENTRY -> "lacks the entry";
+            case NO_LEDGER, UNKNOWN -> "empty";
+            case READ_ERROR -> "read error";
+            case DISCONNECTED -> "down";
+            case NONE -> "registered";
+        };
     }
 }
