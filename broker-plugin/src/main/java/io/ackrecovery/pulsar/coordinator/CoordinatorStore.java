@@ -80,10 +80,6 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
     private volatile boolean released;
     private volatile Set<TxnId> inDoubt;
     private final ForgottenTransactions forgotten;
-
-    /** What {@link #forgotten} had at the load. */
-    private volatile Set<TxnId> protectedIds = Set.of();
-
     private long highestAppended = -1;
 
     /** @param config the configuration with which the log must be opened */
@@ -117,8 +113,7 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
 
     /** See {@link StoredCommits#readAtEndOf}. */
     PendingAckLog withDecisions(PendingAckLog replayed) {
-        return commits.readAtEndOf(
-                replayed, transactions, () -> forgotten.read().thenApply(open -> protectedIds = open));
+        return commits.readAtEndOf(replayed, transactions, forgotten::read);
     }
 
     /** Receives the replayed records. */
@@ -174,14 +169,12 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
     private synchronized CompletableFuture<Position> appendInOrder(TransactionMetadataEntry record) {
         highestAppended = Math.max(highestAppended, record.getMaxLocalTxnId());
         TxnId transaction = new TxnId(record.getTxnidMostBits(), record.getTxnidLeastBits());
-        boolean endsProtected = protectedIds.contains(transaction)
-                && record.hasNewStatus()
+        boolean ends = record.hasNewStatus()
                 && (record.getNewStatus() == TxnStatus.COMMITTED || record.getNewStatus() == TxnStatus.ABORTED);
         CompletableFuture<Position> appended = super.append(record.setMaxLocalTxnId(highestAppended));
-        // After a failure, the next load lists the transaction again.
-        return endsProtected
+        return ends
                 ? appended.thenCompose(
-                        position -> forgotten.remove(List.of(transaction)).handle((removed, failure) -> position))
+                        position -> forgotten.onEnded(transaction).thenApply(removed -> position))
                 : appended;
     }
 
@@ -301,7 +294,7 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
 
     /** Puts those transactions in doubt that a repair has found open, and of which the log has no record. */
     private void takeBack(List<Unfinished> unfinished) {
-        Set<TxnId> lost = new TreeSet<>(protectedIds);
+        Set<TxnId> lost = new TreeSet<>(forgotten.lastRead());
         unfinished.forEach(known -> lost.remove(known.records().get(0).txnId()));
         TransactionCounter counter = new TransactionCounter(ids.last());
         lost.removeIf(foreign -> counter.whyAbsent(foreign.leastBits()) == Fact.NEVER_ASSIGNED);

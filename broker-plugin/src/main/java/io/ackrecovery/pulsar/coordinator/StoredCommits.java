@@ -1,7 +1,5 @@
 package io.ackrecovery.pulsar.coordinator;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
 import io.ackrecovery.log.ForwardingLog;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.bookkeeper.FailureContext;
@@ -16,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The transactions of one coordinator that an operator has committed. Their records can return with their
@@ -43,18 +42,13 @@ final class StoredCommits {
         return new ForwardingLog(replayed) {
             @Override
             public CompletionStage<Void> confirmOwned() {
-                CompletableFuture<List<TxnId>> found =
-                        Stages.call(() -> decisions.committed(transactions.uncommitted()));
-                CompletableFuture<Void> more = Stages.call(others)
-                        .thenCompose(ids -> ids.isEmpty()
-                                ? completedFuture(List.<TxnId>of())
-                                : decisions.committed(List.copyOf(ids)))
-                        .thenAccept(committed::addAll);
+                List<TxnId> recorded = transactions.uncommitted();
+                CompletableFuture<List<TxnId>> found = Stages.call(others)
+                        .thenCompose(more -> decisions.committed(Stream.concat(recorded.stream(), more.stream())
+                                .distinct()
+                                .toList()));
                 return Stages.classified(
-                        super.confirmOwned()
-                                .thenCompose(owned -> more)
-                                .thenCompose(read -> found)
-                                .thenAccept(committed::addAll),
+                        super.confirmOwned().thenCompose(owned -> found).thenAccept(committed::addAll),
                         FailureContext.of(name(), "read the operators' decisions"));
             }
         };

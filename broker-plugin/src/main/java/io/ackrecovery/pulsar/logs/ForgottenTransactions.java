@@ -17,23 +17,44 @@ import org.apache.pulsar.metadata.api.Stat;
  * The transactions of one coordinator that were open in a topic or subscription when a repair gave up records of its
  * log. The coordinator takes those that it has forgotten back as in doubt. So no low-water mark passes them, and they
  * are listed until an operator ends them. Each is an empty node, {@code /ack-recovery/forgotten/COORDINATOR-NUMBER}.
- *
- * @param store the local metadata store of the Pulsar cluster
+ * Thread-safe.
  */
-public record ForgottenTransactions(MetadataStore store, long coordinator) {
+public final class ForgottenTransactions {
 
     private static final String ROOT = "/ack-recovery/forgotten";
     private static final int AT_ONCE = 16;
+
+    private final MetadataStore store;
+    private final long coordinator;
+    private volatile Set<TxnId> lastRead = Set.of();
+
+    /** @param store the local metadata store of the Pulsar cluster */
+    public ForgottenTransactions(MetadataStore store, long coordinator) {
+        this.store = store;
+        this.coordinator = coordinator;
+    }
 
     /** Makes no request in a Pulsar cluster that has lost nothing, because the store caches whether a path exists. */
     public CompletableFuture<Set<TxnId>> read() {
         String prefix = coordinator + "-";
         return store.exists(ROOT)
                 .thenCompose(any -> any ? store.getChildrenFromStore(ROOT) : completedFuture(List.<String>of()))
-                .thenApply(names -> names.stream()
+                .thenApply(names -> lastRead = names.stream()
                         .filter(name -> name.matches(prefix + "\\d{1,18}"))
                         .map(name -> new TxnId(coordinator, Long.parseLong(name.substring(prefix.length()))))
-                        .collect(Collectors.toSet()));
+                        .collect(Collectors.toUnmodifiableSet()));
+    }
+
+    /** The result of the latest {@link #read}. */
+    public Set<TxnId> lastRead() {
+        return lastRead;
+    }
+
+    /** Removes a transaction that was read. Never fails: after a failure, the next load lists the transaction again. */
+    public CompletableFuture<Void> onEnded(TxnId transaction) {
+        return lastRead.contains(transaction)
+                ? remove(List.of(transaction)).handle((removed, failure) -> null)
+                : completedFuture(null);
     }
 
     /** Stores those that belong to this coordinator. They take effect at its next load. */

@@ -17,7 +17,7 @@ import org.apache.bookkeeper.util.collections.ConcurrentLongHashSet;
 import org.apache.pulsar.common.naming.TopicName;
 
 /**
- * The ledgers in BookKeeper to which no examined log points. Their metadata says who has created them, so this finds
+ * The ledgers in BookKeeper to which no examined log points. Their metadata names their owner, so this finds
  * compacted ledgers without a pointer, and data of any kind that the repair does not know. Thread-safe.
  */
 final class OtherLedgers {
