@@ -5,16 +5,23 @@ import io.ackrecovery.log.LogEntry;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.bookkeeper.Positions;
 import io.ackrecovery.log.bookkeeper.StoredMetadata;
+import io.ackrecovery.log.internal.loss.Losses;
+import io.ackrecovery.log.internal.loss.StoredLosses;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Ledger;
 import io.ackrecovery.log.survey.FoundLog;
+import io.ackrecovery.store.record.TxnId;
+import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
@@ -24,6 +31,9 @@ import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
 import org.apache.bookkeeper.mledger.impl.LedgerMetadataUtils;
 import org.apache.pulsar.broker.ServiceConfiguration;
 import org.apache.pulsar.common.api.proto.MessageIdData;
+import org.apache.pulsar.common.api.proto.MessageMetadata;
+import org.apache.pulsar.common.protocol.Commands;
+import org.apache.pulsar.common.protocol.Markers;
 import org.apache.pulsar.compaction.Compactor;
 
 /**
@@ -47,25 +57,18 @@ record CompactedRepair(Survey survey, AllBrokers brokers, Account account) {
         List<Ledger> listed = survey.ledgers(damage.managedLedger());
         LogPosition horizon = damage.newHorizon(listed.get(0).id());
         Iterator<LogEntry> compacted = damage.compacted()
-                .map(each -> readable(each.ledger().ledger(), COMPACTOR, entry -> true))
+                .map(each -> readable(examine(each.ledger().ledger()), COMPACTOR, entry -> true))
                 .orElseGet(Collections::emptyIterator);
         LogPosition after = damage.hasLostCompacted() ? LogPosition.EARLIEST : damage.horizon();
-        Iterator<LogEntry> own = Iterators.concat(listed.stream()
-                .filter(ledger -> ledger.id() >= after.ledgerId() && !new LogPosition(ledger.id(), 0).isAfter(horizon))
-                .map(ledger -> readable(
-                        ledger.id(),
-                        survey.stored().config(),
-                        entry -> entry.isAfter(after) && !entry.isAfter(horizon)))
-                .iterator());
-        long copy = write(
-                damage.topic(),
-                horizon,
-                Iterators.mergeSorted(
-                        List.of(Iterators.transform(compacted, CompactedRepair::unwrap), own),
-                        Comparator.comparing(LogEntry::position)));
+        Iterator<LogEntry> own = own(damage, listed, after, horizon);
+        if (damage.needsMerge()) {
+            own = Iterators.filter(own, deliverable(damage, listed)::test);
+        }
+        long copy = write(damage.topic(), horizon, merge(own, Iterators.transform(compacted, CompactedRepair::unwrap)));
         survey.named().requireNoneReturned();
         if (!damage.kind().isSystemTopic()
-                && survey.ledgers(damage.managedLedger()).get(0).id() != horizon.ledgerId()) {
+                && survey.ledgers(damage.managedLedger()).get(0).id()
+                        != listed.get(0).id()) {
             Work.await(survey.client().newDeleteLedgerOp().withLedgerId(copy).execute());
             throw new CompletionException(new IOException("the topic was trimmed meanwhile"));
         }
@@ -94,15 +97,76 @@ record CompactedRepair(Survey survey, AllBrokers brokers, Account account) {
         account.did(damage, "put compacted ledger " + ledger + " in use up to " + horizon);
     }
 
-    /** Reads one entry at a time, when the iterator needs it. A deleted ledger has none. */
-    private Iterator<LogEntry> readable(long id, ManagedLedgerConfig config, Predicate<LogPosition> isWanted) {
-        LedgerLoss loss = Work.await(survey.stored().ledgerMetadata(id))
+    /** A deleted ledger has no entries. */
+    private LedgerLoss examine(long ledger) {
+        return Work.await(survey.stored().ledgerMetadata(ledger))
                 .map(survey::ofLedger)
-                .orElseGet(() -> LedgerLoss.none(id));
+                .orElseGet(() -> LedgerLoss.none(ledger));
+    }
+
+    /** The readable entries of the topic's own ledgers after one position, up to and including another. */
+    private Iterator<LogEntry> own(Damage damage, List<Ledger> listed, LogPosition after, LogPosition last) {
+        Losses recorded = Work.await(new StoredLosses(survey.store()).latest(damage.managedLedger()));
+        return Iterators.concat(listed.stream()
+                .filter(ledger -> ledger.id() >= after.ledgerId() && !new LogPosition(ledger.id(), 0).isAfter(last))
+                .map(ledger -> readable(
+                        Work.await(survey.stored().ledgerMetadata(ledger.id()))
+                                .map(metadata -> survey.ofListed(damage, metadata, ledger.entries(), recorded))
+                                .orElseGet(() -> LedgerLoss.none(ledger.id())),
+                        survey.stored().config(),
+                        entry -> entry.isAfter(after) && !entry.isAfter(last) && !recorded.isGone(entry)))
+                .iterator());
+    }
+
+    /**
+     * Reads the whole topic, and returns a test for what a compaction may keep: no marker, and no message of a
+     * transaction without a readable commit. Pulsar forgets an abort when it trims the marker.
+     */
+    private Predicate<LogEntry> deliverable(Damage damage, List<Ledger> listed) {
+        Set<TxnId> uncommitted = new HashSet<>();
+        own(damage, listed, LogPosition.EARLIEST, new LogPosition(Long.MAX_VALUE, 0))
+                .forEachRemaining(entry -> {
+                    survey.work().proceed();
+                    MessageMetadata message = metadataOf(entry);
+                    transactionOf(message)
+                            .ifPresent(Markers.isTxnCommitMarker(message) ? uncommitted::remove : uncommitted::add);
+                });
+        return entry -> {
+            MessageMetadata message = metadataOf(entry);
+            return !message.hasMarkerType()
+                    && transactionOf(message).filter(uncommitted::contains).isEmpty();
+        };
+    }
+
+    private static MessageMetadata metadataOf(LogEntry entry) {
+        MessageMetadata message = new MessageMetadata();
+        Commands.parseMessageMetadata(Unpooled.wrappedBuffer(entry.payload()), message);
+        return message;
+    }
+
+    private static Optional<TxnId> transactionOf(MessageMetadata message) {
+        return message.hasTxnidMostBits() && message.hasTxnidLeastBits()
+                ? Optional.of(new TxnId(message.getTxnidMostBits(), message.getTxnidLeastBits()))
+                : Optional.empty();
+    }
+
+    /** Of two copies of an entry, the topic's own comes first, because a compaction takes deletions out of a batch. */
+    private static Iterator<LogEntry> merge(Iterator<LogEntry> own, Iterator<LogEntry> compacted) {
+        Iterator<Map.Entry<LogEntry, Integer>> ranked = Iterators.mergeSorted(
+                List.of(
+                        Iterators.transform(own, entry -> Map.entry(entry, 0)),
+                        Iterators.transform(compacted, entry -> Map.entry(entry, 1))),
+                Map.Entry.<LogEntry, Integer>comparingByKey(Comparator.comparing(LogEntry::position))
+                        .thenComparing(Map.Entry::getValue));
+        return Iterators.transform(ranked, Map.Entry::getKey);
+    }
+
+    /** Reads one entry at a time, when the iterator needs it. */
+    private Iterator<LogEntry> readable(LedgerLoss loss, ManagedLedgerConfig config, Predicate<LogPosition> isWanted) {
         StoredMetadata reader = new StoredMetadata(survey.stored().metaStore(), survey.client(), config);
         return LongStream.rangeClosed(0, loss.lastEntry())
                 .filter(entry -> !loss.gone().get(Math.toIntExact(entry)))
-                .mapToObj(entry -> new LogPosition(id, entry))
+                .mapToObj(entry -> new LogPosition(loss.ledger(), entry))
                 .filter(isWanted)
                 .map(entry -> Work.await(reader.entry(entry)))
                 .iterator();

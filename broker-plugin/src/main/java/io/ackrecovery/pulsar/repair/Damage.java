@@ -61,6 +61,8 @@ record Damage(
     enum Trait {
         /** An earlier repair has given up entries on these bookies. */
         REPAIRED,
+        /** A coordinator whose counter has jumped, as it does at each load after a loss of records. */
+        LOADED_AFTER_LOSS,
         /** It has lost entries that its compacted ledger replaces. */
         LOST_BEFORE_HORIZON,
         /** Its newest entry is gone, and the brokers have an interceptor that reads it at each load. */
@@ -73,6 +75,8 @@ record Damage(
         OLDER_COMPACTED,
         /** Its schema has more than one version, so a producer alone cannot restore it. */
         SEVERAL_SCHEMAS,
+        /** Tiered storage has one of the ledgers that its compacted ledger replaces. */
+        OFFLOADED,
         REPLICATED,
         /** It lists the ledgers of another topic. */
         SHADOW
@@ -203,16 +207,38 @@ record Damage(
         return compacted.filter(each -> each.ledger().isAny()).isPresent();
     }
 
+    /** Whether its compacted ledger and the entries which that replaces have each lost a part, and kept another. */
+    boolean needsMerge() {
+        return kind() == Kind.TOPIC
+                && is(Trait.LOST_BEFORE_HORIZON)
+                && compacted
+                        .filter(each -> each.ledger().isAny() && each.ledger().lastReadable() >= 0)
+                        .isPresent();
+    }
+
+    /** Whether it is a coordinator that has lost records, now or earlier. */
+    boolean mayForget() {
+        return kind() == Kind.COORDINATOR
+                && (hasGoneEntries() || hasLostEnd() || is(Trait.REPAIRED) || is(Trait.LOADED_AFTER_LOSS));
+    }
+
+    boolean hasLostPolicies() {
+        return kind() == Kind.TOPIC_POLICIES && (needsCompactedLedger() || hasLostEnd());
+    }
+
     /** Whether its readers stop until it has a new compacted ledger. */
     boolean needsCompactedLedger() {
         return hasLostCompacted() || (kind().isSystemTopic() && hasGoneEntries());
     }
 
     /**
-     * The horizon of that new ledger. In a system topic it covers all that is gone. Any other topic is read from its
-     * first ledger again, which may still have what the compacted ledger has lost.
+     * The horizon of that new ledger. In a system topic it covers all that is gone, and a merge keeps it. Any other
+     * topic is read from its first ledger again, which may still have what the compacted ledger has lost.
      */
     LogPosition newHorizon(long firstLedger) {
+        if (needsMerge()) {
+            return horizon();
+        }
         return kind().isSystemTopic()
                 ? Stream.concat(
                                 compacted.map(Compacted::horizon).stream(),
@@ -235,7 +261,7 @@ record Damage(
 
     /** Whether its readers can meet a loss, also one that needs no further change. */
     boolean isAffected() {
-        return isAny() || is(Trait.REPAIRED) || is(Trait.LOST_BEFORE_HORIZON);
+        return isAny() || is(Trait.REPAIRED) || is(Trait.LOST_BEFORE_HORIZON) || is(Trait.LOADED_AFTER_LOSS);
     }
 
     @Override

@@ -58,8 +58,9 @@ record LedgerRepair(Survey survey, AllBrokers brokers, Account account) {
                     Damage.none(log).withCursor(cursor, loss),
                     "returned cursor " + cursor + " to its last state with a copy");
         });
-        // Lost snapshots must stay visible until their topics are marked.
-        if (!damage.hasLostSnapshots()) {
+        // Lost snapshots must stay visible until their topics are marked, and lost policies until no message can
+        // expire.
+        if (!damage.hasLostSnapshots() && !Unrepaired.of(damage).equals(Optional.of(Unrepaired.POLICIES))) {
             giveUpEntries(damage);
         }
     }

@@ -45,7 +45,11 @@ record Plan(List<Damage> damaged) {
     }
 
     Step step(Stage stage) {
-        Set<String> blocked = stage == Stage.LOAD || stage == Stage.SNAPSHOTS ? blocked() : Set.of();
+        return step(stage, stage == Stage.LOAD || stage == Stage.SNAPSHOTS ? blocked() : Set.of());
+    }
+
+    /** @param blocked the namespaces to leave out */
+    Step step(Stage stage, Set<String> blocked) {
         return new Step(
                 stage,
                 where(each -> stage.appliesTo(each) && !blocked.contains(each.namespace()))
@@ -60,10 +64,8 @@ record Plan(List<Damage> damaged) {
     }
 
     /** The ids of the coordinators that the repair unloads. */
-    Set<Long> damagedCoordinators() {
-        return where(each -> each.kind() == Kind.COORDINATOR && each.isAny())
-                .map(Damage::coordinator)
-                .collect(Collectors.toSet());
+    Set<Long> unloadedCoordinators() {
+        return where(Stage.COORDINATORS::appliesTo).map(Damage::coordinator).collect(Collectors.toSet());
     }
 
     List<String> topicsThatAre(Trait trait) {
@@ -91,9 +93,7 @@ record Plan(List<Damage> damaged) {
         ifAny.accept(Damage::hasLostSnapshots, RepairAdvice.LOST_SNAPSHOTS);
         ifAny.accept(each -> each.hasLostSnapshots() && each.hasSegments(), RepairAdvice.LOST_SEGMENTS);
         ifAny.accept(each -> each.kind() == Kind.TOPIC && !each.schemas().isEmpty(), RepairAdvice.LOST_SCHEMAS);
-        ifAny.accept(
-                each -> each.kind() == Kind.TOPIC_POLICIES && (each.needsCompactedLedger() || each.hasLostEnd()),
-                RepairAdvice.LOST_POLICIES);
+        ifAny.accept(Damage::hasLostPolicies, RepairAdvice.LOST_POLICIES);
         return all;
     }
 
@@ -117,6 +117,18 @@ record Plan(List<Damage> damaged) {
                 .toList();
     }
 
+    /** What may have happened before this repair, and only a person can check. */
+    List<Advice.Step> checks() {
+        List<Long> loaded = where(each -> each.is(Trait.LOADED_AFTER_LOSS))
+                .map(Damage::coordinator)
+                .sorted()
+                .toList();
+        return Stream.concat(
+                        topicsThatAre(Trait.OLDER_COMPACTED).stream().map(RepairAdvice::forOlderCompacted),
+                        loaded.isEmpty() ? Stream.empty() : Stream.of(RepairAdvice.forEarlierLoad(loaded)))
+                .toList();
+    }
+
     /** The clients that must be stopped first, as sentences. */
     List<String> obstacles(Collection<RepairFacts> brokers) {
         Set<String> found = new TreeSet<>();
@@ -136,7 +148,7 @@ record Plan(List<Damage> damaged) {
                                     : "Stop the producers and consumers of namespace " + namespace
                                             + ", such as those of " + topic + "."));
         }
-        Set<Long> unloaded = damagedCoordinators();
+        Set<Long> unloaded = unloadedCoordinators();
         brokers.stream()
                 .map(RepairFacts::transactional)
                 .filter(topic -> !topic.isEmpty() && !unloaded.isEmpty())

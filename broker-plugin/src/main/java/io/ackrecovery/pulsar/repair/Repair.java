@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -50,6 +51,9 @@ final class Repair {
 
     /** The damaged ledgers of other kinds, as sentences. */
     private List<String> unknown = List.of();
+
+    /** See {@link ReaderCheck#heldBack}. */
+    private final Set<String> heldBack = new ConcurrentSkipListSet<>();
 
     private Optional<NamedBookies> named = Optional.empty();
 
@@ -102,10 +106,11 @@ final class Repair {
         named.filter(bookies -> !bookies.running().isEmpty())
                 .ifPresent(emptied -> consequences.add(0, RepairAdvice.MAY_BE_CUT));
         List<Advice.Step> next = new ArrayList<>(rest.decisions());
-        plan.topicsThatAre(Trait.OLDER_COMPACTED).forEach(topic -> next.add(RepairAdvice.forOlderCompacted(topic)));
+        next.addAll(plan.checks());
         new Plan(account.losses())
                 .topicsThatAre(Trait.SEVERAL_SCHEMAS)
                 .forEach(topic -> next.add(RepairAdvice.forSchema(TopicNames.withoutPartition(topic))));
+        heldBack.forEach(topic -> next.add(RepairAdvice.forHeldBack(topic)));
         named.filter(NamedBookies::areInAnyLedger)
                 .ifPresent(any -> next.add(RepairAdvice.toCopyTheRest(request.bookies())));
         return new RepairReport(
@@ -206,7 +211,7 @@ final class Repair {
         problems.addAll(work.failures(
                 "Reading past the losses",
                 loaded.stream().filter(each -> readable.contains(each.log())).toList(),
-                new ReaderCheck(survey, broker.getClient(), broker.getAdminClient())::run,
+                new ReaderCheck(survey, broker.getClient(), broker.getAdminClient(), heldBack)::run,
                 each -> "A reader of " + each + " cannot pass the loss"));
     }
 }

@@ -7,6 +7,7 @@ import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.internal.loss.StoredLosses;
 import io.ackrecovery.log.survey.FoundLog;
 import io.ackrecovery.pulsar.repair.Damage.Kind;
+import io.ackrecovery.pulsar.repair.Damage.Trait;
 import io.ackrecovery.pulsar.repair.Plan.Step;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.util.ArrayList;
@@ -66,7 +67,12 @@ final class RepairSteps {
     /** Returns what has not loaded, as sentences. */
     List<String> run(Plan first, List<FoundLog> scope) {
         Plan plan = first;
-        touched.putAll(first.step(Stage.LOAD).targets());
+        // The unload of a namespace's policies can show that none is lost.
+        touched.putAll(first.step(Stage.LOAD, Set.of()).targets());
+        // Such a coordinator could send its low-water mark to a topic as soon as that is mended.
+        first.step(Stage.PROTECT).logs().stream()
+                .filter(each -> !each.isAny())
+                .forEach(each -> work.withRetries(() -> brokers.unload(each.topic())));
         for (Stage stage : Stage.values()) {
             Step step = stage == Stage.LOAD ? toLoad(plan, scope) : plan.step(stage);
             if (!step.targets().isEmpty() && carryOut(step)) {
@@ -103,11 +109,11 @@ final class RepairSteps {
                     work.report(step.toString());
                     new SnapshotRepair(survey, brokers, admin, account)
                             .run(namespace)
-                            .forEach(topic -> touched.putIfAbsent(topic.asTopic(), List.of(Damage.none(topic))));
+                            .forEach(this::touch);
                 });
             case PROTECT ->
                 isProtected = attempt(
-                        () -> protection.begin(step),
+                        () -> protect(step),
                         "The coordinators stay damaged until every topic and subscription can be read. ");
             case LOAD -> load(step);
             case COORDINATORS -> {
@@ -115,6 +121,19 @@ final class RepairSteps {
             }
         }
         return problems.size() == before;
+    }
+
+    private void touch(FoundLog log) {
+        Damage topic = Damage.none(log);
+        touched.putIfAbsent(topic.topic(), List.of(topic));
+    }
+
+    private void protect(Step step) {
+        Set<FoundLog> participants = protection.begin(step);
+        if (step.logs().stream().anyMatch(each -> each.is(Trait.LOADED_AFTER_LOSS))) {
+            // Until its next load, a topic remembers the highest low-water mark.
+            participants.forEach(this::touch);
+        }
     }
 
     private void forEach(Step step, Consumer<List<Damage>> change) {
@@ -223,7 +242,10 @@ final class RepairSteps {
 
     private void repairCoordinators(Step step) {
         Plan plan = new Plan(step.logs());
-        Set<Long> damaged = plan.damagedCoordinators();
+        Set<Long> damaged = step.logs().stream()
+                .filter(Damage::isAny)
+                .map(Damage::coordinator)
+                .collect(Collectors.toSet());
         work.report("Waiting for transactions that are ending");
         for (int pauses = 0; isAnyEnding(damaged); pauses++) {
             if (pauses == PATIENCE) {
@@ -235,11 +257,7 @@ final class RepairSteps {
         }
         requireClientsStopped(plan);
         protection.releaseEnded();
-        forEach(step, logs -> {
-            if (logs.get(0).isAny()) {
-                giveUp(logs);
-            }
-        });
+        forEach(step, this::giveUp);
         List<String> waiting =
                 awaitRecoveries(step.logs().stream().map(Damage::log).toList());
         problems.addAll(
@@ -266,7 +284,7 @@ final class RepairSteps {
             work.report("Waiting for recoveries: " + owners.size() + " left");
             // At growing intervals, because a retry reloads the topic of a recovery that stops again.
             if (Integer.bitCount(pauses) == 1) {
-                // A broker remembers the indexes that it has read, and would look for their deleted segments for ever.
+                // Pulsar can look for the deleted segments of an index for ever.
                 boolean hasIndexes = survey.broker().getConfiguration().isTransactionBufferSegmentedSnapshotEnabled();
                 owners.forEach((log, broker) -> brokers.resume(broker, log, hasIndexes && isSnapshotDiscarded(log)));
             }

@@ -43,11 +43,13 @@ final class RestartCheck {
             return;
         }
         if (log.kind() == LogKind.TRANSACTION_BUFFER) {
-            List<SnapshotDamage> damage =
-                    Work.await(snapshots.of(LogKind.topicOf(log.name()))).damage();
-            if (!damage.isEmpty()) {
-                throw new CompletionException(damage.get(0).loss());
-            }
+            // A topic that lacks only a segment loads without its snapshot.
+            Work.await(snapshots.of(LogKind.topicOf(log.name()))).damage().stream()
+                    .filter(damage -> damage.part() != SnapshotDamage.Part.SEGMENT)
+                    .findFirst()
+                    .ifPresent(damage -> {
+                        throw new CompletionException(damage.loss());
+                    });
         }
         if (!read(
                 survey.work(),

@@ -7,13 +7,13 @@ import io.ackrecovery.log.internal.loss.StoredLosses;
 import io.ackrecovery.log.survey.FoundLog;
 import io.ackrecovery.log.survey.LogFilter;
 import io.ackrecovery.pulsar.repair.Damage.Kind;
-import java.util.Comparator;
 import java.util.List;
 import org.apache.pulsar.client.admin.PulsarAdmin;
 
 /**
  * Gives up the lost snapshots of a namespace. Each topic keeps its newest readable one, which is as good as after a
- * crash. Only lost segments cost all snapshots: no reader of that system topic can pass them, so it must be deleted.
+ * crash. No reader can pass a lost segment, so the system topic with segments is replaced by an empty one. A topic
+ * whose snapshot has segments is then read whole.
  */
 record SnapshotRepair(Survey survey, AllBrokers brokers, PulsarAdmin admin, Account account) {
 
@@ -21,13 +21,11 @@ record SnapshotRepair(Survey survey, AllBrokers brokers, PulsarAdmin admin, Acco
     List<FoundLog> run(String namespace) {
         Work work = survey.work();
         List<FoundLog> logs = Work.await(survey.logs().inUse(LogFilter.parse("*", namespace, "*")));
-        // In the order of their names, so that no index outlasts its segments.
-        List<Damage> snapshots = logs.stream()
+        List<Damage> lost = logs.stream()
                 .filter(log -> Kind.of(log) == Kind.SNAPSHOTS)
-                .sorted(Comparator.comparing(FoundLog::asTopic))
                 .map(survey::of)
+                .filter(Damage::hasLostSnapshots)
                 .toList();
-        List<Damage> lost = snapshots.stream().filter(Damage::hasLostSnapshots).toList();
         List<FoundLog> topics =
                 logs.stream().filter(log -> Damage.none(log).isUserTopic()).toList();
         // First, because a topic without a snapshot would otherwise believe that it never had a transaction.
@@ -39,22 +37,22 @@ record SnapshotRepair(Survey survey, AllBrokers brokers, PulsarAdmin admin, Acco
                             .update(LogKind.managedLedgerOf(topic.name()), Losses::withSnapshotDiscarded));
                     brokers.unload(topic.asTopic());
                 }));
-        if (lost.stream().anyMatch(Damage::hasSegments)) {
-            snapshots.forEach(each -> work.withRetries(() -> delete(each)));
-        } else {
-            work.forEach(
-                    "Saving the snapshots of " + namespace,
-                    lost,
-                    each -> work.withRetries(() -> {
+        work.forEach(
+                "Saving the snapshots of " + namespace,
+                lost,
+                each -> work.withRetries(() -> {
+                    if (each.hasSegments()) {
+                        empty(each);
+                    } else {
                         brokers.unload(each.topic());
                         new LedgerRepair(survey, brokers, account).giveUpEntries(survey.of(each.log()));
                         new CompactedRepair(survey, brokers, account).replace(each.log());
-                    }));
-        }
+                    }
+                }));
         return topics;
     }
 
-    private void delete(Damage topic) {
+    private void empty(Damage topic) {
         survey.named().requireNoneReturned();
         String name = topic.managedLedger();
         LedgerRepair ledgers = new LedgerRepair(survey, brokers, account);
@@ -66,6 +64,8 @@ record SnapshotRepair(Survey survey, AllBrokers brokers, PulsarAdmin admin, Acco
         Work.await(SchemaLedgers.of(survey.store(), name)).forEach(ledgers::save);
         RepairSteps.awaitUnlessDeleted(admin.topics().deleteAsync(topic.topic(), true));
         account.replaced(topic);
-        account.did(topic, "deleted the snapshot topic");
+        account.did(topic, "deleted the segments of snapshots");
+        // Pulsar loads no snapshot without this topic, not even one that has no segments. A broker may create it first.
+        Work.await(admin.topics().createNonPartitionedTopicAsync(topic.topic()).exceptionally(exists -> null));
     }
 }

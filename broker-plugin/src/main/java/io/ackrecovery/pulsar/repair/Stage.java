@@ -41,7 +41,7 @@ enum Stage {
                     case COMPACTED ->
                         damage.kind() != Kind.SNAPSHOTS && damage.needsCompactedLedger() && left.isEmpty();
                     case SNAPSHOTS -> damage.hasLostSnapshots();
-                    case PROTECT -> isCoordinator && (damage.hasGoneEntries() || damage.hasLostEnd());
+                    case PROTECT -> damage.mayForget();
                     case LOAD -> !isCoordinator && damage.isAffected();
                     case COORDINATORS -> isCoordinator && damage.isAffected();
                 };

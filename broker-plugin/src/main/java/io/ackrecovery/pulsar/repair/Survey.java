@@ -31,11 +31,13 @@ import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
 import org.apache.bookkeeper.mledger.ManagedLedgerException;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.ServiceConfiguration;
+import org.apache.pulsar.broker.namespace.NamespaceService;
 import org.apache.pulsar.common.naming.NamespaceName;
 import org.apache.pulsar.common.policies.data.Policies;
 import org.apache.pulsar.common.policies.data.RetentionPolicies;
 import org.apache.pulsar.compaction.Compactor;
 import org.apache.pulsar.metadata.api.MetadataStore;
+import org.apache.pulsar.transaction.coordinator.impl.MLTransactionSequenceIdGenerator;
 
 /** Examines all ledgers that belong to a log. Loads and changes nothing, and waits on a thread of {@link Work}. */
 record Survey(PulsarService broker, StoredMetadata stored, NamedBookies named, OtherLedgers others, Work work) {
@@ -44,6 +46,9 @@ record Survey(PulsarService broker, StoredMetadata stored, NamedBookies named, O
 
     /** By how much the clocks of a broker and of the metadata store may differ. */
     private static final Duration CLOCK_SKEW = Duration.ofMinutes(1);
+
+    /** The counter of a coordinator begins at -1, and leaves out 2^32 numbers after a loss. */
+    private static final long COUNTER_AFTER_LOSS = (1L << 32) - 1;
 
     MetadataStore store() {
         return broker.getLocalMetadataStore();
@@ -94,7 +99,10 @@ record Survey(PulsarService broker, StoredMetadata stored, NamedBookies named, O
                 .with(Trait.SEVERAL_SCHEMAS, versions.size() > 1)
                 .with(
                         Trait.OLDER_COMPACTED,
-                        compacted.filter(current -> hasOlder(log, current)).isPresent());
+                        compacted.filter(current -> hasOlder(log, current)).isPresent())
+                .with(
+                        Trait.LOADED_AFTER_LOSS,
+                        log.kind() == LogKind.COORDINATOR && counter(name) >= COUNTER_AFTER_LOSS);
         if (!damage.isAffected()) {
             return damage;
         }
@@ -105,7 +113,19 @@ record Survey(PulsarService broker, StoredMetadata stored, NamedBookies named, O
                 .with(
                         Trait.SHADOW,
                         Work.await(stored.properties(name)).containsKey(ManagedLedgerConfig.PROPERTY_SOURCE_TOPIC_KEY))
+                .with(
+                        Trait.OFFLOADED,
+                        damage.hasLostCompacted()
+                                && ledgers(name).stream()
+                                        .anyMatch(ledger ->
+                                                ledger.id() <= damage.horizon().ledgerId()
+                                                        && ledger.offloaded().isPresent()))
                 .with(Trait.EXPIRING, damage.kind() == Kind.TOPIC_POLICIES && expires(damage.namespace()));
+    }
+
+    private long counter(String coordinator) {
+        return Long.parseLong(Work.await(stored.properties(coordinator))
+                .getOrDefault(MLTransactionSequenceIdGenerator.MAX_LOCAL_TXN_ID, "-1"));
     }
 
     /** Whether a broker would replay the log, as it does with every topic that may have lost its snapshot. */
@@ -124,13 +144,7 @@ record Survey(PulsarService broker, StoredMetadata stored, NamedBookies named, O
         List<Ledger> listed = ledgers(damage.managedLedger());
         Losses recorded = Work.await(new StoredLosses(store()).of(damage.managedLedger()))
                 .from(listed.isEmpty() ? 0 : listed.get(0).id());
-        List<LedgerLoss> found = listed.stream()
-                .filter(ledger -> ledger.offloaded().isEmpty())
-                .flatMap(ledger ->
-                        ifNamed(ledger.id())
-                                .map(metadata -> ofListed(damage, metadata, ledger.entries(), recorded))
-                                .stream())
-                .toList();
+        List<LedgerLoss> found = ofListed(damage, listed, recorded);
         return damage.withLedgers(found, recorded)
                 .with(
                         Trait.LOST_BEFORE_HORIZON,
@@ -152,6 +166,17 @@ record Survey(PulsarService broker, StoredMetadata stored, NamedBookies named, O
                                                 == listed.get(listed.size() - 1).id())
                                         .anyMatch(loss -> loss.lastReadable() < loss.lastEntry()
                                                 || recorded.isGone(new LogPosition(loss.ledger(), loss.lastEntry()))));
+    }
+
+    /** Omits the ledgers that are offloaded or deleted, or have never used a named bookie. */
+    List<LedgerLoss> ofListed(Damage damage, List<Ledger> listed, Losses recorded) {
+        return listed.stream()
+                .filter(ledger -> ledger.offloaded().isEmpty())
+                .flatMap(ledger ->
+                        ifNamed(ledger.id())
+                                .map(metadata -> ofListed(damage, metadata, ledger.entries(), recorded))
+                                .stream())
+                .toList();
     }
 
     /** @param counted the entries that the managed ledger lists for it; 0 if that is unknown */
@@ -210,8 +235,11 @@ record Survey(PulsarService broker, StoredMetadata stored, NamedBookies named, O
         return Work.await(stored.ledgerMetadata(ledger)).isPresent();
     }
 
-    /** Whether a topic without policies of its own would delete messages. */
+    /** Whether a topic without policies of its own would delete messages. Pulsar's own namespaces need no retention. */
     private boolean expires(String namespace) {
+        if (NamespaceService.isSystemServiceNamespace(namespace)) {
+            return false;
+        }
         ServiceConfiguration conf = broker.getConfiguration();
         Optional<Policies> policies = Work.await(
                 broker.getPulsarResources().getNamespaceResources().getPoliciesAsync(NamespaceName.get(namespace)));

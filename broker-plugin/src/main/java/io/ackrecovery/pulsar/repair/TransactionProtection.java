@@ -36,12 +36,15 @@ final class TransactionProtection {
         this.account = account;
     }
 
-    /** Stops the repair if a log is unavailable, because it may have such a transaction. */
-    void begin(Plan.Step step) {
+    /**
+     * Returns the logs with such a transaction. Stops the repair if a log is unavailable, because it may have one.
+     */
+    Set<FoundLog> begin(Plan.Step step) {
         coordinators = step.logs().stream().map(Damage::coordinator).collect(Collectors.toSet());
         Set<TxnId> found = search(Work.await(survey.logs().participants()));
         coordinators.forEach(id -> Work.await(new ForgottenTransactions(survey.store(), id).add(found)));
         found.forEach(transaction -> account.did(transaction, "protected the open transaction"));
+        return Set.copyOf(open.keySet());
     }
 
     /** Releases the transactions that a loaded coordinator has ended since this or an interrupted repair stored them. */

@@ -11,9 +11,9 @@ enum Unrepaired {
     LOAD_MANAGER("Brokers with the extensible load manager cannot start without it."),
     SHADOW("The repair does not know shadow topics."),
     /** No topic of its namespace loads meanwhile. */
-    POLICIES("Without their lost policies, topics could delete messages."),
-    /** To merge the two, the repair would have to copy the whole topic, and know each aborted transaction. */
-    COMPACTED("Its compacted ledger and its own ledgers have each lost a part.");
+    POLICIES("Without their lost policies, its topics could delete messages."),
+    /** The repair cannot read tiered storage, so a merge would hide its keys from compacted readers. */
+    COMPACTED("Its compacted ledger has lost entries, and tiered storage may have their only copy.");
 
     private final String reason;
 
@@ -25,17 +25,13 @@ enum Unrepaired {
         if (damage.isAffected() && (damage.kind() == Kind.LOAD_MANAGER || damage.is(Trait.SHADOW))) {
             return Optional.of(damage.is(Trait.SHADOW) ? SHADOW : LOAD_MANAGER);
         }
-        if (damage.kind() == Kind.TOPIC_POLICIES && damage.needsCompactedLedger() && damage.is(Trait.EXPIRING)) {
+        if (damage.hasLostPolicies() && damage.is(Trait.EXPIRING)) {
             return Optional.of(POLICIES);
         }
-        return damage.compacted()
-                .filter(compacted -> damage.kind() == Kind.TOPIC && damage.is(Trait.LOST_BEFORE_HORIZON))
-                .filter(compacted ->
-                        compacted.ledger().isAny() && compacted.ledger().lastReadable() >= 0)
-                .map(both -> COMPACTED);
+        return damage.needsMerge() && damage.is(Trait.OFFLOADED) ? Optional.of(COMPACTED) : Optional.empty();
     }
 
-    /** Whether the repair changes nothing of the log. Otherwise it leaves only the compacted ledger. */
+    /** Whether the repair changes nothing of the log. Otherwise it still unloads it, and mends its cursors. */
     boolean isWhole() {
         return this == LOAD_MANAGER || this == SHADOW;
     }
@@ -48,8 +44,7 @@ enum Unrepaired {
         return switch (this) {
             case LOAD_MANAGER -> Optional.of(RepairAdvice.forLoadManager(damage.topic()));
             case POLICIES -> Optional.of(RepairAdvice.forPolicies(damage.namespace()));
-            case COMPACTED -> Optional.of(RepairAdvice.forCompaction(damage.topic()));
-            case SHADOW -> Optional.empty();
+            case SHADOW, COMPACTED -> Optional.empty();
         };
     }
 }

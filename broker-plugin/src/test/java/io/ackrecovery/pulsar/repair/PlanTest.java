@@ -37,6 +37,7 @@ class PlanTest {
     private static final Damage OWNERS = topic("pulsar/system", "loadbalancer-service-unit-state");
     private static final Damage COORDINATOR =
             Damage.none(new FoundLog(LogKind.logOfCoordinator(3), Optional.empty(), List.of()));
+    private static final Damage LOADED = COORDINATOR.with(Trait.LOADED_AFTER_LOSS, true);
     private static final Damage SUBSCRIPTION = Damage.none(new FoundLog(
             "t/n/persistent/orders-sub__transaction_pending_ack",
             Optional.of(new FoundLog.Subscription(TOPIC.topic(), "sub", TOPIC.managedLedger(), "sub")),
@@ -87,20 +88,27 @@ class PlanTest {
                         lost(compacted(TOPIC, ALL, 9), HOLES),
                         "LEDGERS COMPACTED LOAD",
                         null),
-                arguments(
-                        "a part of both",
-                        lost(compacted(TOPIC, HOLES, 2), HOLES),
-                        "LEDGERS LOAD",
-                        Unrepaired.COMPACTED),
+                arguments("a part of both", lost(compacted(TOPIC, HOLES, 2), HOLES), "LEDGERS COMPACTED LOAD", null),
                 arguments(
                         "the same again",
                         compacted(TOPIC, HOLES, 2).withLedgers(List.of(INTACT), RECORDED),
-                        "LOAD",
+                        "COMPACTED LOAD",
+                        null),
+                arguments(
+                        "the same with tiered storage",
+                        lost(compacted(TOPIC, HOLES, 2), HOLES).with(Trait.OFFLOADED, true),
+                        "LEDGERS LOAD",
                         Unrepaired.COMPACTED),
                 arguments("a shadow topic", lost(TOPIC, HOLES).with(Trait.SHADOW, true), "", Unrepaired.SHADOW),
                 arguments("pending acks", lost(SUBSCRIPTION, HOLES), "LEDGERS LOAD", null),
                 arguments("a skipped ledger", lost(COORDINATOR, HOLES).withoutSkipped(Set.of(7L)), "", null),
                 arguments("records", lost(COORDINATOR, HOLES), "PROTECT COORDINATORS", null),
+                arguments(
+                        "records that are given up",
+                        COORDINATOR.withLedgers(List.of(INTACT), RECORDED),
+                        "PROTECT COORDINATORS",
+                        null),
+                arguments("records before a load", LOADED, "PROTECT COORDINATORS", null),
                 arguments("a coordinator's end", lost(COORDINATOR, END), "PROTECT COORDINATORS", null),
                 arguments(
                         "an open ledger with a copy",
@@ -127,6 +135,8 @@ class PlanTest {
                         lost(POLICIES, HOLES).with(Trait.EXPIRING, true),
                         "LEDGERS",
                         Unrepaired.POLICIES),
+                arguments("their end", lost(POLICIES, END).with(Trait.EXPIRING, true), "LEDGERS", Unrepaired.POLICIES),
+                arguments("their end without expiry", lost(POLICIES, END), "LEDGERS LOAD", null),
                 arguments("owners of bundles", lost(OWNERS, HOLES), "", Unrepaired.LOAD_MANAGER),
                 arguments("their schema", OWNERS.withSchemas(List.of(3L)), "", Unrepaired.LOAD_MANAGER));
     }
@@ -139,7 +149,8 @@ class PlanTest {
         assertThat(plan.steps().stream().map(step -> step.stage().name()).collect(Collectors.joining(" ")))
                 .isEqualTo(stages);
         assertThat(plan.unrepaired()).isEqualTo(left == null ? List.of() : List.of(left.describe(damage)));
-        assertThat(plan.decisions()).hasSize(left == null || left == Unrepaired.SHADOW ? 0 : 1);
+        assertThat(plan.decisions())
+                .hasSize(left == null || left == Unrepaired.SHADOW || left == Unrepaired.COMPACTED ? 0 : 1);
     }
 
     @Test
@@ -153,6 +164,7 @@ class PlanTest {
     @Test
     void aNewCompactedLedgerHidesNothingThatIsReadable() {
         assertThat(compacted(TOPIC, HOLES, 9).newHorizon(4)).isEqualTo(new LogPosition(4, -1));
+        assertThat(lost(compacted(TOPIC, HOLES, 8), HOLES).newHorizon(4)).isEqualTo(new LogPosition(7, 8));
         assertThat(lost(compacted(SNAPSHOTS, INTACT, 3), HOLES).newHorizon(4)).isEqualTo(new LogPosition(7, 5));
         assertThat(lost(compacted(SNAPSHOTS, HOLES, 8), HOLES).newHorizon(4)).isEqualTo(new LogPosition(7, 8));
     }
@@ -168,6 +180,7 @@ class PlanTest {
                 arguments(lost(SNAPSHOTS, END), broker("", 0, "t/n"), "functionsWorkerEnabled=false"),
                 arguments(lost(COORDINATOR, HOLES), broker("", 0, ""), null),
                 arguments(lost(COORDINATOR, HOLES), broker(TOPIC.topic(), 0, ""), "topics with transactions"),
+                arguments(LOADED, broker(TOPIC.topic(), 0, ""), "topics with transactions"),
                 arguments(lost(COORDINATOR, HOLES), broker("", 3, ""), "coordinators [3] end or time out"));
     }
 

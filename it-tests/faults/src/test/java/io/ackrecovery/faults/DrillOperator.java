@@ -78,9 +78,13 @@ final class DrillOperator {
         }
     }
 
-    void preview(String repair) {
+    void preview(String repair) throws Exception {
         // It asks to wait until the transactions of the stopped application have timed out.
-        PulsarCluster.awaitRecovery().until(() -> !shell.paste(repair).contains("Before the repair:"));
+        String preview = PulsarCluster.awaitRecovery()
+                .until(() -> shell.paste(repair), output -> !output.contains("Before the repair:"));
+        for (String keepMessages : commands(preview, "pulsar-admin namespaces set-retention ")) {
+            shell.paste(keepMessages);
+        }
     }
 
     void repairUntilKilled(String repair) throws Exception {

@@ -114,6 +114,24 @@ class RepairIT {
     }
 
     @Test
+    void saysThatNoReaderHasPassedAnOpenTransaction() throws Exception {
+        String topic = bookies.newTopic("public/held");
+        Transaction open = broker.client().begin();
+        broker.client().produce(topic, open, 0, 1);
+        bookies.newLedgerOn(DOOMED, topic);
+        broker.client().produce(topic, 1, 1);
+        bookies.stop(DOOMED);
+
+        assertThat(bookies.repairOf("public/held").repair().at("/next/0/text").asText())
+                .contains(topic, "NOT CHECKED");
+
+        TransactionClient.commit(open);
+        assertThat(bookies.repairOf("public/held").repair().get("next").toString())
+                .doesNotContain("NOT CHECKED");
+        assertThat(bookies.delivered(topic, SUBSCRIPTION)).containsExactly(0);
+    }
+
+    @Test
     void anAbortOutlastsTheLedgerOfItsMarker() throws Exception {
         broker.broker().getAdminClient().namespaces().createNamespace("public/marker");
         // Pulsar forgets aborts in their order, so this topic has no earlier one.

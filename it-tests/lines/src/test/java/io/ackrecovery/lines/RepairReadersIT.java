@@ -6,14 +6,15 @@ import static io.ackrecovery.lines.DoomedBookies.SAFE;
 import static io.ackrecovery.lines.KeyedTopic.range;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.TransactionClient;
+import io.ackrecovery.log.bookkeeper.LedgerDamage;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.bookkeeper.client.LedgerHandle;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
@@ -24,6 +25,7 @@ import org.apache.pulsar.client.admin.PulsarAdmin;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.Message;
 import org.apache.pulsar.client.api.MessageId;
+import org.apache.pulsar.client.api.Producer;
 import org.apache.pulsar.client.api.SubscriptionType;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.common.naming.SystemTopicNames;
@@ -202,22 +204,36 @@ class RepairReadersIT {
     }
 
     @Test
-    void leavesATopicAndItsCompactedLedgerThatHaveEachLostAPart(@TempDir Path folder) throws Exception {
+    void mergesATopicAndItsCompactedLedgerThatHaveEachLostAPart() throws Exception {
         KeyedTopic topic = KeyedTopic.in(bookies, "public/both");
-        topic.put(0, 10);
+        topic.put(0, 5);
+        topic.commit(5, 10);
+        Transaction aborted = broker.client().begin();
+        try (Producer<Integer> producer = broker.client().producer(topic.name())) {
+            producer.newMessage(aborted)
+                    .key("aborted")
+                    .value(SnapshotNamespace.ABORTED)
+                    .send();
+        }
+        TransactionClient.abort(aborted);
         bookies.newLedgerOn(DOOMED, topic.name());
         topic.put(10, 20);
-        long compacted = compactStriped(topic).getLedgerId();
+        LedgerMetadata compacted = compactStriped(topic);
         bookies.stop(DOOMED);
 
-        JsonNode report = bookies.repairOf("public/both").run(true, "incomplete");
-
-        assertThat(report.get("problems").toString()).contains(topic.name() + " stays damaged");
-        assertThat(bookies.admin().topics().getInternalStats(topic.name()).compactedLedger.ledgerId)
-                .isEqualTo(compacted);
-        bookies.shell(folder).paste(report.at("/next/0/command").asText());
         bookies.repairOf("public/both").repair();
-        assertThat(topic.tableView()).isEqualTo(range(0, 10));
+
+        List<Integer> kept = range(0, 20).stream()
+                .filter(key -> key < 10 || bookies.survives(compacted, key))
+                .toList();
+        assertThat(topic.tableView()).hasSizeBetween(16, 17).isEqualTo(kept);
+        // Pulsar forgets the abort with the ledger of its marker.
+        topic.trim();
+        bookies.reload(topic.name());
+        topic.commit(20, 21);
+        topic.compact();
+        assertThat(topic.tableView())
+                .isEqualTo(Stream.concat(kept.stream(), Stream.of(20)).toList());
     }
 
     @ParameterizedTest
@@ -319,6 +335,54 @@ class RepairReadersIT {
         assertThat(bookies.delivered(topic, SUBSCRIPTION)).containsExactly(0);
         assertThat(admin.topicPolicies().getMaxProducers(topic)).isEqualTo(7);
         assertThat(admin.topicPolicies().getMaxProducers(other)).isNull();
+    }
+
+    @Test
+    void loadsNoTopicWhoseRetentionMayBeLostWithAnOpenLedger() throws Exception {
+        String namespace = "public/open-policies";
+        String topic = bookies.newTopic(namespace);
+        String policies = "persistent://" + namespace + "/" + SystemTopicNames.NAMESPACE_EVENTS_LOCAL_NAME;
+        bookies.commit(topic, 0);
+        long ledger = bookies.newLedgerOn(DOOMED, policies);
+        bookies.admin().topicPolicies().setRetention(topic, new RetentionPolicies(-1, -1));
+        // After an unload, the broker's own clients would load the policies again.
+        bookies.restart(conf -> {});
+        broker = bookies.broker();
+        LedgerDamage.reopen(bookies.bookKeeper(), ledger);
+        bookies.stop(DOOMED);
+
+        for (int run = 0; run < 2; run++) {
+            assertThat(bookies.repairOf(namespace)
+                            .run(true, "incomplete")
+                            .at("/next/0/command")
+                            .asText())
+                    .contains("set-retention");
+        }
+        assertThat(broker.broker().getBrokerService().getTopicReference(topic)).isEmpty();
+
+        bookies.admin().namespaces().setRetention(namespace, new RetentionPolicies(-1, -1));
+        assertThat(bookies.repairOf(namespace).repair().get("consequences").toString())
+                .contains("Topic policies may be lost");
+        assertThat(bookies.delivered(topic, SUBSCRIPTION)).containsExactly(0);
+    }
+
+    /** Its subscription stands for the replicator of global policies, which reads no compacted ledger either. */
+    @Test
+    void namesACursorThatStandsAtALossInASystemTopic() throws Exception {
+        String topic = bookies.newTopic("public/global");
+        KeyedTopic policies = new KeyedTopic(bookies, "persistent://public/global/__change_events");
+        bookies.admin().topics().createSubscription(policies.name(), "behind", MessageId.earliest);
+        bookies.newLedgerOn(DOOMED, policies.name());
+        bookies.admin().topicPolicies().setMaxProducers(topic, 7);
+        bookies.placeOn(SAFE, policies::compact);
+        bookies.newLedgerOn(SAFE, policies.name());
+        bookies.stop(DOOMED);
+
+        assertThat(bookies.repairOf("public/global")
+                        .run(true, "incomplete")
+                        .get("problems")
+                        .toString())
+                .contains("subscription behind will stand still");
     }
 
     @Test

@@ -3,9 +3,12 @@ package io.ackrecovery.lines;
 import static io.ackrecovery.it.support.TransactionClient.SUBSCRIPTION;
 import static io.ackrecovery.lines.DoomedBookies.DOOMED;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ackrecovery.it.support.Coordinators;
+import io.ackrecovery.it.support.HangingResource;
+import io.ackrecovery.it.support.Interception;
 import io.ackrecovery.it.support.OperatorShell;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.TransactionClient;
@@ -18,6 +21,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.apache.bookkeeper.mledger.ManagedLedger;
+import org.apache.bookkeeper.mledger.impl.ManagedLedgerImpl;
 import org.apache.pulsar.broker.ServiceConfiguration;
 import org.apache.pulsar.broker.loadbalance.extensions.ExtensibleLoadManagerImpl;
 import org.apache.pulsar.client.api.Consumer;
@@ -28,6 +33,7 @@ import org.apache.pulsar.common.api.proto.TxnAction;
 import org.apache.pulsar.common.intercept.AppendIndexMetadataInterceptor;
 import org.apache.pulsar.common.naming.SystemTopicNames;
 import org.apache.pulsar.common.protocol.Commands;
+import org.apache.pulsar.transaction.coordinator.exceptions.CoordinatorException.TransactionNotFoundException;
 import org.apache.pulsar.transaction.coordinator.proto.TxnStatus;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -36,6 +42,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** The repairs of a whole Pulsar cluster, with restarts of its broker. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class RepairRestartIT {
+
+    private static final String SEGMENTED = "persistent://public/segments/orders";
 
     @Test
     void aForgottenTransactionStaysOpenUntilAnOperatorEndsIt(@TempDir Path folder) throws Exception {
@@ -84,8 +92,61 @@ class RepairRestartIT {
             Coordinators coordinators = Coordinators.of(bookies.broker().broker());
             coordinators.unload(0);
             coordinators.loadEventually(0);
-            assertThat(coordinators.unfinished(0)).isEmpty();
+            assertThatThrownBy(() -> coordinators.status(id)).isInstanceOf(TransactionNotFoundException.class);
         }
+    }
+
+    @Test
+    void aCoordinatorThatHasLoadedBeforeTheRepairTakesItsTransactionBack() throws Exception {
+        try (DoomedBookies bookies = new DoomedBookies()) {
+            String debit = bookies.newTopic("public/debit");
+            String credit = bookies.newTopic("public/credit");
+            TransactionClient client = bookies.broker().client();
+            Transaction forgotten = bookies.placeOn(DOOMED, client::begin);
+            TxnID id = forgotten.getTxnID();
+            client.produce(debit, forgotten, 0, 1);
+            client.produce(credit, forgotten, 0, 1);
+            bookies.broker()
+                    .loaded(debit)
+                    .endTxn(id, TxnAction.COMMIT_VALUE, -1)
+                    .get();
+            bookies.stop(DOOMED);
+            bookies.restart(conf -> {});
+            bookies.repairOf("").repair();
+            // Leaves what version 1.2.0 does: a loaded coordinator that has forgotten the transaction.
+            Coordinators coordinators = Coordinators.of(bookies.broker().broker());
+            coordinators.unload(0);
+            bookies.broker()
+                    .broker()
+                    .getLocalMetadataStore()
+                    .deleteRecursive("/ack-recovery/forgotten")
+                    .get();
+            coordinators.loadEventually(0);
+            assertThatThrownBy(() -> coordinators.status(id)).isInstanceOf(TransactionNotFoundException.class);
+
+            assertThat(bookies.repairOf("").repair().get("next").toString())
+                    .contains("coordinators [0] have already loaded");
+            bookies.commit(credit, 1);
+
+            assertThat(coordinators.status(id)).isEqualTo(TxnStatus.OPEN);
+            assertThatAStoredCommitForbidsTheAbort(bookies, id);
+            assertThat(new HangingResource(bookies.broker()).send(id, "commit", "persistent://public/credit/orders"))
+                    .startsWith("200");
+            assertThat(bookies.delivered(credit, SUBSCRIPTION)).containsExactly(0, 1);
+        }
+    }
+
+    /** Lets a command store its commit, and then fail at the log of the loaded coordinator. */
+    private static void assertThatAStoredCommitForbidsTheAbort(DoomedBookies bookies, TxnID id) throws Exception {
+        Coordinators coordinators = Coordinators.of(bookies.broker().broker());
+        ManagedLedger log = coordinators.managedLedger(0);
+        Interception.setField(ManagedLedgerImpl.class, "state", log, ManagedLedgerImpl.State.Terminated);
+        assertThat(new HangingResource(bookies.broker()).send(id, "commit", "persistent://public/credit/orders"))
+                .startsWith("5");
+        Interception.setField(ManagedLedgerImpl.class, "state", log, ManagedLedgerImpl.State.LedgerOpened);
+
+        assertThatThrownBy(() -> coordinators.update(id, TxnStatus.OPEN, TxnStatus.ABORTING))
+                .hasMessageContaining("An operator has committed");
     }
 
     @Test
@@ -110,12 +171,8 @@ class RepairRestartIT {
 
     @Test
     void abortedMessagesStayHiddenWithoutIndexesAndThenWithoutSegments() throws Exception {
-        String topic = "persistent://public/segments/orders";
-        try (DoomedBookies bookies = new DoomedBookies(conf -> {
-            conf.setTransactionBufferSegmentedSnapshotEnabled(true);
-            // Two aborts fill a segment.
-            conf.setTransactionBufferSnapshotSegmentSize(8 + topic.length() + 2 * 3);
-        })) {
+        String topic = SEGMENTED;
+        try (DoomedBookies bookies = new DoomedBookies(RepairRestartIT::useSegments)) {
             bookies.newTopic("public/segments");
             bookies.commit(topic, 0);
             for (String lost : List.of(
@@ -136,7 +193,41 @@ class RepairRestartIT {
 
                 assertThat(bookies.delivered(topic, lost.substring(2))).containsExactly(0);
             }
+            bookies.restore();
+            assertThatASnapshotWithoutSegmentsIsKept(bookies, topic);
         }
+    }
+
+    /** Only that snapshot knows of an abort whose marker is lost. */
+    private static void assertThatASnapshotWithoutSegmentsIsKept(DoomedBookies bookies, String segmented)
+            throws Exception {
+        String topic = segmented.replace("orders", "others");
+        bookies.commit(topic, 0);
+        Transaction aborted = bookies.broker().client().begin();
+        bookies.broker().client().produce(topic, aborted, SnapshotNamespace.ABORTED, 1);
+        bookies.newLedgerOn(DOOMED, topic);
+        TransactionClient.abort(aborted);
+        SnapshotNamespace.takeSnapshot(bookies.broker(), topic);
+        bookies.newLedgerOn(
+                DOOMED, "persistent://public/segments/" + SystemTopicNames.TRANSACTION_BUFFER_SNAPSHOT_SEGMENTS);
+        bookies.abort(segmented);
+        bookies.abort(segmented);
+        SnapshotNamespace.takeSnapshot(bookies.broker(), segmented);
+        bookies.stop(DOOMED);
+        bookies.restart(RepairRestartIT::useSegments);
+
+        bookies.repairOf("public/segments").repair();
+
+        assertThat(bookies.broker().loaded(topic).getTransactionBuffer().getOngoingTxnCount())
+                .isZero();
+        assertThat(bookies.delivered(topic, "new")).containsExactly(0);
+        assertThat(bookies.delivered(segmented, "new")).containsExactly(0);
+    }
+
+    private static void useSegments(ServiceConfiguration conf) {
+        conf.setTransactionBufferSegmentedSnapshotEnabled(true);
+        // Two aborts fill a segment.
+        conf.setTransactionBufferSnapshotSegmentSize(8 + SEGMENTED.length() + 2 * 3);
     }
 
     private static long index(DoomedBookies bookies, String topic) {

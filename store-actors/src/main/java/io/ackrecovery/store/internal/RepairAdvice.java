@@ -14,32 +14,33 @@ public final class RepairAdvice {
 
     public static final String LOST_MESSAGES =
             "The lost messages stay LOST, even if the bookies return. A compacted ledger keeps its copies of them."
-                    + " Until retention removes them, seeks by time, expiry and offloads can fail at them.";
+                    + " Seeks by time, expiry, peeks and offloads can fail until retention removes the lost messages."
+                    + " Deduplication can drop a lost message that is sent again with its old sequence id.";
 
     public static final String LOST_KEYS =
             "Keys that only a damaged compacted ledger had are LOST. An older value or a deleted key can come back.";
 
     public static final String LOST_ACKNOWLEDGEMENTS =
-            "Acknowledged messages can COME AGAIN where a subscription has lost entries, or a topic a cursor.";
+            "Acknowledged messages can COME AGAIN, because some acknowledgements are lost.";
 
     public static final String LOST_TRANSACTIONS =
-            "Transactions can be in doubt. They stay open until you end them. New ids are at least 2^32 higher,"
-                    + " so no client may fail over to another Pulsar cluster within a transaction.";
+            "Transactions can be in doubt. They stay open until you end them. New ids are at least 2^32 higher."
+                    + " Let no client fail over to another Pulsar cluster within a transaction.";
 
     public static final String LOST_SNAPSHOTS =
-            "A topic without its newest snapshot is read from an older one, or whole, before it delivers."
+            "Some topics load more slowly once. Each is read from an older snapshot, or whole."
                     + " A transaction whose marker is lost is then in doubt.";
 
     public static final String LOST_SEGMENTS =
-            "Where segments of snapshots are lost, the readable snapshots of that namespace are discarded too.";
+            "All segments of snapshots in a namespace are deleted if one is lost. Snapshots without segments are kept.";
 
     public static final String LOST_SCHEMAS =
             "Lost versions of schemas are dropped. Read no schema before the repair, because Pulsar can then DELETE"
                     + " all its versions. Afterwards, restore them before you start a producer: docs/repair.md#schemas.";
 
     public static final String LOST_POLICIES =
-            "Topic policies may be lost. Their topics then get older ones or those of the"
-                    + " namespace, whose retention and TTL can DELETE messages.";
+            "Topic policies may be lost. A topic then gets its older policies, or those of the namespace."
+                    + " An older retention or TTL of the topic can DELETE messages.";
 
     public static final String STOP_FUNCTIONS_WORKER =
             "Restart the brokers with functionsWorkerEnabled=false, because the worker uses a damaged namespace."
@@ -51,11 +52,12 @@ public final class RepairAdvice {
 
     public static Step forPolicies(String namespace) {
         return new Step(
-                "No topic of " + namespace
-                        + " loads, because topic policies are lost. Note its retention and TTL, and let it keep all messages.",
+                "Let namespace " + namespace + " keep all messages, because topic policies may be lost."
+                        + " Until then, the repair loads none of its topics. Note its retention and TTL first.",
                 List.of(
                         REPEAT,
-                        "It keeps the readable policies. Set the others again before you restore the retention and TTL."),
+                        "It keeps the readable policies.",
+                        "Set the lost policies again before you restore the retention and TTL."),
                 AdminCommands.onTopic("namespaces set-retention --size -1 --time -1", namespace) + " && "
                         + AdminCommands.onTopic("namespaces set-message-ttl --messageTTL 0", namespace));
     }
@@ -68,12 +70,15 @@ public final class RepairAdvice {
                 AdminCommands.onTopic("topics delete --force", topic));
     }
 
-    public static Step forCompaction(String topic) {
-        return new Step(
-                "The compacted ledger of " + topic
-                        + " has lost entries, at which its readers stop. If you can do without it, delete it.",
-                List.of("The keys that only this ledger has are then LOST, also those that can still be read.", REPEAT),
-                AdminCommands.onTopic("topics unsubscribe --subscription __compaction", topic));
+    public static Step forEarlierLoad(List<Long> coordinators) {
+        return Step.of("Check the transactions that were open at the loss against the application's records."
+                + " The coordinators " + coordinators + " have already loaded after a loss of records."
+                + " Pulsar may have aborted a part of a forgotten transaction since then.");
+    }
+
+    public static Step forHeldBack(String topic) {
+        return Step.of("The readers of " + topic + " are NOT CHECKED beyond an open transaction."
+                + " End that transaction. Then repeat the repair to check them.");
     }
 
     public static Step forOlderCompacted(String topic) {
@@ -89,8 +94,8 @@ public final class RepairAdvice {
 
     public static Step forReplicated(String topic) {
         return new Step(
-                "Another Pulsar cluster may still have the lost messages of " + topic
-                        + ", so its subscriptions are not moved." + " When their consumers stand still, diagnose it.",
+                "The repair moves no subscription of " + topic
+                        + ". Another Pulsar cluster may still have the lost messages. Diagnose the topic when its consumers stand still.",
                 List.of(),
                 AdminCommands.onTopic("ack-recovery diagnose", topic));
     }
@@ -98,7 +103,7 @@ public final class RepairAdvice {
     /** @param bookies ids that need no quotes in a shell */
     public static Step toCopyTheRest(Collection<String> bookies) {
         return new Step(
-                "Other ledgers have only lost a copy. After the repair of all namespaces, let BookKeeper copy them, unless its autorecovery does.",
+                "Let BookKeeper copy the ledgers that have lost only a copy, unless its autorecovery does. Repair all namespaces first.",
                 List.of(),
                 "bookkeeper shell recover --force --skipUnrecoverableLedgers " + String.join(",", bookies));
     }

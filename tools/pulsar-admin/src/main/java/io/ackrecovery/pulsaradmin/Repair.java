@@ -68,9 +68,10 @@ record Repair(BrokerApi api, Output out) {
     private void printPlan(JsonNode report) {
         boolean isPreview = report.path("state").asText().equals("previewed");
         boolean hasLosses = !report.path("totals").isEmpty();
-        String found = hasLosses ? "Found without a copy:" : "Found no further loss.";
-        out.note("Examined " + report.path("logs") + " logs. "
-                + (isPreview ? found : hasLosses ? "Given up:" : "Gave up nothing."));
+        String some = isPreview ? " Found without a copy:" : " Given up:";
+        String none = isPreview ? " Found no further loss." : " Gave up nothing.";
+        out.note("Examined " + report.path("logs") + " logs."
+                + (hasLosses ? some : report.path("unrepaired").isEmpty() ? none : ""));
         if (hasLosses) {
             out.note(String.format(
                     ROW,
@@ -180,8 +181,10 @@ record Repair(BrokerApi api, Output out) {
             }
             case "repaired" -> {
                 out.note("");
-                out.note("The repair is complete: the damaged topics have loaded, and readers pass their losses."
-                        + " End any transaction above before you start the clients.");
+                out.note(
+                        "The repair is complete. The damaged topics have loaded, and test readers have read from them.");
+                out.note("It has consumed from no subscription and run no compaction, because both change data.");
+                out.note("Follow the steps above and end the listed transactions before you start the clients.");
             }
             default -> {
                 List<String> lines = first(report.path("problems"));

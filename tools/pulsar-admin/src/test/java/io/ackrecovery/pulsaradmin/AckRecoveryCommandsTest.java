@@ -52,7 +52,10 @@ class AckRecoveryCommandsTest {
     }
 
     private String run(String name, Map<String, Object> options) throws Exception {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        return run(name, options, new ByteArrayOutputStream());
+    }
+
+    private String run(String name, Map<String, Object> options, ByteArrayOutputStream out) throws Exception {
         Context context = new Context(admin, new Properties());
         new AckRecoveryCommands(new PrintStream(out, true))
                 .commands(context).stream()
@@ -504,6 +507,26 @@ class AckRecoveryCommandsTest {
         assertThat(run("diagnose", Map.of())).contains("1 bookie is down.").doesNotContain("Found nothing");
         assertFails("Findings: 1", "diagnose", Map.of("--fail-on-findings", true));
         assertFails("Specify the topic", "diagnose", Map.of("--subscription", "s"));
+    }
+
+    @Test
+    void aRepairGivesNoAllClearAboveDamageThatStays() throws Exception {
+        String report = """
+                {"state": "%s", "logs": 3, "totals": [], "unrepaired": ["Ledger 7 stays damaged."], "problems": %s}
+                """;
+        String start = "POST brokers/a/repairs?bookies=b1&namespace=&confirmed=";
+        broker.on("GET brokers", 200, TWO_BROKERS)
+                .on("GET diagnosis/cluster", 200, "{\"findings\": []}")
+                .on(start + false, 200, report.formatted("previewed", "[]"))
+                .on(start + true, 200, report.formatted("incomplete", "[\"Ledger 7 stays damaged.\"]"));
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+
+        assertThat(run("repair", Map.of("--bookies", "b1")))
+                .contains("stays damaged")
+                .doesNotContain("Found no");
+        assertThatThrownBy(() -> run("repair", Map.of("--bookies", "b1", "--yes", true), out))
+                .hasMessageContaining("stays damaged");
+        assertThat(out.toString()).contains("Examined 3 logs").doesNotContain("Found no");
     }
 
     private void scriptHanging(String id, String fact) {
