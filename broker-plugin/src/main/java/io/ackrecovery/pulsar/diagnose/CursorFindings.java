@@ -1,5 +1,6 @@
 package io.ackrecovery.pulsar.diagnose;
 
+import io.ackrecovery.log.internal.Reply;
 import io.ackrecovery.log.internal.loss.CopyFacts;
 import io.ackrecovery.store.internal.Advice;
 import io.ackrecovery.store.internal.BookieAdvice;
@@ -52,7 +53,7 @@ record CursorFindings(StorageFacts.StuckCursor cursor) {
 
     private boolean hasCopy() {
         CopyFacts copies = cursor.entry().copies();
-        return cursor.entry().gap() == null && copies != null && copies.any(CopyFacts.State.STORED);
+        return cursor.entry().gap() == null && copies != null && copies.any(Reply.INTACT);
     }
 
     Draft inTopic(Observations seen) {

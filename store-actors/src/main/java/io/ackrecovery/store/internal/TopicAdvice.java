@@ -1,6 +1,7 @@
 package io.ackrecovery.store.internal;
 
 import io.ackrecovery.log.TopicNames;
+import io.ackrecovery.log.internal.Reply;
 import io.ackrecovery.log.internal.loss.CopyFacts;
 import io.ackrecovery.store.hanging.AdminCommands;
 import io.ackrecovery.store.internal.Advice.Step;
@@ -110,7 +111,7 @@ public record TopicAdvice(String topic, boolean hasPartitions) {
 
     /** A loaded topic keeps the bookies that a ledger had when it was opened, also after their replacement. */
     public static Advice forFailedRead(String topic, @Nullable CopyFacts copies) {
-        return copies != null && copies.any(CopyFacts.State.STORED)
+        return copies != null && copies.any(Reply.INTACT)
                 ? Advice.inOrder(toUnload(
                         "A bookie has this entry, but the broker's read fails. The broker may still ask bookies that were replaced."
                                 + " If this lasts, unload the topic.",
