@@ -57,6 +57,11 @@ final class GuardedBuffer extends SupervisedTransactionBuffer implements Skipped
         return losses.readers().passes(cursor, entry);
     }
 
+    @Override
+    public boolean canMeetLoss() {
+        return losses.readers().canMeetLoss();
+    }
+
     /** The broker asks this before it looks for the topic's last message. */
     @Override
     public CompletableFuture<Void> checkIfTBRecoverCompletely() {

@@ -214,6 +214,7 @@ final class ActorPendingAckStore extends MLPendingAckStore {
         @Override
         public CompletableFuture<Void> abort(TxnID txn, AckType type) {
             mixed.onEnd(type);
+            LostRedeliveries.acknowledge(load.subscription().subscription());
             return checkLogOnFailure(checkpoints.abort(
                     TxnIds.fromPulsar(txn),
                     () -> deliver.apply(ActorPendingAckStore.super.appendAbortMark(txn, type))));

@@ -26,6 +26,7 @@ import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.Message;
 import org.apache.pulsar.client.api.MessageId;
 import org.apache.pulsar.client.api.Producer;
+import org.apache.pulsar.client.api.Schema;
 import org.apache.pulsar.client.api.SubscriptionType;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.common.naming.SystemTopicNames;
@@ -414,6 +415,47 @@ class RepairReadersIT {
         }
         bookies.admin().topics().resetCursor(topic, SUBSCRIPTION, MessageId.earliest);
         assertThat(bookies.delivered(topic, SUBSCRIPTION)).hasSize(1_000).isSorted();
+    }
+
+    @Test
+    void anAbortDoesNotMakeASharedSubscriptionReadALostMessage() throws Exception {
+        KeyedTopic topic = KeyedTopic.in(bookies, "public/redelivery");
+        topic.put(0, 3);
+        // With a compactor, no load acknowledges lost messages in advance.
+        topic.compact();
+        bookies.newLedgerOn(DOOMED, topic.name());
+        topic.put(3, 4);
+        bookies.newLedgerOn(SAFE, topic.name());
+        topic.put(4, 5);
+        Transaction holder = bookies.placeOn(SAFE, () -> {
+            Transaction transaction = broker.client().begin();
+            try (Consumer<Integer> consumer = broker.client().subscribe(topic.name())) {
+                TransactionClient.ack(
+                        consumer,
+                        transaction,
+                        TransactionClient.receive(consumer, 4).subList(3, 4));
+            }
+            return transaction;
+        });
+        bookies.stop(DOOMED);
+        bookies.repairOf("public/redelivery").repair();
+
+        try (Consumer<Integer> consumer = broker.broker()
+                .getClient()
+                .newConsumer(Schema.INT32)
+                .topic(topic.name())
+                .subscriptionName(SUBSCRIPTION)
+                .subscriptionType(SubscriptionType.Shared)
+                .receiverQueueSize(0)
+                .subscribe()) {
+            TransactionClient.abort(holder);
+
+            for (int key : List.of(0, 1, 2, 4)) {
+                assertThat(consumer.receiveAsync().thenApply(Message::getValue))
+                        .succeedsWithin(Pause.TIMEOUT)
+                        .isEqualTo(key);
+            }
+        }
     }
 
     @Test

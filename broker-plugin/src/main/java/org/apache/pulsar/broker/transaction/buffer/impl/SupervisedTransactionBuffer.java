@@ -195,6 +195,11 @@ public class SupervisedTransactionBuffer extends TopicTransactionBuffer {
         return false;
     }
 
+    /** Whether the topic lists entries that a repair has given up. */
+    public boolean canMeetLoss() {
+        return false;
+    }
+
     /** The transactions in doubt, for an operator's decision. */
     public Set<TxnID> inDoubt() {
         return Set.copyOf(inDoubt);
