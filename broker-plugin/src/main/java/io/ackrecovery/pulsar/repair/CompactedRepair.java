@@ -124,13 +124,19 @@ record CompactedRepair(Survey survey, AllBrokers brokers, Account account) {
      */
     private Predicate<LogEntry> deliverable(Damage damage, List<Ledger> listed) {
         Set<TxnId> uncommitted = new HashSet<>();
+        Set<TxnId> aborted = new HashSet<>();
         own(damage, listed, LogPosition.EARLIEST, new LogPosition(Long.MAX_VALUE, 0))
                 .forEachRemaining(entry -> {
                     survey.work().proceed();
                     MessageMetadata message = metadataOf(entry);
                     transactionOf(message)
                             .ifPresent(Markers.isTxnCommitMarker(message) ? uncommitted::remove : uncommitted::add);
+                    transactionOf(message)
+                            .filter(any -> Markers.isTxnAbortMarker(message))
+                            .ifPresent(aborted::add);
                 });
+        // A topic hides an aborted transaction, even if a commit follows.
+        uncommitted.addAll(aborted);
         return entry -> {
             MessageMetadata message = metadataOf(entry);
             return !message.hasMarkerType()
