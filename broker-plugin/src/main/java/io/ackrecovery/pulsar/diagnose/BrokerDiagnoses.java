@@ -113,7 +113,8 @@ public final class BrokerDiagnoses implements Diagnoses, AutoCloseable {
                         .thenCombineAsync(
                                 caller instanceof OnBehalfOf
                                         ? sources.cluster(true)
-                                        : withEmptiedBookies(sources.cluster(true)),
+                                        : sources.cluster(true)
+                                                .thenCombine(storage.knownEmptiedBookies(), ClusterFacts::with),
                                 (seen, cluster) -> new Explainer(seen, clock.millis()).explain(cluster),
                                 thread))
                 .whenComplete((diagnosis, failure) -> running.release());
@@ -124,12 +125,10 @@ public final class BrokerDiagnoses implements Diagnoses, AutoCloseable {
     public CompletionStage<ClusterDiagnosis> diagnoseCluster(Brokers brokers, Caller caller) {
         return new ChecksAfterSkip(brokers, caller)
                 .diagnose(
-                        () -> run(() -> withEmptiedBookies(sources(brokers, caller).cluster(false))),
+                        () -> run(() -> sources(brokers, caller)
+                                .cluster(false)
+                                .thenCombineAsync(storage.emptiedBookies(), ClusterFacts::with, thread)),
                         cluster -> new ClusterExplainer(cluster, clock.millis()).explain());
-    }
-
-    private CompletableFuture<ClusterFacts> withEmptiedBookies(CompletableFuture<ClusterFacts> cluster) {
-        return cluster.thenCombineAsync(storage.emptiedBookies(), ClusterFacts::with, thread);
     }
 
     @Override

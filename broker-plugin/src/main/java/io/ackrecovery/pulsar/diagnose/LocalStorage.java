@@ -40,6 +40,7 @@ final class LocalStorage {
     private static final Duration TIMEOUT = Duration.ofSeconds(7);
 
     private static final Duration STANDSTILL = Duration.ofMillis(500);
+    private static final Duration SHORT_WAIT = Duration.ofSeconds(1);
     private static final int MAX_SCANS = 3;
     private static final int MAX_LISTED = 32;
 
@@ -65,12 +66,21 @@ final class LocalStorage {
 
     /** Searches the whole Pulsar cluster. A search that takes too long goes on for the next diagnosis. Never fails. */
     CompletableFuture<EmptiedBookies> emptiedBookies() {
-        return Stages.withTimeout(
-                        TIMEOUT,
-                        Stages.call(checks.transactions()::storage)
-                                .thenCompose(stored -> emptied.run(checks.copies(), stored)),
-                        () -> new TimeoutException("the search is still running; try again later"))
+        return searchEmptied(TIMEOUT)
                 .exceptionally(failure -> emptied.known().plus(EmptiedBookies.notExamined(Causes.text(failure))));
+    }
+
+    /** For a topic, whose diagnosis must not depend on that search: what is known after a short wait. Never fails. */
+    CompletableFuture<EmptiedBookies> knownEmptiedBookies() {
+        return searchEmptied(SHORT_WAIT)
+                .handle((found, failure) -> emptied.known().findings());
+    }
+
+    private CompletableFuture<EmptiedBookies> searchEmptied(Duration patience) {
+        return Stages.withTimeout(
+                patience,
+                Stages.call(checks.transactions()::storage).thenCompose(stored -> emptied.run(checks.copies(), stored)),
+                () -> new TimeoutException("the search is still running; try again later"));
     }
 
     private CompletableFuture<StorageFacts> look() {

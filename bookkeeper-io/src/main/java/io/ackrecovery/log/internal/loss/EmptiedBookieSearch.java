@@ -52,8 +52,13 @@ public final class EmptiedBookieSearch {
     public synchronized CompletableFuture<EmptiedBookies> run(CopyChecks checks, StoredMetadata stored) {
         if (latest == null || latest.isDone()) {
             latest = cookies(checks)
-                    .thenCompose(cookies ->
-                            search(new LackingCopies(checks, stored, cookies, ConcurrentHashMap.newKeySet())));
+                    .thenCompose(cookies -> search(new LackingCopies(
+                            checks,
+                            stored,
+                            cookies,
+                            known.bookies(),
+                            ConcurrentHashMap.newKeySet(),
+                            ConcurrentHashMap.newKeySet())));
         }
         return latest.copy();
     }
@@ -87,8 +92,8 @@ public final class EmptiedBookieSearch {
         return checks.store()
                 .get(LedgerCopies.COOKIES + bookie)
                 .thenApply(found -> found.map(GetResult::getStat)
-                        .map(stat ->
-                                new Cookie(bookie, stat.getModificationTimestamp(), !stat.isFirstVersion(), isRunning)));
+                        .map(stat -> new Cookie(
+                                bookie, stat.getModificationTimestamp(), !stat.isFirstVersion(), isRunning)));
     }
 
     private boolean isComplete(Cookie cookie) {
@@ -106,7 +111,10 @@ public final class EmptiedBookieSearch {
                                         .getLedgerRanges(LIST_TIMEOUT_MILLIS),
                                 Stages.BLOCKING)
                         .thenCompose(ranges -> new Scan(lacking, ranges).from(List.of(), EmptiedBookies.NONE));
-        return result.thenApply(found -> {
+        return result.thenApply(scanned -> {
+            EmptiedBookies found = lacking.silent().stream()
+                    .map(cookie -> EmptiedBookies.notExamined("bookie " + cookie.bookie() + " does not answer"))
+                    .reduce(scanned, EmptiedBookies::plus);
             if (found.notExamined() == null && found.ledgers() < MAX_LEDGERS) {
                 lacking.cookies().stream()
                         .filter(cookie ->
@@ -134,7 +142,7 @@ public final class EmptiedBookieSearch {
                     .thenCompose(ledgers -> Stages.forEach(ledgers, AT_ONCE, lacking::of)
                             .thenCompose(each -> {
                                 EmptiedBookies found = each.stream().reduce(before, EmptiedBookies::plus);
-                                return found.ledgers() >= MAX_LEDGERS || found.notExamined() != null
+                                return found.ledgers() >= MAX_LEDGERS
                                         ? completedFuture(found)
                                         : from(areTooYoung(ledgers) ? List.of() : ids.subList(size, ids.size()), found);
                             }));

@@ -37,6 +37,11 @@ public record EmptiedBookies(
         return new EmptiedBookies(List.of(), List.of(), 0, 0, List.of(), List.of(), reason);
     }
 
+    /** What was found, whether or not the search was complete. */
+    public EmptiedBookies findings() {
+        return new EmptiedBookies(bookies, unprotected, ledgers, withoutCopy, open, cut, null);
+    }
+
     /** Adds what other ledgers have shown. */
     public EmptiedBookies plus(EmptiedBookies other) {
         return new EmptiedBookies(

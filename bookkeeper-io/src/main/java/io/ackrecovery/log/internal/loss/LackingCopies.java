@@ -18,9 +18,17 @@ import org.apache.bookkeeper.util.StringUtils;
 /**
  * Asks the bookies that are younger than a ledger whether they have their copies of it. Changes nothing.
  *
+ * @param emptiedBefore the ids of the bookies that the previous search has found
  * @param undecided collects, from any thread, the bookies that lack an entry which a silent one may have
+ * @param silent collects those that have not answered, which are not asked again
  */
-record LackingCopies(CopyChecks checks, StoredMetadata stored, List<Cookie> cookies, Set<Cookie> undecided) {
+record LackingCopies(
+        CopyChecks checks,
+        StoredMetadata stored,
+        List<Cookie> cookies,
+        List<String> emptiedBefore,
+        Set<Cookie> undecided,
+        Set<Cookie> silent) {
 
     private static final int AT_ONCE = 4;
 
@@ -46,6 +54,7 @@ record LackingCopies(CopyChecks checks, StoredMetadata stored, List<Cookie> cook
 
     CompletableFuture<EmptiedBookies> of(LedgerMetadata ledger) {
         List<Cookie> younger = youngerThan(ledger).stream()
+                .filter(cookie -> !silent.contains(cookie))
                 .filter(cookie -> ledger.getAllEnsembles().values().stream()
                         .anyMatch(ensemble -> ensemble.contains(cookie.bookie())))
                 .toList();
@@ -57,7 +66,10 @@ record LackingCopies(CopyChecks checks, StoredMetadata stored, List<Cookie> cook
                 .thenCompose(changed -> of(
                         ledger,
                         younger.stream()
-                                .filter(cookie -> cookie.isRunning() || cookie.written() > changed)
+                                .filter(cookie -> cookie.isRunning()
+                                        || cookie.written() > changed
+                                        || emptiedBefore.contains(
+                                                cookie.bookie().getId()))
                                 .toList()));
     }
 
@@ -77,16 +89,11 @@ record LackingCopies(CopyChecks checks, StoredMetadata stored, List<Cookie> cook
                 .toList();
         return Stages.forEach(samples, AT_ONCE, sample -> ask(ledger, sample)).thenCompose(answers -> {
             List<Answer> lacking = answers.stream().filter(Answer::lacks).toList();
-            EmptiedBookies silent = answers.stream()
+            answers.stream()
                     .filter(answer -> !answer.own().isAnswer())
-                    .findFirst()
-                    .map(answer -> EmptiedBookies.notExamined(
-                            "bookie " + answer.sample().cookie().bookie() + " does not answer"))
-                    .orElse(EmptiedBookies.NONE);
+                    .forEach(answer -> silent.add(answer.sample().cookie()));
             return (lacking.isEmpty() ? completedFuture(EmptiedBookies.NONE) : describe(ledger, lacking))
-                    .thenCombine(
-                            cut(ledger, !lacking.isEmpty()),
-                            (found, cut) -> silent.plus(found).plus(cut));
+                    .thenCombine(cut(ledger, !lacking.isEmpty()), EmptiedBookies::plus);
         });
     }
 
@@ -110,14 +117,14 @@ record LackingCopies(CopyChecks checks, StoredMetadata stored, List<Cookie> cook
                 ? checks.copy(ledger, sample.cookie().bookie(), sample.entry())
                 : completedFuture(Copy.none(Reply.NO_LEDGER));
         return onBookie.thenCompose(own -> own.isMissing() && (sample.isCertain() || !ledger.isClosed())
-                        ? askAll(ledger, LedgerCopies.bookiesOf(ledger, sample.entry()), sample.entry())
-                                .thenApply(all -> {
-                                    if (!all.stream().allMatch(Copy::isAnswer)) {
-                                        undecided.add(sample.cookie());
-                                    }
-                                    return new Answer(sample, own, all.stream().anyMatch(Copy::exists));
-                                })
-                        : completedFuture(new Answer(sample, own, false)));
+                ? askAll(ledger, LedgerCopies.bookiesOf(ledger, sample.entry()), sample.entry())
+                        .thenApply(all -> {
+                            if (!all.stream().allMatch(Copy::isAnswer)) {
+                                undecided.add(sample.cookie());
+                            }
+                            return new Answer(sample, own, all.stream().anyMatch(Copy::exists));
+                        })
+                : completedFuture(new Answer(sample, own, false)));
     }
 
     private CompletableFuture<List<Copy>> askAll(LedgerMetadata ledger, List<BookieId> bookies, long entry) {
@@ -156,7 +163,8 @@ record LackingCopies(CopyChecks checks, StoredMetadata stored, List<Cookie> cook
                         .anyMatch(cookie -> !cookie.wasKept() && ensemble.contains(cookie.bookie()));
         return askAll(ledger, isSuspect ? ensemble : List.of(), BookieProtocol.LAST_ADD_CONFIRMED)
                 .thenApply(ends -> ends.stream().anyMatch(end -> end.entry() > ledger.getLastEntryId())
-                        ? new EmptiedBookies(List.of(), List.of(), 0, 0, List.of(), List.of(new LedgerOwner(ledger).name()), null)
+                        ? new EmptiedBookies(
+                                List.of(), List.of(), 0, 0, List.of(), List.of(new LedgerOwner(ledger).name()), null)
                         : EmptiedBookies.NONE);
     }
 
