@@ -32,8 +32,7 @@ import org.apache.pulsar.common.protocol.Commands;
  *
  * @param keepsHeaders whether the entries are messages, whose payloads are not copied
  */
-record LedgerOpener(
-        BookKeeper client, ManagedLedgerConfig config, BatchReads batches, boolean keepsHeaders) {
+record LedgerOpener(BookKeeper client, ManagedLedgerConfig config, BatchReads batches, boolean keepsHeaders) {
 
     private static final String BOOKKEEPERS_HANDLE = "org.apache.bookkeeper.client.ReadOnlyLedgerHandle";
 

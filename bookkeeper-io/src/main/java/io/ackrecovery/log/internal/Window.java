@@ -187,6 +187,12 @@ final class Window {
     }
 
     void onEnded(Turn turn, Result result, int share, long now) {
+        if (turn.request.entries() == 0) {
+            // The bookie stores none of the missing entries, and was not asked.
+            release(turn, now);
+            owesResponse &= !inFlight.isEmpty();
+            return;
+        }
         if (result.isServed() && hangs(turn)) {
             hanging.clear();
         }

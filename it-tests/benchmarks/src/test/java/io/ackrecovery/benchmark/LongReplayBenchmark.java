@@ -32,7 +32,8 @@ import org.apache.pulsar.metadata.impl.AbstractMetadataStore;
 /** The time to replay one long log, on each of two {@link Sides}, and what limits it: the reads, and Pulsar's handle. */
 final class LongReplayBenchmark implements Sides.Workload {
 
-    private static final List<String> CASES = List.of("small", "small-striped", "large", "parts", "client", "holes", "short");
+    private static final List<String> CASES =
+            List.of("small", "small-striped", "large", "parts", "client", "holes", "short");
     private static final Set<String> WITH_LIMITS = Set.of("small", "small-striped", "parts", "client");
     private static final int CLIENT_RECORDS = 55_000;
     private static final int RECORDS_WITH_HOLES = 3_000;
@@ -157,7 +158,8 @@ final class LongReplayBenchmark implements Sides.Workload {
         return new PendingAckLog(log.ledgers(), with -> {
             // A subscription whose own handle is closed counts as unloaded.
             RealLog.install(subscription, new PendingAckHandleDisabled());
-            try (Loading loading = new BenchmarkBroker(topic).begin(with, List.of(new BrokerLog(subscription, log.entries(), log.ledgers())))) {
+            try (Loading loading = new BenchmarkBroker(topic)
+                    .begin(with, List.of(new BrokerLog(subscription, log.entries(), log.ledgers())))) {
                 RealLog.install(subscription, loading.handles().get(0));
                 double seconds = loading.untilReplayed(TimeUnit.MINUTES.toSeconds(10));
                 requireOneOpen(loading.handles().get(0).getStats(false).ongoingTxnSize);

@@ -110,7 +110,11 @@ final class TakeoverBenchmark implements Sides.Workload {
         neighbour = new OtherReads(cluster.brokers().get(0).broker().getBookKeeperClient());
         Takeover written = new Takeover(cluster, name + brokers, brokers, Quorums.MIRRORED);
         switch (name) {
-            case "large" -> written.withMessages(options.number("--logs", LARGE_TOPICS), options.number("--entries", LARGE_ENTRIES), LARGE_BYTES);
+            case "large" ->
+                written.withMessages(
+                        options.number("--logs", LARGE_TOPICS),
+                        options.number("--entries", LARGE_ENTRIES),
+                        LARGE_BYTES);
             case "busy-large" -> written.withMessages(BUSY_TOPICS, BUSY_ENTRIES, LARGE_BYTES);
             case "busy-small" -> written.withClientLogs(BUSY_LOGS, RECORDS);
             default -> written.withSubscriptions(options.number("--logs", 300) / SUBSCRIPTIONS, SUBSCRIPTIONS, RECORDS);

@@ -58,7 +58,13 @@ class SlowCopyIT {
 
     /** The long logs would be read in batches. An earlier load shows that the bookies support these. */
     @ParameterizedTest
-    @CsvSource({"STRIPED, 12, false", "STRIPED, 2400, true", "MIRRORED, 12, false", "MIRRORED, 2400, false", "MIRRORED, 2400, true"})
+    @CsvSource({
+        "STRIPED, 12, false",
+        "STRIPED, 2400, true",
+        "MIRRORED, 12, false",
+        "MIRRORED, 2400, false",
+        "MIRRORED, 2400, true"
+    })
     void readsAnotherCopyWithoutWaitingForATimeout(Quorums quorums, int entries, boolean loadedBefore)
             throws Exception {
         assertLoadsInOneAttempt(0, quorums, entries, loadedBefore);

@@ -360,7 +360,8 @@ final class BookieRange implements EntrySource.Range {
                         if (!ReadCodes.isNoResponse(code)) {
                             onResponse.run();
                         }
-                        if (code != Code.BookieHandleNotAvailableException && !resultOf(code).isServed()) {
+                        if (code != Code.BookieHandleNotAvailableException
+                                && !resultOf(code).isServed()) {
                             unserved.set(code);
                         }
                     }))

@@ -57,6 +57,9 @@ public final class BookieSource implements EntrySource {
      */
     private volatile boolean hasHoles;
 
+    /** Runs leave no choice of the copy. So they end at the first hole, or if the placement policy prefers a copy. */
+    private volatile boolean choosesCopies;
+
     private volatile LongPredicate isOmitted = entry -> false;
 
     /**
@@ -112,10 +115,9 @@ public final class BookieSource implements EntrySource {
     @Override
     public Range range(long first, int wanted, int maxBatchBytes, long averageBytes) {
         LedgerMetadata metadata = handle.getLedgerMetadata();
-        boolean mayBatch = maxBatchBytes > 0
-                && !hasHoles
-                && first + wanted - 1 <= handle.getLastAddConfirmed();
-        int count = inEnsemble(metadata, first, mayBatch && !isStriped(metadata) ? wanted : Math.min(wanted, MAX_SINGLE_READS));
+        boolean mayBatch = maxBatchBytes > 0 && !hasHoles && first + wanted - 1 <= handle.getLastAddConfirmed();
+        int count = inEnsemble(
+                metadata, first, mayBatch && !isStriped(metadata) ? wanted : Math.min(wanted, MAX_SINGLE_READS));
         BookieRange range = new BookieRange(ledger, copy, first, count, mayBatch ? maxBatchBytes : 0, averageBytes);
         if (isStriped(metadata)) {
             range.omit(isOmitted);
@@ -137,11 +139,15 @@ public final class BookieSource implements EntrySource {
         return range;
     }
 
-    /** Runs leave no choice of the copy, so they are only for an ensemble whose bookies have all answered a probe. */
+    /** How many neighbouring stripes are read together, from the bookie that has them all. */
     private int runLength(LedgerMetadata metadata, long first) {
-        return isStriped(metadata) && metadata.getEnsembleAt(first).stream().allMatch(ledger::supportsBatches)
-                ? Stripes.runLength(metadata.getEnsembleSize(), metadata.getWriteQuorumSize())
-                : 1;
+        if (!isStriped(metadata) || !metadata.getEnsembleAt(first).stream().allMatch(ledger::supportsBatches)) {
+            return 1;
+        }
+        // Asks the placement policy about each stripe.
+        IntStream.range(0, stripes(metadata))
+                .forEach(index -> copies(metadata, new Stripe(metadata.getEnsembleAt(first), index)));
+        return choosesCopies ? 1 : Stripes.runLength(metadata.getEnsembleSize(), metadata.getWriteQuorumSize());
     }
 
     /** Only in a striped ledger, where reads that ended at each lost entry would have a few entries each. */
@@ -178,6 +184,9 @@ public final class BookieSource implements EntrySource {
                 .getClientCtx()
                 .getPlacementPolicy()
                 .reorderReadSequence(stripe.ensemble(), NO_HISTORY, written);
+        if (ordered.get(0) != stripe.index()) {
+            choosesCopies = true;
+        }
         return IntStream.range(0, ordered.size())
                 .mapToObj(position -> stripe.ensemble().get(ordered.get(position)))
                 .distinct()
@@ -186,6 +195,9 @@ public final class BookieSource implements EntrySource {
 
     private void onServed(BookieRange range, List<Stripe> stripes, BookieId bookie) {
         hasHoles = range.hasMetHole() || (hasHoles && !range.hasLastEntry());
+        if (range.hasMetHole()) {
+            choosesCopies = true;
+        }
         stripes.forEach(stripe -> prefer(stripe, bookie));
     }
 

@@ -41,7 +41,9 @@ record Stripes(int start, int step, List<List<BookieId>> bookies) {
         List<BookieId> any = bookies.stream().flatMap(List::stream).distinct().toList();
         return width() == 1
                 ? any
-                : Stream.concat(any.stream().filter(this::hasAll), any.stream()).distinct().toList();
+                : Stream.concat(any.stream().filter(this::hasAll), any.stream())
+                        .distinct()
+                        .toList();
     }
 
     private boolean hasAll(BookieId bookie) {

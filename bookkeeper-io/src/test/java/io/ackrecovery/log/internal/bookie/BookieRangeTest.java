@@ -306,7 +306,9 @@ class BookieRangeTest {
                 assertThat(!reply.isDenial() || Set.copyOf(codes).equals(Set.of(Code.NoSuchEntryException)))
                         .as("seed %d: %s for %s", seed, reply, codes)
                         .isTrue();
-                assertThat(!complete || reply == Reply.INTACT).as("seed %d", seed).isTrue();
+                assertThat(!complete || reply == Reply.INTACT)
+                        .as("seed %d", seed)
+                        .isTrue();
             }
             if (!complete) {
                 assertThatThrownBy(() -> range.entriesWithout(part))
