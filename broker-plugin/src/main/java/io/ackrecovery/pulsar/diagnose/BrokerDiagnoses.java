@@ -111,7 +111,10 @@ public final class BrokerDiagnoses implements Diagnoses, AutoCloseable {
                                 ? TenantView.of(seen, tenant.client()::mayReadTopic)
                                 : CompletableFuture.completedFuture(seen))
                         .thenCombineAsync(
-                                sources.cluster(true),
+                                caller instanceof OnBehalfOf
+                                        ? sources.cluster(true)
+                                        : sources.cluster(true)
+                                                .thenCombine(storage.knownEmptiedBookies(), ClusterFacts::with),
                                 (seen, cluster) -> new Explainer(seen, clock.millis()).explain(cluster),
                                 thread))
                 .whenComplete((diagnosis, failure) -> running.release());

@@ -107,7 +107,7 @@ final class ActorPendingAckStore extends MLPendingAckStore {
     /** Opens the log for its replay. Checkpoints then leave out the same entries. */
     PendingAckLog read(Set<Long> abandoned, Losses givenUp) {
         losses = givenUp;
-        return givenUp.applyTo(ManagedLedgerLog.over(parts, abandoned, trimming::beforeTrim));
+        return ManagedLedgerLog.over(parts, abandoned, givenUp, trimming::beforeTrim);
     }
 
     private Appends guard(PendingAckHandleImpl handle, ExecutorService executor) {
@@ -214,6 +214,7 @@ final class ActorPendingAckStore extends MLPendingAckStore {
         @Override
         public CompletableFuture<Void> abort(TxnID txn, AckType type) {
             mixed.onEnd(type);
+            LostRedeliveries.acknowledge(load.subscription().subscription());
             return checkLogOnFailure(checkpoints.abort(
                     TxnIds.fromPulsar(txn),
                     () -> deliver.apply(ActorPendingAckStore.super.appendAbortMark(txn, type))));

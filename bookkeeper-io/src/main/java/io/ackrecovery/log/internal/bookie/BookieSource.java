@@ -14,6 +14,7 @@ import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.apache.bookkeeper.client.BookiesHealthInfo;
 import org.apache.bookkeeper.client.DistributionSchedule.WriteSet;
 import org.apache.bookkeeper.client.RoundRobinDistributionSchedule;
@@ -45,6 +46,7 @@ public final class BookieSource implements EntrySource {
     private final ReadHandle handle;
     private final BookieLedger.OfClient ledger;
     private final Function<ByteBuf, byte[]> copy;
+    private final boolean keepsHeaders;
 
     /** The bookie that has answered last comes first: it has read ahead, and it has the entries. */
     private final Map<Stripe, List<BookieId>> copies = new ConcurrentHashMap<>();
@@ -55,16 +57,24 @@ public final class BookieSource implements EntrySource {
      */
     private volatile boolean hasHoles;
 
+    /** Runs leave no choice of the copy. So they end at the first hole, or if the placement policy prefers a copy. */
+    private volatile boolean choosesCopies;
+
     private volatile LongPredicate isOmitted = entry -> false;
 
-    /** @param copy returns the needed bytes of a payload */
-    public BookieSource(ReadHandle handle, BookieLedger.OfClient ledger, Function<ByteBuf, byte[]> copy) {
+    /**
+     * @param copy returns the needed bytes of a payload
+     * @param keepsHeaders whether those are only the headers of a message
+     */
+    public BookieSource(
+            ReadHandle handle, BookieLedger.OfClient ledger, Function<ByteBuf, byte[]> copy, boolean keepsHeaders) {
+        this.keepsHeaders = keepsHeaders;
         this.handle = handle;
         this.ledger = ledger;
         this.copy = copy;
     }
 
-    /** No bookie of a striped ledger has consecutive entries, so it has no batches. */
+    /** A bookie of a striped ledger has only short runs of consecutive entries. */
     public static boolean isStriped(LedgerMetadata metadata) {
         return metadata.getEnsembleSize() != metadata.getWriteQuorumSize();
     }
@@ -77,7 +87,7 @@ public final class BookieSource implements EntrySource {
     public int entriesPerRead(long first, ReadWindows windows) {
         LedgerMetadata metadata = handle.getLedgerMetadata();
         List<BookieId> bookies = copies(metadata, stripe(metadata, first));
-        bookies.forEach(ledger::probe);
+        metadata.getEnsembleAt(first).forEach(ledger::probe);
         int fitting = windows.entriesPerRead(BookieRange.names(bookies)) * stripes(metadata);
         return inEnsemble(metadata, first, readsBatch(first) ? fitting : Math.min(fitting, MAX_SINGLE_READS));
     }
@@ -86,6 +96,7 @@ public final class BookieSource implements EntrySource {
     public boolean readsBatch(long first) {
         LedgerMetadata metadata = handle.getLedgerMetadata();
         return !hasHoles
+                && !isStriped(metadata)
                 && first <= handle.getLastAddConfirmed()
                 && ledger.supportsBatches(
                         copies(metadata, stripe(metadata, first)).get(0));
@@ -98,31 +109,45 @@ public final class BookieSource implements EntrySource {
 
     @Override
     public boolean gainsFromLargerReads() {
-        return true;
+        return keepsHeaders;
     }
 
     @Override
     public Range range(long first, int wanted, int maxBatchBytes, long averageBytes) {
         LedgerMetadata metadata = handle.getLedgerMetadata();
-        boolean mayBatch = maxBatchBytes > 0
-                && !hasHoles
-                && !isStriped(metadata)
-                && first + wanted - 1 <= handle.getLastAddConfirmed();
-        int count = inEnsemble(metadata, first, mayBatch ? wanted : Math.min(wanted, MAX_SINGLE_READS));
+        boolean mayBatch = maxBatchBytes > 0 && !hasHoles && first + wanted - 1 <= handle.getLastAddConfirmed();
+        int count = inEnsemble(
+                metadata, first, mayBatch && !isStriped(metadata) ? wanted : Math.min(wanted, MAX_SINGLE_READS));
         BookieRange range = new BookieRange(ledger, copy, first, count, mayBatch ? maxBatchBytes : 0, averageBytes);
         if (isStriped(metadata)) {
             range.omit(isOmitted);
         }
-        for (int offset = 0; offset < Math.min(count, stripes(metadata)); offset++) {
-            Stripe stripe = stripe(metadata, first + offset);
+        int width = mayBatch ? runLength(metadata, first) : 1;
+        int step = width * stripes(metadata);
+        for (int start = 0; start < Math.min(count, step); start += width) {
+            List<Stripe> stripes = LongStream.range(first + start, first + Math.min(count, start + width))
+                    .mapToObj(entry -> stripe(metadata, entry))
+                    .toList();
             range.addPart(
-                    offset,
-                    stripes(metadata),
-                    copies(metadata, stripe),
-                    bookie -> onServed(range, stripe, bookie),
+                    new Stripes(
+                            start,
+                            step,
+                            stripes.stream().map(each -> copies(metadata, each)).toList()),
+                    bookie -> onServed(range, stripes, bookie),
                     () -> !handle.getLedgerMetadata().getAllEnsembles().equals(metadata.getAllEnsembles()));
         }
         return range;
+    }
+
+    /** How many neighbouring stripes are read together, from the bookie that has them all. */
+    private int runLength(LedgerMetadata metadata, long first) {
+        if (!isStriped(metadata) || !metadata.getEnsembleAt(first).stream().allMatch(ledger::supportsBatches)) {
+            return 1;
+        }
+        // Asks the placement policy about each stripe.
+        IntStream.range(0, stripes(metadata))
+                .forEach(index -> copies(metadata, new Stripe(metadata.getEnsembleAt(first), index)));
+        return choosesCopies ? 1 : Stripes.runLength(metadata.getEnsembleSize(), metadata.getWriteQuorumSize());
     }
 
     /** Only in a striped ledger, where reads that ended at each lost entry would have a few entries each. */
@@ -138,7 +163,7 @@ public final class BookieSource implements EntrySource {
             BookieRange range =
                     new BookieRange(ledger, payload -> new byte[0], entries.get(0), MAX_SINGLE_READS, 0, averageBytes);
             range.omit(entry -> Collections.binarySearch(entries, entry) < 0);
-            range.addPart(0, 1, List.of(bookie), served -> {}, () -> false);
+            range.addPart(new Stripes(0, 1, List.of(List.of(bookie))), served -> {}, () -> false);
             return send.apply(range.parts().get(0)).thenApply(ended -> range::replyFor);
         });
     }
@@ -159,16 +184,26 @@ public final class BookieSource implements EntrySource {
                 .getClientCtx()
                 .getPlacementPolicy()
                 .reorderReadSequence(stripe.ensemble(), NO_HISTORY, written);
+        if (ordered.get(0) != stripe.index()) {
+            choosesCopies = true;
+        }
         return IntStream.range(0, ordered.size())
                 .mapToObj(position -> stripe.ensemble().get(ordered.get(position)))
                 .distinct()
                 .toList();
     }
 
-    private void onServed(BookieRange range, Stripe stripe, BookieId bookie) {
+    private void onServed(BookieRange range, List<Stripe> stripes, BookieId bookie) {
         hasHoles = range.hasMetHole() || (hasHoles && !range.hasLastEntry());
+        if (range.hasMetHole()) {
+            choosesCopies = true;
+        }
+        stripes.forEach(stripe -> prefer(stripe, bookie));
+    }
+
+    private void prefer(Stripe stripe, BookieId bookie) {
         copies.computeIfPresent(stripe, (same, before) -> {
-            if (before.get(0).equals(bookie)) {
+            if (before.indexOf(bookie) <= 0) {
                 return before;
             }
             List<BookieId> after = new ArrayList<>(before);

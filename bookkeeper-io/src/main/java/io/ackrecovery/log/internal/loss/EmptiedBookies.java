@@ -5,7 +5,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The running bookies that have lost a disk, and lack copies on which ledgers count. The numbers are lower bounds, and
+ * The bookies that have lost a disk, and lack copies on which ledgers count. The numbers are lower bounds, and
  * the ledgers are examples. The components are fields of the JSON of an audit.
  *
  * @param unprotected those that have started without their cookie, and so without the data integrity check
@@ -35,6 +35,11 @@ public record EmptiedBookies(
 
     public static EmptiedBookies notExamined(String reason) {
         return new EmptiedBookies(List.of(), List.of(), 0, 0, List.of(), List.of(), reason);
+    }
+
+    /** What was found, whether or not the search was complete. */
+    public EmptiedBookies findings() {
+        return new EmptiedBookies(bookies, unprotected, ledgers, withoutCopy, open, cut, null);
     }
 
     /** Adds what other ledgers have shown. */
