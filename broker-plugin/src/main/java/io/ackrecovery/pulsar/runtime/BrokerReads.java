@@ -5,10 +5,12 @@ import io.ackrecovery.admin.internal.ReadMetrics.Reads;
 import io.ackrecovery.log.internal.ReadWindows;
 import io.opentelemetry.api.metrics.Meter;
 import io.opentelemetry.api.metrics.ObservableDoubleGauge;
+import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import org.apache.pulsar.broker.PulsarService;
+import org.apache.pulsar.broker.ServiceConfiguration;
 import org.apache.pulsar.common.util.DirectMemoryUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,6 +21,15 @@ final class BrokerReads implements AutoCloseable {
 
     /** Reads in flight may take one of so many parts. Responses wait there until their headers are copied. */
     private static final int PARTS_OF_DIRECT_MEMORY = 4;
+
+    /**
+     * Stock has 100 entries in flight for each log, but divides them among the copies. We read from one copy, so the
+     * other readers of that bookie wait as long behind fewer.
+     */
+    private static final long MAX_BYTES = 64 << 20;
+
+    /** A stock broker with batch reads delays other readers much less. */
+    private static final long MAX_BYTES_IF_STOCK_BATCHES = 6 << 20;
 
     private final List<ObservableDoubleGauge> gauges = new ArrayList<>();
 
@@ -31,11 +42,23 @@ final class BrokerReads implements AutoCloseable {
             return;
         }
         windows.matchStockThreads(broker.getConfiguration().getNumTransactionReplayThreadPoolSize());
-        windows.limitBytes(DirectMemoryUtils.jvmMaxDirectMemory() / PARTS_OF_DIRECT_MEMORY);
+        windows.limitBytes(Math.min(
+                DirectMemoryUtils.jvmMaxDirectMemory() / PARTS_OF_DIRECT_MEMORY,
+                stockReadsBatches(broker.getConfiguration()) ? MAX_BYTES_IF_STOCK_BATCHES : MAX_BYTES));
         Supplier<List<Reads>> reads = () -> windows.use().stream()
                 .map(use -> new Reads(use.bookie(), use.inFlight(), use.waiting()))
                 .toList();
         meters.forEach(meter -> gauges.addAll(ReadMetrics.register(meter, reads)));
+    }
+
+    private static boolean stockReadsBatches(ServiceConfiguration conf) {
+        try {
+            Method setting = ServiceConfiguration.class.getMethod("isManagedLedgerBatchReadEnabled");
+            return conf.isBookkeeperUseV2WireProtocol() && (Boolean) setting.invoke(conf);
+        } catch (ReflectiveOperationException absent) {
+            LOG.debug("This version of Pulsar has no batch reads", absent);
+            return false;
+        }
     }
 
     @Override
