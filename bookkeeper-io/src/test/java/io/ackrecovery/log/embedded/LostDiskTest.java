@@ -178,8 +178,9 @@ class LostDiskTest {
 
         bookies.stopBookie(0);
         await().until(() -> !LedgerCopies.registered(client).get().contains(FIRST));
-        assertThat(emptied().ledgers())
-                .as("while it is stopped, the ledgers that have not changed since")
+        assertThat(emptied().ledgers()).as("while it is stopped").isEqualTo(100);
+        assertThat(emptied(new EmptiedBookieSearch()).ledgers())
+                .as("without an earlier search, the ledgers that have not changed since")
                 .isEqualTo(98);
         new BookKeeperAdmin(client, new ClientConfiguration().setUseV2WireProtocol(true))
                 .recoverBookieData(Set.of(FIRST));
@@ -221,17 +222,15 @@ class LostDiskTest {
         start(3);
         LedgerHandle ledger = write(3, 3, 1);
         await().until(() -> copies(ledger).of(FIRST, 0).get().exists());
-        bookies.stopBookie(0);
-        ledger.addEntry(ENTRY);
+        // The bookie has the first entry, and lacks the last.
         close(ledger, 1);
-        bookies.startBookie(0);
         // As the check leaves the cookie, without its refill.
         String cookie = "/ledgers/cookies/" + FIRST;
         MetadataStore store = bookies.metadataStore();
         store.put(cookie, store.get(cookie).get().orElseThrow().getValue(), Optional.empty())
                 .get();
 
-        await().untilAsserted(() -> assertThat(emptied().bookies()).containsExactly(FIRST.getId()));
+        assertThat(emptied().bookies()).containsExactly(FIRST.getId());
     }
 
     @Test
@@ -307,7 +306,11 @@ class LostDiskTest {
     }
 
     private EmptiedBookies emptied() throws Exception {
-        return search.run(new CopyChecks(client, bookies.metadataStore(), Duration.ofSeconds(30)), stored)
+        return emptied(search);
+    }
+
+    private EmptiedBookies emptied(EmptiedBookieSearch with) throws Exception {
+        return with.run(new CopyChecks(client, bookies.metadataStore(), Duration.ofSeconds(30)), stored)
                 .get();
     }
 }
