@@ -11,6 +11,7 @@ import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -409,7 +410,7 @@ final class BookieRange implements EntrySource.Range {
                     failure.compareAndSet(Result.INCOMPLETE, resultOf(code));
                 }
                 if (outstanding.decrementAndGet() == 0) {
-                    answer.complete(outcome(bookie, failure.get()));
+                    answer.complete(outcome(bookie, Objects.requireNonNull(failure.get())));
                 }
             });
             return answer;
