@@ -7,7 +7,7 @@ releases=(89fa5b84 f582c965 efd829a0 d5b4ac4c)
 
 # The tests of it-tests/lines that .ci/run has on Pulsar 4.0 and 5.0, and those on 4.2. .ci/long has all others.
 short_set=AcknowledgementsIT,AutoSkipIT,CompatibilityTableIT,FixturesLinkIT,LostLedgerIT,OutageIT,ParityIT,WebPortIT
-slow_set=RepairIT,RepairReadersIT,RepairRestartIT,StandaloneIT,TakeoverIT,TenantsIT,UnassignedIdsIT,UnloadIT
+slow_set=RepairIT,RepairReadersIT,RepairRestartIT,StandaloneIT,TakeoverIT,TenantsIT,UnloadIT
 
 maven() {
   mvn -B --no-transfer-progress "$@"
