@@ -3,7 +3,7 @@
 
 # The releases whose public classes are compared, the oldest first.
 # shellcheck disable=SC2034
-releases=(89fa5b84 f582c965 efd829a0 d5b4ac4c)
+releases=(89fa5b84 f582c965 efd829a0 d5b4ac4c f1e48707)
 
 # The tests of it-tests/lines that .ci/run has on Pulsar 4.0 and 5.0, and those on 4.2. .ci/long has all others.
 short_set=AcknowledgementsIT,AutoSkipIT,CompatibilityTableIT,FixturesLinkIT,LostLedgerIT,OutageIT,ParityIT,WebPortIT
