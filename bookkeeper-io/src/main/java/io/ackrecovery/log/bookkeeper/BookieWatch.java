@@ -1,5 +1,6 @@
 package io.ackrecovery.log.bookkeeper;
 
+import io.ackrecovery.log.internal.loss.RegisteredBookies;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -68,7 +69,8 @@ public final class BookieWatch implements AutoCloseable {
      * @param onReturn receives the id of each bookie that is new or responds again; must not block
      */
     public static BookieWatch of(BookKeeper client, Consumer<String> onReturn) {
-        return new BookieWatch(Bookies.registrations(client), bookie -> Bookies.responds(client, bookie), onReturn);
+        return new BookieWatch(
+                RegisteredBookies.registry(client), bookie -> Bookies.responds(client, bookie), onReturn);
     }
 
     /** Watches the registrations until {@link #close}, and checks all bookies. Can be repeated if it has failed. */

@@ -3,7 +3,8 @@ package io.ackrecovery.log.bookkeeper;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.internal.Reply;
 import io.ackrecovery.log.internal.bookie.ReadCodes;
-import io.ackrecovery.log.internal.loss.LedgerCopies;
+import io.ackrecovery.log.internal.bookie.Striping;
+import io.ackrecovery.log.internal.loss.RegisteredBookies;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -12,7 +13,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.bookkeeper.client.BKException;
 import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
-import org.apache.bookkeeper.discover.RegistrationClient;
 import org.apache.bookkeeper.net.BookieId;
 import org.apache.bookkeeper.proto.BookieProtocol;
 import org.apache.bookkeeper.proto.BookkeeperInternalCallbacks.ReadEntryCallback;
@@ -24,31 +24,19 @@ final class Bookies {
 
     private Bookies() {}
 
-    static RegistrationClient registrations(BookKeeper client) {
-        return client.getMetadataClientDriver().getRegistrationClient();
-    }
-
-    /** The bookies that the entry was written to. */
-    static List<BookieId> of(LedgerMetadata metadata, long entry) {
-        return LedgerCopies.bookiesOf(metadata, entry);
-    }
-
     /** Checks which bookies of the Pulsar cluster have the entry. Used for a ledger without metadata, whose ensemble is unknown. */
     static CompletableFuture<Map<BookieId, Reply>> copies(BookKeeper client, LogPosition entry) {
-        return registrations(client)
-                .getAllBookies()
-                .thenCombine(LedgerCopies.registered(client), (all, registered) -> {
-                    Map<BookieId, Reply> copies = new ConcurrentHashMap<>();
-                    return Stages.forEach(
-                                    List.copyOf(all.getValue()),
-                                    MAX_PARALLEL,
-                                    bookie -> (registered.contains(bookie)
-                                                    ? copy(client, bookie, entry)
-                                                    : CompletableFuture.completedFuture(Reply.NONE))
-                                            .thenAccept(copy -> copies.put(bookie, copy)))
-                            .thenApply(done -> copies);
-                })
-                .thenCompose(copies -> copies);
+        return RegisteredBookies.of(client).thenCompose(bookies -> {
+            Map<BookieId, Reply> copies = new ConcurrentHashMap<>();
+            return Stages.forEach(
+                            List.copyOf(bookies.withCookie()),
+                            MAX_PARALLEL,
+                            bookie -> (bookies.running().contains(bookie)
+                                            ? copy(client, bookie, entry)
+                                            : CompletableFuture.completedFuture(Reply.NONE))
+                                    .thenAccept(copy -> copies.put(bookie, copy)))
+                    .thenApply(done -> copies);
+        });
     }
 
     /**
@@ -59,7 +47,7 @@ final class Bookies {
         AtomicInteger needed = new AtomicInteger(metadata.getWriteQuorumSize() - metadata.getAckQuorumSize() + 1);
         CompletableFuture<Boolean> answer = new CompletableFuture<>();
         // On a thread of the client, because connecting resolves a name.
-        CompletableFuture.completedFuture(of(metadata, entry.entryId()))
+        CompletableFuture.completedFuture(Striping.bookiesOf(metadata, entry.entryId()))
                 .thenComposeAsync(
                         bookies -> Stages.forEach(
                                 bookies,

@@ -5,7 +5,8 @@ import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.internal.LossCheck;
 import io.ackrecovery.log.internal.Reply;
 import io.ackrecovery.log.internal.bookie.Digests;
-import io.ackrecovery.log.internal.loss.LedgerCopies;
+import io.ackrecovery.log.internal.bookie.Striping;
+import io.ackrecovery.log.internal.loss.RegisteredBookies;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Ledger;
 import io.netty.buffer.Unpooled;
 import java.util.List;
@@ -41,13 +42,13 @@ record LossEvidence(
             long firstOfEnsemble = metadata.getAllEnsembles().floorKey(entry);
             Long nextEnsemble = metadata.getAllEnsembles().higherKey(entry);
             long end = nextEnsemble == null ? metadata.getLastEntryId() : nextEnsemble - 1;
-            long step = LedgerCopies.stripes(metadata);
+            long step = Striping.stripes(metadata);
             long first = entry - (entry - firstOfEnsemble) / step * step;
             long last = entry + (end - entry) / step * step;
             long farthest = entry - first > last - entry ? first : last;
             return farthest == entry
                     ? Optional.empty()
-                    : Optional.of(new Neighbour(Bookies.of(metadata, entry), farthest));
+                    : Optional.of(new Neighbour(Striping.bookiesOf(metadata, entry), farthest));
         }
     }
 
@@ -99,7 +100,7 @@ record LossEvidence(
             BookKeeper client, LedgerMetadata metadata, LogPosition position) {
         Optional<Neighbour> neighbour =
                 metadata.isClosed() ? Neighbour.of(metadata, position.entryId()) : Optional.empty();
-        return LedgerCopies.registered(client)
+        return RegisteredBookies.running(client)
                 .thenApply(registered -> neighbour.filter(found -> registered.containsAll(found.bookies())));
     }
 

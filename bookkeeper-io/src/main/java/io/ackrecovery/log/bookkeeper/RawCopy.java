@@ -1,6 +1,7 @@
 package io.ackrecovery.log.bookkeeper;
 
 import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.internal.bookie.Striping;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.bookkeeper.client.BKException;
@@ -19,7 +20,7 @@ public record RawCopy(String bookie, byte[] bytes, String answer) {
     public static CompletableFuture<List<RawCopy>> of(BookKeeper client, LogPosition position) {
         return client.getLedgerMetadata(position.ledgerId())
                 .thenCompose(metadata -> Stages.forEach(
-                        Bookies.of(metadata, position.entryId()), 1, bookie -> read(client, bookie, position)));
+                        Striping.bookiesOf(metadata, position.entryId()), 1, bookie -> read(client, bookie, position)));
     }
 
     private static CompletableFuture<RawCopy> read(BookKeeper client, BookieId bookie, LogPosition entry) {

@@ -10,6 +10,7 @@ import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.TopicNames;
 import io.ackrecovery.log.bookkeeper.SnapshotDamage.Part;
+import io.ackrecovery.log.internal.ReadLoop;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Ledger;
 import io.ackrecovery.log.metadata.MetaStoreAnswer;
 import io.netty.buffer.ByteBuf;
@@ -42,8 +43,6 @@ public final class SnapshotTopics {
 
     static final String COMPACTION_CURSOR = "__compaction";
     static final String COMPACTED_LEDGER = "CompactedTopicLedger";
-    private static final int READ_ENTRIES = 1_000;
-    private static final int READ_BYTES = 1 << 20;
 
     private final StoredMetadata stored;
     private final StoredMetadata compacted;
@@ -262,17 +261,10 @@ public final class SnapshotTopics {
     private static CompletableFuture<Void> readAndClose(
             CompletionStage<PendingAckLog> opened, LogPosition from, long lastLedger, Consumer<ByteBuf> entries) {
         return opened.toCompletableFuture()
-                .thenCompose(
-                        log -> readFrom(log, from, lastLedger, entries).whenComplete((none, failure) -> log.close()));
-    }
-
-    private static CompletableFuture<Void> readFrom(
-            PendingAckLog log, LogPosition from, long lastLedger, Consumer<ByteBuf> entries) {
-        return log.read(from, READ_ENTRIES, READ_BYTES).toCompletableFuture().thenCompose(batch -> {
-            batch.entries().forEach(entry -> entries.accept(Unpooled.wrappedBuffer(entry.payload())));
-            return batch.entries().isEmpty() || batch.next().ledgerId() > lastLedger
-                    ? completedFuture(null)
-                    : readFrom(log, batch.next(), lastLedger, entries);
-        });
+                .thenCompose(log -> ReadLoop.readWhile(log, from, batch -> {
+                            batch.entries().forEach(entry -> entries.accept(Unpooled.wrappedBuffer(entry.payload())));
+                            return batch.next().ledgerId() <= lastLedger;
+                        })
+                        .whenComplete((none, failure) -> log.close()));
     }
 }

@@ -44,7 +44,7 @@ final class Limit {
 
     void onAnswered(Turn turn, int share, long now) {
         long took = now - turn.sentAt;
-        long growth = (turn.weight + ANSWERS_PER_ENTRY - 1) / ANSWERS_PER_ENTRY;
+        long growth = (turn.entries() + ANSWERS_PER_ENTRY - 1) / ANSWERS_PER_ENTRY;
         fastestResponse = Math.min(fastestResponse, Math.min(took, turn.firstResponseNanos));
         ceiling = Math.min(MAX, ceiling + growth);
         if (took > fastestResponse + PROMPT_NANOS) {
@@ -52,7 +52,7 @@ final class Limit {
                 grown = Math.max(grown / 2, grown * (fastestResponse + PROMPT_NANOS) / took);
             }
         } else if (turn.testsLimit) {
-            grown = Math.min(MAX, get(share) + (get(share) < DOUBLES_BELOW ? turn.weight : growth));
+            grown = Math.min(MAX, get(share) + (get(share) < DOUBLES_BELOW ? turn.entries() : growth));
         }
     }
 

@@ -17,7 +17,6 @@ final class Turn {
     final Ticket ticket;
     final Window window;
     final Read.Request request;
-    final long weight;
     final boolean isHedge;
     long sentAt;
 
@@ -35,7 +34,10 @@ final class Turn {
         this.window = window;
         this.isHedge = isHedge;
         request = ticket.read.requestTo(window.bookie);
-        weight = request.entries();
+    }
+
+    long entries() {
+        return request.entries();
     }
 
     /** Notes that the bookie has responded. Called for each entry, so it takes no lock. */

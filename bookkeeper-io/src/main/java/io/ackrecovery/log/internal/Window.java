@@ -79,12 +79,12 @@ final class Window {
 
     void add(Turn turn) {
         waiting.add(turn);
-        waitingWeight += turn.weight;
+        waitingWeight += turn.entries();
     }
 
     void remove(Turn turn) {
         waiting.remove(turn);
-        waitingWeight -= turn.weight;
+        waitingWeight -= turn.entries();
     }
 
     /** Moves the first waiting turn that needs no probe into the window, if it fits. */
@@ -99,7 +99,7 @@ final class Window {
 
     /** A window that is empty, or has only hanging reads, has room for a read of any size. */
     private Optional<Turn> admit(Turn next, int share, long maxBytes, long now) {
-        boolean fits = weight + next.weight <= widened(limit.get(share), turn -> turn.weight)
+        boolean fits = weight + next.entries() <= widened(limit.get(share), Turn::entries)
                 && messages + next.request.messages() <= widened(MAX_MESSAGES, turn -> turn.request.messages())
                 && bytes + next.request.bytes() <= widened(maxBytes, turn -> turn.request.bytes());
         if (!fits && inFlight.size() > hanging.size()) {
@@ -107,7 +107,7 @@ final class Window {
         }
         remove(next);
         inFlight.add(next);
-        weight += next.weight;
+        weight += next.entries();
         messages += next.request.messages();
         bytes += next.request.bytes();
         next.sentAt = now;
@@ -223,7 +223,7 @@ final class Window {
     void release(Turn turn, long now) {
         if (inFlight.remove(turn)) {
             hanging.remove(turn);
-            weight -= turn.weight;
+            weight -= turn.entries();
             messages -= turn.request.messages();
             bytes -= turn.request.bytes();
         }

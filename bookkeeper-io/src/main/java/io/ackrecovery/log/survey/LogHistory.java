@@ -14,6 +14,7 @@ import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.internal.EntrySet;
+import io.ackrecovery.log.internal.ReadLoop;
 import io.ackrecovery.log.internal.bookie.LedgerSkip;
 import java.time.Duration;
 import java.util.Optional;
@@ -38,15 +39,13 @@ record LogHistory(
         this(log, executor, entries, loss -> {}, false);
     }
 
-    private static final int READ_ENTRIES = 1_000;
-    private static final int READ_BYTES = 1 << 20;
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
     /** Ends at the end of the log, or when {@code entries} returns false. Closes the log. */
     CompletableFuture<Void> readFrom(LogPosition from) {
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        read(new Next(from, from), done);
-        return done.whenComplete((none, failure) -> log.close());
+        return ReadLoop.repeat(new Next(from, from), this::read)
+                .thenAccept(last -> {})
+                .whenComplete((none, failure) -> log.close());
     }
 
     /** @param rangeEnd entries before this position are read singly, to find those that a read has failed for */
@@ -62,16 +61,10 @@ record LogHistory(
         }
     }
 
-    private void read(Next at, CompletableFuture<Void> done) {
-        log.read(at.from(), at.isSingle() ? 1 : READ_ENTRIES, READ_BYTES)
+    private CompletionStage<Optional<Next>> read(Next at) {
+        return log.read(at.from(), at.isSingle() ? 1 : ReadLoop.ENTRIES, ReadLoop.BYTES)
                 .handleAsync((batch, failure) -> failure == null ? onBatch(batch, at) : onFailed(failure, at), executor)
-                .thenCompose(next -> next)
-                .thenAcceptAsync(
-                        next -> next.ifPresentOrElse(more -> read(more, done), () -> done.complete(null)), executor)
-                .exceptionally(failure -> {
-                    done.completeExceptionally(failure);
-                    return null;
-                });
+                .thenCompose(next -> next);
     }
 
     private CompletionStage<Optional<Next>> onBatch(LogBatch batch, Next at) {
@@ -113,7 +106,7 @@ record LogHistory(
         ApprovedGaps approved = log.approved();
         if (!approved.isEmpty() && gap.isWithinLedger() && gap.isSingleEntry() && !at.isSingle()) {
             LogPosition end =
-                    new LogPosition(gap.first().ledgerId(), gap.first().entryId() + READ_ENTRIES);
+                    new LogPosition(gap.first().ledgerId(), gap.first().entryId() + ReadLoop.ENTRIES);
             return completedFuture(Optional.of(new Next(at.from(), end)));
         }
         return approved.covers(ApprovedGaps.ofRange(gap))

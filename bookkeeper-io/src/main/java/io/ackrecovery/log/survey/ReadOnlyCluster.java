@@ -23,6 +23,7 @@ import io.ackrecovery.log.bookkeeper.TopicApprovals;
 import io.ackrecovery.log.bookkeeper.TopicSnapshot;
 import io.ackrecovery.log.internal.loss.CopyChecks;
 import io.ackrecovery.log.internal.loss.LastLedgerRecovery;
+import io.ackrecovery.log.internal.loss.RegisteredBookies;
 import io.ackrecovery.log.internal.loss.StoredLosses;
 import io.ackrecovery.log.survey.FoundLog.Subscription;
 import java.time.Duration;
@@ -41,12 +42,11 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.bookkeeper.common.util.OrderedExecutor;
-import org.apache.bookkeeper.discover.RegistrationClient;
 import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
 import org.apache.bookkeeper.net.BookieId;
-import org.apache.bookkeeper.versioning.Versioned;
 import org.apache.pulsar.metadata.api.extended.MetadataStoreExtended;
 
 /**
@@ -190,13 +190,9 @@ public final class ReadOnlyCluster implements AutoCloseable {
 
     /** The ids of the bookies that are running or have a cookie. */
     public CompletionStage<Set<String>> bookies() {
-        RegistrationClient registry = client.getMetadataClientDriver().getRegistrationClient();
-        List<Supplier<CompletableFuture<Versioned<Set<BookieId>>>>> lists =
-                List.of(registry::getAllBookies, registry::getWritableBookies, registry::getReadOnlyBookies);
         return Stages.classified(
-                Stages.forEach(lists, 1, Supplier::get)
-                        .thenApply(found -> found.stream()
-                                .flatMap(list -> list.getValue().stream())
+                RegisteredBookies.of(client)
+                        .thenApply(found -> Stream.concat(found.withCookie().stream(), found.running().stream())
                                 .map(BookieId::getId)
                                 .collect(Collectors.toSet())),
                 new FailureContext("cannot list the bookies", null, null));

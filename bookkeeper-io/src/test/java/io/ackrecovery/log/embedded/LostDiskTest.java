@@ -16,6 +16,7 @@ import io.ackrecovery.log.internal.loss.EmptiedBookies;
 import io.ackrecovery.log.internal.loss.LastLedgerRecovery;
 import io.ackrecovery.log.internal.loss.LedgerCopies;
 import io.ackrecovery.log.internal.loss.LedgerEnd;
+import io.ackrecovery.log.internal.loss.RegisteredBookies;
 import io.ackrecovery.log.internal.loss.StoredLosses;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -177,7 +178,7 @@ class LostDiskTest {
         assertThat(found.cut()).containsExactly("(ledger " + onFirst.get(0).getId() + ")");
 
         bookies.stopBookie(0);
-        await().until(() -> !LedgerCopies.registered(client).get().contains(FIRST));
+        await().until(() -> !RegisteredBookies.running(client).get().contains(FIRST));
         assertThat(emptied().ledgers()).as("while it is stopped").isEqualTo(100);
         assertThat(emptied(new EmptiedBookieSearch()).ledgers())
                 .as("without an earlier search, the ledgers that have not changed since")

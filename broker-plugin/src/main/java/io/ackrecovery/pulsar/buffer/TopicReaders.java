@@ -3,6 +3,7 @@ package io.ackrecovery.pulsar.buffer;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.bookkeeper.Positions;
 import io.ackrecovery.log.internal.loss.Losses;
+import io.ackrecovery.pulsar.compat.StockBatchReads;
 import io.ackrecovery.pulsar.compat.StockInternals;
 import io.ackrecovery.pulsar.logs.Cursors;
 import java.util.Collections;
@@ -17,7 +18,6 @@ import org.apache.bookkeeper.mledger.AsyncCallbacks.ReadEntryCallback;
 import org.apache.bookkeeper.mledger.Entry;
 import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.bookkeeper.mledger.ManagedLedger;
-import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
 import org.apache.bookkeeper.mledger.ManagedLedgerException;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.bookkeeper.mledger.PositionFactory;
@@ -32,8 +32,6 @@ import org.apache.pulsar.common.protocol.Commands;
 import org.apache.pulsar.common.protocol.Markers;
 import org.apache.pulsar.compaction.Compactor;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Leads the readers of one topic past the entries that a repair has given up. Thread-safe.
@@ -43,8 +41,6 @@ import org.slf4j.LoggerFactory;
  * class takes only the locks of that cursor, as the dispatcher does when it acknowledges a marker.
  */
 record TopicReaders(PersistentTopic topic, Losses losses) {
-
-    private static final Logger LOG = LoggerFactory.getLogger(TopicReaders.class);
 
     /** A subscription stores a limited number of acknowledged ranges, and can pause at that limit. */
     private static final int MAX_RANGES_IN_ADVANCE = 100;
@@ -100,13 +96,7 @@ record TopicReaders(PersistentTopic topic, Losses losses) {
 
     /** Turns off batch reads, with which Pulsar 5.0.2 also reads short runs of acknowledged entries. */
     private void readNoAcknowledgedEntries() {
-        try {
-            ManagedLedgerConfig.class
-                    .getMethod("setBatchReadEnabled", boolean.class)
-                    .invoke(ledgers().getConfig(), false);
-        } catch (ReflectiveOperationException absent) {
-            LOG.debug("This version of Pulsar has no batch reads", absent);
-        }
+        StockBatchReads.turnOff(ledgers().getConfig());
     }
 
     /**

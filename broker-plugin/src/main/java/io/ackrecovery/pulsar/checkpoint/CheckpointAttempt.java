@@ -8,6 +8,7 @@ import io.ackrecovery.log.LogLoss;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.log.internal.ReadLoop;
 import io.ackrecovery.log.internal.bookie.LedgerSkip;
 import io.ackrecovery.pulsar.checkpoint.CheckpointResult.Declined;
 import io.ackrecovery.pulsar.checkpoint.CheckpointResult.Failed;
@@ -42,7 +43,6 @@ import org.apache.commons.lang3.ObjectUtils;
  * next attempt would repeat both the old entries and their checkpoint.
  */
 final class CheckpointAttempt {
-    private static final int READ_ENTRIES = 1_000;
     private static final int READ_BYTES = 256 * 1024;
     /** How often to try to catch up with the owner within {@code max-hold}. */
     private static final int PAUSES = 5;
@@ -139,32 +139,28 @@ final class CheckpointAttempt {
 
     private CompletableFuture<Void> readToEnd(LogSummary summary) {
         PendingAckLog reader = log.reader();
-        CompletableFuture<Void> read = new CompletableFuture<>();
-        readNext(reader, summary, read);
+        CompletableFuture<Void> read =
+                ReadLoop.repeat(next, from -> readNext(reader, summary, from)).thenAccept(end -> {});
         CompletableFuture.anyOf(read, result).whenComplete((ended, failure) -> reader.close());
         return read;
     }
 
-    private void readNext(PendingAckLog reader, LogSummary summary, CompletableFuture<Void> read) {
-        if (result.isDone() || next.isAfter(reader.end())) {
-            read.complete(null);
-            return;
+    private CompletionStage<Optional<LogPosition>> readNext(
+            PendingAckLog reader, LogSummary summary, LogPosition from) {
+        if (result.isDone() || from.isAfter(reader.end())) {
+            return CompletableFuture.completedFuture(Optional.empty());
         }
-        reader.read(next, READ_ENTRIES, READ_BYTES)
+        return reader.read(from, ReadLoop.ENTRIES, READ_BYTES)
                 .exceptionallyCompose(failure -> skipApproved(reader, failure))
-                .thenAcceptAsync(
+                .thenApplyAsync(
                         batch -> {
                             add(summary, batch);
                             // The last ledger can still grow, so this must not move on to the next one.
                             LogPosition afterEnd = reader.end().next();
-                            next = batch.next().isAfter(next) ? ObjectUtils.min(batch.next(), afterEnd) : afterEnd;
-                            readNext(reader, summary, read);
+                            next = batch.next().isAfter(from) ? ObjectUtils.min(batch.next(), afterEnd) : afterEnd;
+                            return Optional.of(next);
                         },
-                        setup.worker())
-                .exceptionally(failure -> {
-                    read.completeExceptionally(failure);
-                    return null;
-                });
+                        setup.worker());
     }
 
     /** Skips a lost ledger that every replay would skip. Any other failure ends the attempt. */

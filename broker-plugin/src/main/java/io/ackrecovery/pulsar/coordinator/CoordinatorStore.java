@@ -255,7 +255,7 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
     private CompletableFuture<Void> reserveIds() {
         long last = ids.last();
         long highest = Math.max(last, transactions.highestId())
-                + (transactions.isIncomplete() ? TransactionNumbers.OF_A_GAP : 0);
+                + (transactions.isIncomplete() ? TransactionCounter.NUMBERS_OF_A_GAP : 0);
         if (highest == last) {
             return CompletableFuture.completedFuture(null);
         }

@@ -1,6 +1,7 @@
 package io.ackrecovery.pulsar.coordinator;
 
 import io.ackrecovery.log.internal.loss.StoredLosses;
+import io.ackrecovery.store.internal.TransactionCounter;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -14,9 +15,6 @@ import org.slf4j.LoggerFactory;
  * crash can come between the two. The managed ledger makes its calls one after the other.
  */
 final class TransactionNumbers extends MLTransactionSequenceIdGenerator {
-
-    /** More transaction numbers than a lost ledger can have used. */
-    static final long OF_A_GAP = 1L << 32;
 
     private static final Logger LOG = LoggerFactory.getLogger(TransactionNumbers.class);
 
@@ -71,7 +69,7 @@ final class TransactionNumbers extends MLTransactionSequenceIdGenerator {
     public void onUpdateManagedLedgerInfo(Map<String, String> properties) {
         if (isEndUnknown) {
             isEndUnknown = false;
-            moveTo(Math.max(stored, last()) + OF_A_GAP);
+            moveTo(Math.max(stored, last()) + TransactionCounter.NUMBERS_OF_A_GAP);
             LOG.warn(
                     "Moving the transaction counter, because the end of the log may be lost: log={} counter={}",
                     log,

@@ -1,9 +1,8 @@
 package io.ackrecovery.pulsar.diagnose;
 
+import io.ackrecovery.log.internal.loss.RegisteredBookies;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.apache.bookkeeper.discover.RegistrationClient;
 import org.apache.bookkeeper.net.BookieId;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.ServiceConfiguration;
@@ -17,27 +16,16 @@ import org.apache.pulsar.broker.ServiceConfiguration;
 public record BookieFacts(int writable, List<String> readOnly, List<String> down, int needed) {
 
     public static CompletableFuture<BookieFacts> of(PulsarService broker) {
-        RegistrationClient registry =
-                broker.getBookKeeperClient().getMetadataClientDriver().getRegistrationClient();
         int needed = needed(broker.getConfiguration());
-        return registry.getAllBookies()
-                .thenCompose(all -> registry.getWritableBookies()
-                        .thenCombine(
-                                registry.getReadOnlyBookies(),
-                                (writable, readOnly) ->
-                                        of(all.getValue(), writable.getValue(), readOnly.getValue(), needed)));
-    }
-
-    private static BookieFacts of(Set<BookieId> all, Set<BookieId> writable, Set<BookieId> readOnly, int needed) {
-        return new BookieFacts(
-                writable.size(),
-                readOnly.stream().map(BookieId::getId).sorted().toList(),
-                all.stream()
-                        .filter(bookie -> !writable.contains(bookie) && !readOnly.contains(bookie))
-                        .map(BookieId::getId)
-                        .sorted()
-                        .toList(),
-                needed);
+        return RegisteredBookies.of(broker.getBookKeeperClient())
+                .thenApply(bookies -> new BookieFacts(
+                        bookies.writable().size(),
+                        bookies.readOnly().stream()
+                                .map(BookieId::getId)
+                                .sorted()
+                                .toList(),
+                        bookies.down(),
+                        needed));
     }
 
     /** With opportunistic striping, BookKeeper shrinks an ensemble down to the write quorum. */

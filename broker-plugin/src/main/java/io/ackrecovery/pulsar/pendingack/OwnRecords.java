@@ -1,14 +1,12 @@
 package io.ackrecovery.pulsar.pendingack;
 
-import io.ackrecovery.log.LogBatch;
 import io.ackrecovery.log.LogEntry;
-import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.log.internal.ReadLoop;
 import io.ackrecovery.pulsar.logs.TopicLog;
 import io.ackrecovery.pulsar.runtime.BrokerSupervision;
 import io.ackrecovery.store.record.MalformedRecord;
-import io.ackrecovery.store.replay.StoreSettings;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
@@ -20,40 +18,34 @@ import java.util.concurrent.TimeoutException;
 final class OwnRecords {
 
     private final Set<Long> ledgersOfTopic;
-    private final StoreSettings settings;
     private final EntryParser parser = new EntryParser();
+    private boolean isFound;
 
-    private OwnRecords(Set<Long> ledgersOfTopic, StoreSettings settings) {
+    private OwnRecords(Set<Long> ledgersOfTopic) {
         this.ledgersOfTopic = ledgersOfTopic;
-        this.settings = settings;
     }
 
     /** False only if the whole log was read in time, and acknowledges no message of the topic. Never fails. */
     static CompletableFuture<Boolean> mayExist(LiveSubscription live, TopicLog log, BrokerSupervision recovery) {
-        StoreSettings settings = recovery.settings().store();
         OwnRecords search =
-                new OwnRecords(live.topic().getManagedLedger().getLedgersInfo().keySet(), settings);
+                new OwnRecords(live.topic().getManagedLedger().getLedgersInfo().keySet());
         CompletableFuture<PendingAckLog> opened = Stages.call(
                 () -> TopicLog.readOnly(log.broker(), recovery.batches()).open(log.name(), Set.of()));
         return Stages.withTimeout(
-                        settings.readTimeout(),
-                        opened.thenCompose(open -> search.from(open, open.first())),
+                        recovery.settings().store().readTimeout(),
+                        opened.thenCompose(search::existIn),
                         TimeoutException::new)
                 .exceptionally(doubt -> true)
                 // This also ends a search that has timed out.
                 .whenComplete((found, never) -> opened.thenAccept(PendingAckLog::close));
     }
 
-    private CompletableFuture<Boolean> from(PendingAckLog log, LogPosition next) {
-        return Stages.call(() -> log.read(next, settings.maxBatchEntries(), settings.maxBatchBytes()))
-                .thenCompose(batch -> after(log, batch));
-    }
-
-    private CompletableFuture<Boolean> after(PendingAckLog log, LogBatch batch) {
-        boolean isFound = batch.entries().stream().anyMatch(this::mayBeOwn);
-        return isFound || batch.entries().isEmpty()
-                ? CompletableFuture.completedFuture(isFound)
-                : from(log, batch.next());
+    private CompletableFuture<Boolean> existIn(PendingAckLog log) {
+        return ReadLoop.readWhile(log, log.first(), batch -> {
+                    isFound = batch.entries().stream().anyMatch(this::mayBeOwn);
+                    return !isFound;
+                })
+                .thenApply(ended -> isFound);
     }
 
     private boolean mayBeOwn(LogEntry entry) {

@@ -1,8 +1,8 @@
 package io.ackrecovery.pulsar.repair;
 
 import io.ackrecovery.log.bookkeeper.StoredMetadata;
+import io.ackrecovery.log.internal.bookie.Striping;
 import io.ackrecovery.log.internal.loss.Copy;
-import io.ackrecovery.log.internal.loss.LedgerCopies;
 import io.ackrecovery.log.internal.loss.LedgerEnd;
 import io.ackrecovery.log.internal.loss.Losses;
 import io.ackrecovery.log.internal.loss.SchemaLedgers;
@@ -207,7 +207,7 @@ record LedgerRepair(Survey survey, AllBrokers brokers, Account account) {
     private long lengthUpTo(LedgerMetadata ledger, long entry) {
         return entry < 0
                 ? 0
-                : LedgerCopies.bookiesOf(ledger, entry).stream()
+                : Striping.bookiesOf(ledger, entry).stream()
                         .flatMap(bookie -> survey
                                 .named()
                                 .ask(

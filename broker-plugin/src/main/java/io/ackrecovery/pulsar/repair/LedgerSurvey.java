@@ -1,9 +1,9 @@
 package io.ackrecovery.pulsar.repair;
 
 import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.internal.bookie.Striping;
 import io.ackrecovery.log.internal.loss.Copies;
 import io.ackrecovery.log.internal.loss.Copy;
-import io.ackrecovery.log.internal.loss.LedgerCopies;
 import io.ackrecovery.log.internal.loss.LedgerEnd;
 import io.ackrecovery.log.internal.loss.Losses;
 import io.ackrecovery.pulsar.repair.LedgerLoss.End;
@@ -97,7 +97,7 @@ final class LedgerSurvey {
     }
 
     private int stripes() {
-        return LedgerCopies.stripes(ledger);
+        return Striping.stripes(ledger);
     }
 
     private void examineFragment(long start) {
@@ -109,7 +109,7 @@ final class LedgerSurvey {
     }
 
     private void examineStripe(long first, long last) {
-        List<BookieId> bookies = LedgerCopies.bookiesOf(ledger, first);
+        List<BookieId> bookies = Striping.bookiesOf(ledger, first);
         if (bookies.stream().noneMatch(named::contains)) {
             return;
         }
@@ -215,7 +215,7 @@ final class LedgerSurvey {
     }
 
     private long copiesOn(List<BookieId> bookies, long entry) {
-        return LedgerCopies.bookiesOf(ledger, entry).stream()
+        return Striping.bookiesOf(ledger, entry).stream()
                 .filter(bookies::contains)
                 .count();
     }

@@ -1,9 +1,8 @@
 package io.ackrecovery.pulsar.repair;
 
 import io.ackrecovery.log.LogPosition;
-import io.ackrecovery.log.internal.loss.SchemaLedgers;
+import io.ackrecovery.log.internal.loss.LedgerOwner;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -65,19 +64,17 @@ final class OtherLedgers {
     }
 
     private Optional<String> examine(Survey survey, LedgerMetadata ledger, String namespace) {
-        String topic = text(ledger, "pulsar/compactedTopic");
-        if (!topic.isEmpty() && ledger.isClosed()) {
-            compacted.merge(
-                    TopicName.get(topic).toString(),
-                    ledger,
-                    BinaryOperator.maxBy(Comparator.comparing(LedgerMetadata::getLedgerId)));
-        }
-        String schema = text(ledger, "pulsar/schemaId");
+        LedgerOwner recorded = new LedgerOwner(ledger);
+        recorded.compactedTopic()
+                .filter(topic -> ledger.isClosed())
+                .ifPresent(topic -> compacted.merge(
+                        TopicName.get(topic).toString(),
+                        ledger,
+                        BinaryOperator.maxBy(Comparator.comparing(LedgerMetadata::getLedgerId))));
         return unknownOwner(ledger, namespace)
                 .filter(owner -> survey.named().areIn(ledger))
-                .filter(owner -> schema.isEmpty()
-                        || Work.await(SchemaLedgers.ofSchema(survey.store(), schema))
-                                .contains(ledger.getLedgerId()))
+                .filter(owner -> recorded.schema().isEmpty()
+                        || Work.await(recorded.needsLedger(survey.stored(), survey.store())))
                 .filter(owner -> survey.ofLedger(ledger).isAny())
                 .map(owner -> "Ledger " + ledger.getLedgerId() + " stays damaged. The repair does not know its kind: "
                         + owner + ".");
@@ -85,21 +82,22 @@ final class OtherLedgers {
 
     /** Empty if the ledger belongs to another namespace, or is a leftover of a kind that the survey has examined. */
     static Optional<String> unknownOwner(LedgerMetadata ledger, String namespace) {
-        String log = text(ledger, "pulsar/managed-ledger");
+        LedgerOwner recorded = new LedgerOwner(ledger);
+        String log = recorded.log().orElse("");
         String name = log
-                + text(ledger, "pulsar/schemaId")
-                + text(ledger, "pulsar/delayedIndexTopic").replaceFirst("^\\w+://", "");
+                + recorded.schema().orElse("")
+                + recorded.property("pulsar/delayedIndexTopic").orElse("").replaceFirst("^\\w+://", "");
         if (log.contains("/persistent/")
-                || !text(ledger, "pulsar/compactedTopic").isEmpty()
+                || recorded.compactedTopic().isPresent()
                 || !(namespace.isEmpty() || name.startsWith(namespace + "/"))) {
             return Optional.empty();
         }
-        String owner = String.join(" ", text(ledger, "application"), text(ledger, "component"), name)
+        String owner = String.join(
+                        " ",
+                        recorded.property("application").orElse(""),
+                        recorded.property("component").orElse(""),
+                        name)
                 .strip();
         return Optional.of(owner.isEmpty() ? "its metadata names no owner" : owner);
-    }
-
-    private static String text(LedgerMetadata ledger, String key) {
-        return new String(ledger.getCustomMetadata().getOrDefault(key, new byte[0]), StandardCharsets.UTF_8);
     }
 }

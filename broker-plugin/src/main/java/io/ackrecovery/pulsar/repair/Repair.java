@@ -4,7 +4,7 @@ import io.ackrecovery.admin.TermNames;
 import io.ackrecovery.admin.diagnose.Diagnosis;
 import io.ackrecovery.log.TopicNames;
 import io.ackrecovery.log.bookkeeper.StoredMetadata;
-import io.ackrecovery.log.internal.loss.LedgerCopies;
+import io.ackrecovery.log.internal.loss.RegisteredBookies;
 import io.ackrecovery.log.survey.FoundLog;
 import io.ackrecovery.pulsar.diagnose.BookieFacts;
 import io.ackrecovery.pulsar.hanging.access.Calls;
@@ -186,11 +186,8 @@ final class Repair {
         BookKeeper client = (BookKeeper) stored.client();
         NamedBookies bookies = new NamedBookies(
                 request.bookies(),
-                Work.await(client.getMetadataClientDriver()
-                                .getRegistrationClient()
-                                .getAllBookies())
-                        .getValue(),
-                () -> Work.await(LedgerCopies.registered(client)));
+                Work.await(RegisteredBookies.of(client)).withCookie(),
+                () -> Work.await(RegisteredBookies.running(client)));
         return new Survey(broker, stored, bookies, new OtherLedgers(), work);
     }
 

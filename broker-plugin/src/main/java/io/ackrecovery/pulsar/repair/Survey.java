@@ -18,6 +18,7 @@ import io.ackrecovery.pulsar.repair.Damage.Compacted;
 import io.ackrecovery.pulsar.repair.Damage.Kind;
 import io.ackrecovery.pulsar.repair.Damage.Trait;
 import io.ackrecovery.pulsar.repair.LedgerLoss.End;
+import io.ackrecovery.store.internal.TransactionCounter;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.time.Duration;
 import java.util.List;
@@ -47,8 +48,8 @@ record Survey(PulsarService broker, StoredMetadata stored, NamedBookies named, O
     /** By how much the clocks of a broker and of the metadata store may differ. */
     private static final Duration CLOCK_SKEW = Duration.ofMinutes(1);
 
-    /** The counter of a coordinator begins at -1, and leaves out 2^32 numbers after a loss. */
-    private static final long COUNTER_AFTER_LOSS = (1L << 32) - 1;
+    /** The counter of a coordinator begins at -1. */
+    private static final long COUNTER_AFTER_LOSS = TransactionCounter.NUMBERS_OF_A_GAP - 1;
 
     MetadataStore store() {
         return broker.getLocalMetadataStore();

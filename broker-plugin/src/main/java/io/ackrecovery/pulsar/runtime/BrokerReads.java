@@ -3,14 +3,13 @@ package io.ackrecovery.pulsar.runtime;
 import io.ackrecovery.admin.internal.ReadMetrics;
 import io.ackrecovery.admin.internal.ReadMetrics.Reads;
 import io.ackrecovery.log.internal.ReadWindows;
+import io.ackrecovery.pulsar.compat.StockBatchReads;
 import io.opentelemetry.api.metrics.Meter;
 import io.opentelemetry.api.metrics.ObservableDoubleGauge;
-import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import org.apache.pulsar.broker.PulsarService;
-import org.apache.pulsar.broker.ServiceConfiguration;
 import org.apache.pulsar.common.util.DirectMemoryUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,21 +43,11 @@ final class BrokerReads implements AutoCloseable {
         windows.matchStockThreads(broker.getConfiguration().getNumTransactionReplayThreadPoolSize());
         windows.limitBytes(Math.min(
                 DirectMemoryUtils.jvmMaxDirectMemory() / PARTS_OF_DIRECT_MEMORY,
-                stockReadsBatches(broker.getConfiguration()) ? MAX_BYTES_IF_STOCK_BATCHES : MAX_BYTES));
+                StockBatchReads.areOn(broker.getConfiguration()) ? MAX_BYTES_IF_STOCK_BATCHES : MAX_BYTES));
         Supplier<List<Reads>> reads = () -> windows.use().stream()
                 .map(use -> new Reads(use.bookie(), use.inFlight(), use.waiting()))
                 .toList();
         meters.forEach(meter -> gauges.addAll(ReadMetrics.register(meter, reads)));
-    }
-
-    private static boolean stockReadsBatches(ServiceConfiguration conf) {
-        try {
-            Method setting = ServiceConfiguration.class.getMethod("isManagedLedgerBatchReadEnabled");
-            return conf.isBookkeeperUseV2WireProtocol() && (Boolean) setting.invoke(conf);
-        } catch (ReflectiveOperationException absent) {
-            LOG.debug("This version of Pulsar has no batch reads", absent);
-            return false;
-        }
     }
 
     @Override

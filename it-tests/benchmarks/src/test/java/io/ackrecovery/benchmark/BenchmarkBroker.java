@@ -116,12 +116,13 @@ final class BenchmarkBroker implements AutoCloseable {
 
     Loading begin(TransactionPendingAckStoreProvider provider, List<BrokerLog> logs)
             throws ReflectiveOperationException {
-        use(provider);
+        use(broker, provider);
         return Loading.of(logs);
     }
 
     /** Sets the provider that new handles of the broker use. */
-    private void use(TransactionPendingAckStoreProvider provider) throws ReflectiveOperationException {
+    static void use(PulsarService broker, TransactionPendingAckStoreProvider provider)
+            throws ReflectiveOperationException {
         Field field = PulsarService.class.getDeclaredField("transactionPendingAckStoreProvider");
         field.setAccessible(true);
         field.set(broker, provider);

@@ -2,7 +2,6 @@ package io.ackrecovery.benchmark;
 
 import io.ackrecovery.it.support.BookieLoad;
 import io.ackrecovery.it.support.ClientLog;
-import io.ackrecovery.it.support.Interception;
 import io.ackrecovery.it.support.ProductionCluster;
 import io.ackrecovery.it.support.ProductionCluster.Fault;
 import io.ackrecovery.it.support.ProductionCluster.Quorums;
@@ -20,7 +19,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
 import org.apache.pulsar.broker.transaction.pendingack.TransactionPendingAckStoreProvider;
@@ -128,7 +126,7 @@ final class LongReplayBenchmark implements Sides.Workload {
             figures.put(inBatches ? "batch reads s" : "single reads s", (System.nanoTime() - began) / 1e9);
         }
         figures.put("handle s", pendingAcks.load().seconds(HandleAlone.of(entries)));
-        Interception.setField(PulsarService.class, "transactionPendingAckStoreProvider", broker.broker(), provider);
+        BenchmarkBroker.use(broker.broker(), provider);
         return figures;
     }
 

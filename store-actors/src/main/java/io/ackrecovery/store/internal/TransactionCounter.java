@@ -12,6 +12,9 @@ import java.util.Optional;
  */
 public record TransactionCounter(long last) {
 
+    /** What a broker adds to the counter when it loads a log with a gap: more than a lost ledger can have used. */
+    public static final long NUMBERS_OF_A_GAP = 1L << 32;
+
     private static final long JUMP = 100_000_000_000_000L;
 
     /** Keeps the first jump below 2^53, which all JSON parsers read exactly. */
@@ -19,9 +22,6 @@ public record TransactionCounter(long last) {
 
     /** The commands accept 18 digits. */
     private static final long LAST_JUMP = 9_998;
-
-    /** A coordinator that skips records leaves out twice as many numbers. */
-    private static final long NUMBERS_OF_A_SKIP = 1L << 31;
 
     /**
      * What it means that the coordinator does not have this number. A number that a jump has passed counts as forgotten
@@ -35,7 +35,7 @@ public record TransactionCounter(long last) {
         if (assignedSince < 0) {
             return Fact.NEVER_ASSIGNED;
         }
-        return assignedSince < NUMBERS_OF_A_SKIP ? Fact.FORGOTTEN : Fact.ERASED;
+        return assignedSince < NUMBERS_OF_A_GAP / 2 ? Fact.FORGOTTEN : Fact.ERASED;
     }
 
     /** Whether no future transaction gets this number. */

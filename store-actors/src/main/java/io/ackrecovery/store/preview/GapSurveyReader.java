@@ -6,6 +6,7 @@ import io.ackrecovery.log.LogLoss;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.PendingAckLog;
+import io.ackrecovery.log.internal.ReadLoop;
 import io.ackrecovery.store.record.OpenTransaction;
 import io.ackrecovery.store.record.PendingAckRecord;
 import io.ackrecovery.store.record.PendingAckRecordFormat;
@@ -15,6 +16,7 @@ import io.ackrecovery.store.replay.DecodedBatch;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -25,8 +27,6 @@ import java.util.concurrent.Executor;
 /** Reads the log before and after a gap, one batch at a time, and collects the transactions that the gap affects. */
 final class GapSurveyReader {
 
-    private static final int BATCH_ENTRIES = 1_000;
-    private static final int BATCH_BYTES = 1024 * 1024;
     private static final String AT_LIMIT = PreviewSettings.KEY_MAX_ENTRIES + " is reached";
 
     private final PendingAckLog log;
@@ -51,12 +51,14 @@ final class GapSurveyReader {
     }
 
     CompletableFuture<GapSurvey> run() {
-        return endedBy(readBefore(log.first()).thenCompose(this::skipGap).thenCompose(this::readAfter))
+        return endedBy(ReadLoop.repeat(log.first(), this::readBefore)
+                        .thenCompose(this::skipGap)
+                        .thenCompose(resumed -> ReadLoop.repeat(resumed, this::readAfter)))
                 .thenApply(this::survey);
     }
 
     /** Another loss ends the reading but does not fail the survey. Returns a description of the loss, or an empty string. */
-    private static CompletableFuture<String> endedBy(CompletableFuture<Void> reading) {
+    private static CompletableFuture<String> endedBy(CompletableFuture<?> reading) {
         return reading.thenApply(none -> "")
                 .exceptionallyCompose(failure -> Causes.unwrap(failure) instanceof LogLoss loss
                         ? CompletableFuture.completedFuture(Causes.text(loss))
@@ -69,15 +71,14 @@ final class GapSurveyReader {
         return new GapSurvey(List.copyOf(held), List.copyOf(lost), entriesBefore, entriesAfter, readableAgain, endedBy);
     }
 
-    /** Returns the position that it has reached. */
-    private CompletableFuture<LogPosition> readBefore(LogPosition from) {
+    private CompletableFuture<Optional<LogPosition>> readBefore(LogPosition from) {
         if (remaining <= 0 || !gap.first().isAfter(from)) {
-            return CompletableFuture.completedFuture(from);
+            return CompletableFuture.completedFuture(Optional.empty());
         }
         boolean sameLedger = from.ledgerId() == gap.first().ledgerId();
         long room = sameLedger ? gap.first().entryId() - from.entryId() : Long.MAX_VALUE;
         return read(from, room)
-                .thenComposeAsync(
+                .thenApplyAsync(
                         batch -> {
                             List<List<PendingAckRecord>> entries = decoded(batch);
                             for (int i = 0; i < entries.size(); i++) {
@@ -85,9 +86,7 @@ final class GapSurveyReader {
                                 entries.get(i).forEach(record -> before.apply(at, record));
                                 entriesBefore++;
                             }
-                            return batch.entries().isEmpty()
-                                    ? CompletableFuture.completedFuture(batch.next())
-                                    : readBefore(batch.next());
+                            return Optional.of(batch.next()).filter(next -> next.isAfter(from));
                         },
                         executor);
     }
@@ -99,7 +98,7 @@ final class GapSurveyReader {
     private CompletableFuture<LogPosition> skipGap(LogPosition at) {
         open = new TreeMap<>();
         before.openTransactions().forEach(transaction -> open.put(transaction.txnId(), transaction));
-        return log.read(at, 1, BATCH_BYTES)
+        return log.read(at, 1, ReadLoop.BYTES)
                 .toCompletableFuture()
                 .thenApply(batch -> {
                     boolean inGap = batch.entries().stream()
@@ -130,27 +129,25 @@ final class GapSurveyReader {
         return failure instanceof LogUnavailable && !gap.isSingleEntry() ? log.restOfLedger(at) : null;
     }
 
-    private CompletableFuture<Void> readAfter(LogPosition from) {
+    private CompletableFuture<Optional<LogPosition>> readAfter(LogPosition from) {
         if (remaining <= 0 || readableAgain || from.isAfter(log.end())) {
-            return CompletableFuture.completedFuture(null);
+            return CompletableFuture.completedFuture(Optional.empty());
         }
         return read(from, Long.MAX_VALUE)
-                .thenComposeAsync(
+                .thenApplyAsync(
                         batch -> {
                             for (List<PendingAckRecord> entry : decoded(batch)) {
                                 entry.forEach(this::applyAfter);
                                 entriesAfter++;
                             }
-                            return batch.entries().isEmpty()
-                                    ? CompletableFuture.completedFuture(null)
-                                    : readAfter(batch.next());
+                            return Optional.of(batch.next()).filter(next -> next.isAfter(from));
                         },
                         executor);
     }
 
     private CompletableFuture<LogBatch> read(LogPosition from, long room) {
-        int entries = (int) Math.min(Math.min(room, remaining), BATCH_ENTRIES);
-        return log.read(from, entries, BATCH_BYTES).toCompletableFuture().thenApply(batch -> {
+        int entries = (int) Math.min(Math.min(room, remaining), ReadLoop.ENTRIES);
+        return log.read(from, entries, ReadLoop.BYTES).toCompletableFuture().thenApply(batch -> {
             remaining -= batch.entries().size();
             return batch;
         });

@@ -10,6 +10,7 @@ import io.ackrecovery.store.CoordinatorTransactions;
 import io.ackrecovery.store.CoordinatorTransactions.Unfinished;
 import io.ackrecovery.store.LogRecovery;
 import io.ackrecovery.store.TransactionRecovery;
+import io.ackrecovery.store.internal.ForeignCoordinator;
 import io.ackrecovery.store.record.CoordinatorRecord;
 import io.ackrecovery.store.record.CoordinatorRecord.Status;
 import io.ackrecovery.store.record.MessageRecord;
@@ -51,22 +52,7 @@ public record TransactionReplay(LogRecovery recovery, Supplier<List<OpenTransact
 
     /** Collects the transactions of a coordinator without changing its log. */
     public static CoordinatorTransactions coordinatorTransactions(StoredCursor cursor) {
-        return new CoordinatorTransactions(new CoordinatorTransactions.Owner() {
-            @Override
-            public boolean isDeleted(CoordinatorRecord record) {
-                return cursor.isDeleted(record.entry().position(), record.index());
-            }
-
-            @Override
-            public void delete(List<CoordinatorRecord> records) {
-                // Another process owns the log.
-            }
-
-            @Override
-            public void deleteBefore(LogPosition entry) {
-                // As above.
-            }
-        });
+        return new CoordinatorTransactions(new ForeignCoordinator(cursor::isDeleted));
     }
 
     /**

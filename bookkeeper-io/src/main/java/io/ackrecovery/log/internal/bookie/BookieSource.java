@@ -1,5 +1,8 @@
 package io.ackrecovery.log.internal.bookie;
 
+import static io.ackrecovery.log.internal.bookie.Striping.isStriped;
+import static io.ackrecovery.log.internal.bookie.Striping.stripes;
+
 import io.ackrecovery.log.internal.Read;
 import io.ackrecovery.log.internal.ReadWindows;
 import io.netty.buffer.ByteBuf;
@@ -72,15 +75,6 @@ public final class BookieSource implements EntrySource {
         this.handle = handle;
         this.ledger = ledger;
         this.copy = copy;
-    }
-
-    /** A bookie of a striped ledger has only short runs of consecutive entries. */
-    public static boolean isStriped(LedgerMetadata metadata) {
-        return metadata.getEnsembleSize() != metadata.getWriteQuorumSize();
-    }
-
-    private static int stripes(LedgerMetadata metadata) {
-        return isStriped(metadata) ? metadata.getEnsembleSize() : 1;
     }
 
     @Override

@@ -27,7 +27,7 @@ public record FailedRange(LogGap rest, @Nullable LedgerMetadata ledger, LongSupp
         if (ledger == null) {
             return rest;
         }
-        return BookieSource.isStriped(ledger)
+        return Striping.isStriped(ledger)
                         || lastHole.getAsLong() >= rest.first().entryId()
                 ? first(1)
                 : fragment(ledger);
@@ -41,7 +41,7 @@ public record FailedRange(LogGap rest, @Nullable LedgerMetadata ledger, LongSupp
         String message = lost.getMessage() + " on bookies "
                 + ledger.getEnsembleAt(rest.first().entryId());
         LogGap fragment = fragment(ledger);
-        return BookieSource.isStriped(ledger)
+        return Striping.isStriped(ledger)
                 ? new EntryLost(message, first(Math.min(requested, fragment.entries())), lost.getCause())
                 : new LedgerLost(message, fragment, lost.getCause());
     }

@@ -1,7 +1,6 @@
 package io.ackrecovery.log.internal.bookie;
 
 import io.ackrecovery.log.internal.Reply;
-import io.ackrecovery.log.internal.loss.LedgerCopies;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
@@ -59,8 +58,7 @@ public final class GapScan {
      */
     public CompletableFuture<BitSet> run(long first, long end) {
         // Without stripes, each further fragment is a gap with its own approval.
-        Long next =
-                BookieSource.isStriped(ledger) ? null : ledger.getAllEnsembles().higherKey(first);
+        Long next = Striping.isStriped(ledger) ? null : ledger.getAllEnsembles().higherKey(first);
         long until = next == null ? end : Math.min(end, next);
         Map<BookieId, List<Long>> probes = new HashMap<>();
         LongStream.range(first, until)
@@ -115,7 +113,7 @@ public final class GapScan {
     }
 
     private List<BookieId> bookiesOf(long entry) {
-        return LedgerCopies.bookiesOf(ledger, entry);
+        return Striping.bookiesOf(ledger, entry);
     }
 
     private interface Listener {

@@ -12,6 +12,7 @@ import io.ackrecovery.log.bookkeeper.SnapshotFormat;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.bookkeeper.StoredMetadata;
 import io.ackrecovery.log.internal.Reply;
+import io.ackrecovery.log.internal.bookie.Striping;
 import io.ackrecovery.log.metadata.MetaStoreAnswer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -71,7 +72,7 @@ public record CopyChecks(BookKeeper client, MetadataStore store, Duration timeou
 
     private static Stream<Long> stripes(LedgerMetadata ledger, long first, long last) {
         return LongStream.rangeClosed(first, last)
-                .limit(LedgerCopies.stripes(ledger))
+                .limit(Striping.stripes(ledger))
                 .boxed();
     }
 
@@ -180,7 +181,7 @@ public record CopyChecks(BookKeeper client, MetadataStore store, Duration timeou
      */
     public CompletableFuture<List<LogPosition>> endangered(List<LogPosition> entries) {
         List<LogPosition> oldestFirst = entries.stream().sorted().toList();
-        return registered()
+        return RegisteredBookies.running(client)
                 .thenCompose(running -> Stages.forEach(oldestFirst, AT_ONCE, entry -> metadata(entry.ledgerId()))
                         .thenCompose(ledgers -> {
                             // Each cookie is read once, for the oldest ledger of its bookie.
@@ -228,7 +229,7 @@ public record CopyChecks(BookKeeper client, MetadataStore store, Duration timeou
                 })
                 .distinct()
                 .filter(edge -> !ledger.isClosed() || edge <= confirmed)
-                .filter(edge -> LedgerCopies.bookiesOf(ledger, edge).stream()
+                .filter(edge -> Striping.bookiesOf(ledger, edge).stream()
                         .map(BookieId::getId)
                         .anyMatch(given::contains))
                 .toList();
@@ -249,7 +250,7 @@ public record CopyChecks(BookKeeper client, MetadataStore store, Duration timeou
         long first = ledger.getAllEnsembles().lastKey();
         return ledger.isClosed()
                 ? completedFuture(ledger.getLastEntryId())
-                : registered()
+                : RegisteredBookies.running(client)
                         .thenCompose(running -> Stages.forEach(
                                 ledger.getEnsembleAt(first).stream()
                                         .filter(running::contains)
@@ -261,21 +262,13 @@ public record CopyChecks(BookKeeper client, MetadataStore store, Duration timeou
 
     /** The bookies that have a cookie and are not registered. */
     public CompletableFuture<List<String>> down() {
-        return client.getMetadataClientDriver()
-                .getRegistrationClient()
-                .getAllBookies()
-                .thenCombine(
-                        registered(),
-                        (all, running) -> all.getValue().stream()
-                                .filter(bookie -> !running.contains(bookie))
-                                .map(BookieId::getId)
-                                .toList());
+        return RegisteredBookies.of(client).thenApply(RegisteredBookies::down);
     }
 
     private CompletableFuture<CopyFacts> entry(LedgerMetadata ledger, long entry) {
         return ask(
                 ledger,
-                LedgerCopies.bookiesOf(ledger, entry),
+                Striping.bookiesOf(ledger, entry),
                 bookie -> copy(ledger, bookie, entry).thenCompose(copy -> {
                     if (copy.reply() == Reply.NO_LEDGER) {
                         return completedFuture(Reply.NO_LEDGER);
@@ -321,7 +314,7 @@ public record CopyChecks(BookKeeper client, MetadataStore store, Duration timeou
     private CompletableFuture<CopyFacts> ask(
             LedgerMetadata ledger, List<BookieId> bookies, Function<BookieId, CompletableFuture<Reply>> request) {
         SortedMap<String, Reply> answers = new ConcurrentSkipListMap<>();
-        return registered()
+        return RegisteredBookies.running(client)
                 .thenCompose(running -> Stages.forEach(
                         bookies,
                         AT_ONCE,
@@ -357,9 +350,5 @@ public record CopyChecks(BookKeeper client, MetadataStore store, Duration timeou
                                 == BKException.Code.NoSuchLedgerExistsOnMetadataServerException
                         ? completedFuture(Optional.empty())
                         : failedFuture(failure));
-    }
-
-    private CompletableFuture<Set<BookieId>> registered() {
-        return LedgerCopies.registered(client);
     }
 }

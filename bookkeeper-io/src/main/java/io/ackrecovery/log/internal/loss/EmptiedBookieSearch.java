@@ -70,17 +70,11 @@ public final class EmptiedBookieSearch {
 
     /** Leaves out a stopped bookie that has kept its cookie, because only it knows how far its refill has come. */
     private CompletableFuture<List<Cookie>> cookies(CopyChecks checks) {
-        return checks.client()
-                .getMetadataClientDriver()
-                .getRegistrationClient()
-                .getAllBookies()
-                .thenCombine(
-                        LedgerCopies.registered(checks.client()),
-                        (all, running) -> Stages.forEach(
-                                List.copyOf(all.getValue()),
-                                AT_ONCE,
-                                bookie -> cookie(checks, bookie, running.contains(bookie))))
-                .thenCompose(reading -> reading)
+        return RegisteredBookies.of(checks.client())
+                .thenCompose(bookies -> Stages.forEach(
+                        List.copyOf(bookies.withCookie()),
+                        AT_ONCE,
+                        bookie -> cookie(checks, bookie, bookies.running().contains(bookie))))
                 .thenApply(all -> all.stream()
                         .flatMap(Optional::stream)
                         .filter(cookie -> cookie.written() > 0 && (cookie.isRunning() || !cookie.wasKept()))

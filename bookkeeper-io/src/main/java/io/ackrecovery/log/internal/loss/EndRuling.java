@@ -1,5 +1,6 @@
 package io.ackrecovery.log.internal.loss;
 
+import io.ackrecovery.log.internal.bookie.Striping;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -52,7 +53,7 @@ public record EndRuling(LedgerMetadata ledger, List<BookieId> younger, Map<Booki
 
     /** Whether sound bookies show that the first entry of the last fragment has reached no ack quorum. */
     private boolean hasConfirmedNothing() {
-        return LedgerCopies.bookiesOf(ledger, ledger.getAllEnsembles().lastKey()).stream()
+        return Striping.bookiesOf(ledger, ledger.getAllEnsembles().lastKey()).stream()
                         .filter(bookie -> younger.contains(bookie) || !denies(bookie))
                         .count()
                 < ledger.getAckQuorumSize();
@@ -94,8 +95,7 @@ public record EndRuling(LedgerMetadata ledger, List<BookieId> younger, Map<Booki
 
     /** Whether another bookie has later entries. A recovery writes a few back to an empty bookie before it cuts. */
     private boolean isBehind(BookieId bookie) {
-        long next =
-                LedgerCopies.firstOn(ledger, bookie, lastOn(bookie).entry() + 1).orElse(Long.MAX_VALUE);
+        long next = Striping.firstOn(ledger, bookie, lastOn(bookie).entry() + 1).orElse(Long.MAX_VALUE);
         return lastOn(bookie).exists() && lastEntries.values().stream().anyMatch(other -> other.entry() >= next);
     }
 

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.bookkeeper.StoredMetadata;
 import io.ackrecovery.log.internal.Reply;
+import io.ackrecovery.log.internal.bookie.Striping;
 import io.ackrecovery.log.internal.loss.EmptiedBookieSearch.Cookie;
 import java.util.List;
 import java.util.Set;
@@ -106,9 +107,9 @@ record LackingCopies(
         long last = next == null ? ledger.getLastEntryId() : next - 1;
         Stream<Long> starts = ledger.getAckQuorumSize() < ledger.getWriteQuorumSize() && !cookie.wasKept()
                 ? Stream.of(first)
-                : Stream.of(first, Math.max(first, last - LedgerCopies.stripes(ledger) + 1));
-        return starts.flatMap(from -> LedgerCopies.firstOn(ledger, cookie.bookie(), from).stream()
-                        .boxed())
+                : Stream.of(first, Math.max(first, last - Striping.stripes(ledger) + 1));
+        return starts.flatMap(from ->
+                        Striping.firstOn(ledger, cookie.bookie(), from).stream().boxed())
                 .map(entry -> new Sample(cookie, entry, entry <= last));
     }
 
@@ -117,7 +118,7 @@ record LackingCopies(
                 ? checks.copy(ledger, sample.cookie().bookie(), sample.entry())
                 : completedFuture(Copy.none(Reply.NO_LEDGER));
         return onBookie.thenCompose(own -> own.isMissing() && (sample.isCertain() || !ledger.isClosed())
-                ? askAll(ledger, LedgerCopies.bookiesOf(ledger, sample.entry()), sample.entry())
+                ? askAll(ledger, Striping.bookiesOf(ledger, sample.entry()), sample.entry())
                         .thenApply(all -> {
                             if (!all.stream().allMatch(Copy::isAnswer)) {
                                 undecided.add(sample.cookie());

@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.internal.Reply;
+import io.ackrecovery.log.internal.bookie.Striping;
 import io.ackrecovery.log.internal.loss.EndRuling.Verdict;
 import java.util.HashMap;
 import java.util.List;
@@ -112,7 +113,7 @@ public record LastLedgerRecovery(BookKeeper client, MetadataStore store, String 
         if (next > end.highest()) {
             return completedFuture(end.confirmed());
         }
-        List<BookieId> bookies = LedgerCopies.bookiesOf(copies.ledger(), next).stream()
+        List<BookieId> bookies = Striping.bookiesOf(copies.ledger(), next).stream()
                 .filter(sound::contains)
                 .toList();
         return requireAll(bookies, bookie -> copies.of(bookie, next))
@@ -124,7 +125,7 @@ public record LastLedgerRecovery(BookKeeper client, MetadataStore store, String 
     /** The bytes up to this entry. Like BookKeeper, settles for 0 if it is in an earlier fragment that is away. */
     private static CompletableFuture<Long> length(Copies copies, long entry) {
         return ask(
-                        entry < 0 ? List.of() : LedgerCopies.bookiesOf(copies.ledger(), entry),
+                        entry < 0 ? List.of() : Striping.bookiesOf(copies.ledger(), entry),
                         SILENT_AFTER_SECONDS,
                         bookie -> copies.of(bookie, entry))
                 .thenApply(answers ->

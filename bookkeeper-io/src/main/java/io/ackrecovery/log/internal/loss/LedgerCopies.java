@@ -7,21 +7,15 @@ import static org.apache.bookkeeper.proto.BookieProtocol.LAST_ADD_CONFIRMED;
 
 import io.ackrecovery.log.internal.Reply;
 import io.ackrecovery.log.internal.bookie.ReadCodes;
+import io.ackrecovery.log.internal.bookie.Striping;
 import io.netty.buffer.ByteBuf;
 import java.security.NoSuchAlgorithmException;
-import java.util.List;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ToLongFunction;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.apache.bookkeeper.client.BKException;
 import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
-import org.apache.bookkeeper.discover.RegistrationClient;
 import org.apache.bookkeeper.net.BookieId;
 import org.apache.bookkeeper.proto.BookieClient;
 import org.apache.bookkeeper.proto.BookkeeperInternalCallbacks.ReadEntryCallback;
@@ -38,30 +32,6 @@ public record LedgerCopies(BookKeeper client, MetadataStore store, LedgerMetadat
 
     static final String ROOT = "/ledgers";
     static final String COOKIES = ROOT + "/cookies/";
-
-    /** The bookies that the entry was written to. */
-    public static List<BookieId> bookiesOf(LedgerMetadata ledger, long entry) {
-        List<BookieId> ensemble = ledger.getEnsembleAt(entry);
-        return IntStream.range(0, ledger.getWriteQuorumSize())
-                .mapToObj(copy -> ensemble.get((int) ((entry + copy) % ensemble.size())))
-                .toList();
-    }
-
-    /** The entries of a fragment whose ids differ by a multiple of this have the same bookies. */
-    public static int stripes(LedgerMetadata ledger) {
-        return ledger.getEnsembleSize() == ledger.getWriteQuorumSize() ? 1 : ledger.getEnsembleSize();
-    }
-
-    /** The running bookies, writable or read-only. */
-    public static CompletableFuture<Set<BookieId>> registered(BookKeeper client) {
-        RegistrationClient registry = client.getMetadataClientDriver().getRegistrationClient();
-        return registry.getWritableBookies()
-                .thenCombine(
-                        registry.getReadOnlyBookies(),
-                        (writable, readOnly) -> Stream.concat(
-                                        writable.getValue().stream(), readOnly.getValue().stream())
-                                .collect(Collectors.toSet()));
-    }
 
     /** Repeats a failed read in the protocol of the client: in protocol 3, an unreadable last entry fails each read. */
     @Override
@@ -90,7 +60,7 @@ public record LedgerCopies(BookKeeper client, MetadataStore store, LedgerMetadat
     /** Searches the last fragment after {@code found}, in steps that double at an entry and halve without one. */
     private CompletableFuture<Copy> searchLast(BookieId bookie, Copy found, long step) {
         long from = Math.max(found.entry(), ledger.getAllEnsembles().lastKey() - 1) + step;
-        OptionalLong next = firstOn(ledger, bookie, from);
+        OptionalLong next = Striping.firstOn(ledger, bookie, from);
         return next.isEmpty()
                 ? completedFuture(found)
                 : inLimbo(bookie, next.getAsLong()).thenCompose(copy -> {
@@ -105,13 +75,6 @@ public record LedgerCopies(BookKeeper client, MetadataStore store, LedgerMetadat
                     }
                     return step == 1 ? completedFuture(found) : searchLast(bookie, found, step / 2);
                 });
-    }
-
-    /** The first entry from this one on that belongs on the bookie, within one round of stripes. */
-    static OptionalLong firstOn(LedgerMetadata ledger, BookieId bookie, long from) {
-        return LongStream.range(from, from + stripes(ledger))
-                .filter(entry -> bookiesOf(ledger, entry).contains(bookie))
-                .findFirst();
     }
 
     /**

@@ -12,27 +12,26 @@ import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.pulsar.metadata.api.MetadataStore;
 
 /** The owner that Pulsar has recorded in the metadata of a ledger. */
-record LedgerOwner(LedgerMetadata ledger) {
+public record LedgerOwner(LedgerMetadata ledger) {
 
     /**
      * Whether the owner still reads the ledger. A repair leaves behind those that it gives up or replaces. True for an
      * owner of an unknown kind.
      */
-    CompletableFuture<Boolean> needsLedger(StoredMetadata stored, MetadataStore store) {
+    public CompletableFuture<Boolean> needsLedger(StoredMetadata stored, MetadataStore store) {
         Optional<Long> id = Optional.of(ledger.getLedgerId());
         if (log().isPresent()) {
             return cursor().isPresent()
                     ? stored.cursorLedger(log().get(), cursor().get()).thenApply(id::equals)
                     : isListed(stored, store, log().get());
         }
-        Optional<String> compacted = property("pulsar/compactedTopic");
+        Optional<String> compacted = compactedTopic();
         if (compacted.isPresent()) {
             // The pointer is in a cursor, which can be unreadable too.
             return stored.compactedLedger(TopicNames.managedLedgerOf(compacted.get()))
                     .handle((current, failure) -> failure != null || id.equals(current));
         }
-        return property("pulsar/schemaId")
-                .map(schema -> SchemaLedgers.ofSchema(store, schema).thenApply(all -> all.contains(id.get())))
+        return schema().map(schema -> SchemaLedgers.ofSchema(store, schema).thenApply(all -> all.contains(id.get())))
                 .orElse(completedFuture(true));
     }
 
@@ -57,7 +56,15 @@ record LedgerOwner(LedgerMetadata ledger) {
                 + "ledger " + ledger.getLedgerId() + ")";
     }
 
-    private Optional<String> log() {
+    public Optional<String> compactedTopic() {
+        return property("pulsar/compactedTopic");
+    }
+
+    public Optional<String> schema() {
+        return property("pulsar/schemaId");
+    }
+
+    public Optional<String> log() {
         return property("pulsar/managed-ledger");
     }
 
@@ -65,7 +72,7 @@ record LedgerOwner(LedgerMetadata ledger) {
         return property("pulsar/cursor");
     }
 
-    private Optional<String> property(String key) {
+    public Optional<String> property(String key) {
         return Optional.ofNullable(ledger.getCustomMetadata().get(key))
                 .map(value -> new String(value, StandardCharsets.UTF_8));
     }

@@ -10,11 +10,13 @@ import io.ackrecovery.log.TopicNames;
 import io.ackrecovery.log.bookkeeper.StoredMetadata;
 import io.ackrecovery.log.survey.FoundLog;
 import io.ackrecovery.log.survey.StoredLogs;
+import io.ackrecovery.store.CoordinatorTransactions;
+import io.ackrecovery.store.CoordinatorTransactions.Unfinished;
 import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.hanging.Trace;
 import io.ackrecovery.store.hanging.Traces;
+import io.ackrecovery.store.internal.ForeignCoordinator;
 import io.ackrecovery.store.record.CoordinatorRecord;
-import io.ackrecovery.store.record.CoordinatorRecord.Operation;
 import io.ackrecovery.store.record.CoordinatorRecordReader;
 import io.ackrecovery.store.record.MalformedRecord;
 import io.ackrecovery.store.record.TxnId;
@@ -22,10 +24,8 @@ import io.ackrecovery.supervisor.policy.Causes;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
@@ -123,7 +123,9 @@ public record UnloadedLogs(PulsarService broker, Calls calls) {
     /** Whether its coordinator's log has the transaction open and not in doubt. False if that cannot be read. */
     public CompletableFuture<Boolean> wouldTimeOut(TxnId transaction) {
         return openBeforeLastSkip(transaction.mostBits(), Optional.of(LogPosition.EARLIEST))
-                .thenApply(open -> open.isComplete() && !open.isEarlier().getOrDefault(transaction, true))
+                .thenApply(open -> open.isComplete()
+                        && open.all().contains(transaction)
+                        && !open.earlier().contains(transaction))
                 .exceptionally(unreadable -> false);
     }
 
@@ -143,7 +145,7 @@ public record UnloadedLogs(PulsarService broker, Calls calls) {
                 .thenCompose(log -> lastSkip(log)
                         .or(() -> withoutSkip)
                         .map(position -> openBefore(logs, log, position, entry -> isAwaited.getAsBoolean()))
-                        .orElseGet(() -> log.close().thenApply(closed -> new Open(Map.of(), true))))));
+                        .orElseGet(() -> log.close().thenApply(closed -> new Open(List.of(), List.of(), true))))));
     }
 
     private static Optional<LogPosition> lastSkip(PendingAckLog log) {
@@ -175,41 +177,31 @@ public record UnloadedLogs(PulsarService broker, Calls calls) {
     /**
      * The open transactions of a coordinator.
      *
-     * @param isEarlier false for those that have begun after a given position
+     * @param earlier those that have begun before a given position
      * @param isComplete false if the log has a loss that is not skipped
      */
-    private record Open(Map<TxnId, Boolean> isEarlier, boolean isComplete) {
-
-        List<TxnId> earlier() {
-            return isEarlier.entrySet().stream()
-                    .filter(Map.Entry::getValue)
-                    .map(Map.Entry::getKey)
-                    .toList();
-        }
-    }
+    private record Open(List<TxnId> all, List<TxnId> earlier, boolean isComplete) {}
 
     private static CompletionStage<Open> openBefore(
             StoredLogs logs, PendingAckLog log, LogPosition position, Predicate<LogEntry> isWanted) {
         CoordinatorRecordReader reader = new CoordinatorRecordReader();
-        Map<TxnId, Boolean> isEarlier = new TreeMap<>();
-        return logs.metadata()
-                .cursor(log.name(), LogKind.COORDINATOR.cursor())
-                .thenCompose(cursor -> logs.read(log, entry -> {
-                    if (!isWanted.test(entry)) {
-                        return false;
-                    }
-                    for (CoordinatorRecord record : records(reader, entry)) {
-                        if (record.operation() == Operation.UPDATE) {
-                            isEarlier.remove(record.txnId());
-                        } else if (!cursor.isDeleted(entry.position(), record.index())) {
-                            isEarlier.putIfAbsent(
-                                    record.txnId(),
-                                    record.operation() != Operation.NEW || position.isAfter(entry.position()));
-                        }
-                    }
-                    return true;
-                }))
-                .thenApply(isComplete -> new Open(isEarlier, isComplete));
+        return logs.metadata().cursor(log.name(), LogKind.COORDINATOR.cursor()).thenCompose(cursor -> {
+            CoordinatorTransactions replay = new CoordinatorTransactions(new ForeignCoordinator(cursor::isDeleted));
+            replay.onSkipped(new LogGap(LogPosition.EARLIEST, position, LogGap.UNKNOWN));
+            return logs.read(log, entry -> {
+                        boolean more = isWanted.test(entry);
+                        replay.apply(more ? List.of(records(reader, entry)) : List.of());
+                        return more;
+                    })
+                    .thenApply(isComplete -> new Open(replay.open(), inDoubt(replay), isComplete));
+        });
+    }
+
+    private static List<TxnId> inDoubt(CoordinatorTransactions replay) {
+        return replay.finish().stream()
+                .filter(Unfinished::inDoubt)
+                .map(transaction -> transaction.records().get(0).txnId())
+                .toList();
     }
 
     private static List<CoordinatorRecord> records(CoordinatorRecordReader reader, LogEntry entry) {

@@ -51,9 +51,6 @@ final class StoredTransactionLogs implements TransactionLogs {
 
     private static final String COUNTER = "max_local_txn_id";
 
-    /** What a broker adds to the counter when it loads a log with a gap. */
-    private static final long NUMBERS_OF_A_GAP = 1L << 32;
-
     private final LogAccess access;
     private final ReadOnlyCluster cluster;
     private final StoredLogs stored;
@@ -103,7 +100,7 @@ final class StoredTransactionLogs implements TransactionLogs {
                         : CompletableFuture.failedFuture(new LogRefused("the last entry of " + log + " is lost", null)))
                 .thenApply(properties -> new TransactionCounter(
                         Math.max(Long.parseLong(properties.getOrDefault(COUNTER, "-1")), highestId(last))
-                                + (isEndLost.get() ? NUMBERS_OF_A_GAP : 0))));
+                                + (isEndLost.get() ? TransactionCounter.NUMBERS_OF_A_GAP : 0))));
     }
 
     private static long highestId(List<LogEntry> entries) {
