@@ -2,6 +2,8 @@ package io.ackrecovery.pulsar;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import javax.servlet.GenericServlet;
 import javax.servlet.ServletException;
@@ -32,6 +34,9 @@ public final class AckRecoveryServlet extends GenericServlet implements Addition
 
     private PulsarService broker;
 
+    /** Keeps the plug-in's classes loaded until the broker has its providers. */
+    private final AtomicReference<ClassLoader> prepared = new AtomicReference<>();
+
     /**
      * Does not check the settings itself: a broker that fails here does not start, but does not exit either, because its shutdown waits for
      * a web server that has not been started.
@@ -48,7 +53,10 @@ public final class AckRecoveryServlet extends GenericServlet implements Addition
         broker = service;
         service.getWebService().addStaticResources(PATH, DASHBOARD);
         service.runWhenReadyForIncomingRequests(this::startSupervision);
-        if (!usesAProvider(service.getConfiguration())) {
+        if (usesAProvider(service.getConfiguration())) {
+            // The broker creates the providers seconds later, after it has started its web server on one thread.
+            inBackground(() -> prepared.getAndSet(PluginClasses.prepare()));
+        } else {
             service.addPrometheusRawMetricsProvider(
                     out -> out.write("# TYPE ack_recovery_active gauge\nack_recovery_active 0\n"));
         }
@@ -57,12 +65,25 @@ public final class AckRecoveryServlet extends GenericServlet implements Addition
     /** The providers learn of their broker only with the first log, which would have to wait for the actor system. */
     private void startSupervision() {
         if (broker.getTransactionPendingAckStoreProvider() instanceof ActorPendingAckStoreProvider provider) {
-            Thread thread = new Thread(() -> provider.api(broker), "ack-recovery-start");
-            thread.setUncaughtExceptionHandler((ended, failure) -> LoggerFactory.getLogger(AckRecoveryServlet.class)
-                    .debug("Ack Recovery did not start early; the first log starts it", failure));
-            thread.setDaemon(true);
-            thread.start();
+            inBackground(() -> provider.api(broker));
         }
+    }
+
+    private static void inBackground(Callable<?> step) {
+        Thread thread = new Thread(
+                () -> {
+                    try {
+                        step.call();
+                    } catch (Exception | LinkageError failure) {
+                        LoggerFactory.getLogger(AckRecoveryServlet.class)
+                                .debug("Ack Recovery did not start early; the first log starts it", failure);
+                    }
+                },
+                "ack-recovery-start");
+        // Not that of the servlet's archive.
+        thread.setContextClassLoader(AckRecoveryServlet.class.getClassLoader());
+        thread.setDaemon(true);
+        thread.start();
     }
 
     /** Otherwise no other code of the plug-in runs that could report it as inactive. */
@@ -105,5 +126,7 @@ public final class AckRecoveryServlet extends GenericServlet implements Addition
     }
 
     @Override
-    public void close() {}
+    public void close() {
+        prepared.set(null);
+    }
 }

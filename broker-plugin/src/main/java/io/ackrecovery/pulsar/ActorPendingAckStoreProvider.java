@@ -21,8 +21,6 @@ import org.apache.pulsar.broker.transaction.pendingack.impl.MLPendingAckStorePro
  */
 public final class ActorPendingAckStoreProvider extends MLPendingAckStoreProvider {
 
-    private static final String PLUGIN = "io.ackrecovery.pulsar.pendingack.PluginProvider";
-
     private static final String DEFAULT_SINCE_5_0 =
             "org.apache.pulsar.broker.transaction.pendingack.impl.DispatchingTransactionPendingAckStoreProvider";
 
@@ -51,7 +49,7 @@ public final class ActorPendingAckStoreProvider extends MLPendingAckStoreProvide
             plugin = PluginClasses.create(
                     Feature.PENDING_ACK_RECOVERY,
                     TransactionPendingAckStoreProvider.class,
-                    PLUGIN,
+                    PluginClasses.PENDING_ACKS,
                     PluginClasses.newInstance(
                             TransactionPendingAckStoreProvider.class,
                             DEFAULT_SINCE_5_0,

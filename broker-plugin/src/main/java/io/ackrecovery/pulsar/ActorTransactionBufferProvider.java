@@ -12,15 +12,13 @@ import org.apache.pulsar.broker.transaction.buffer.impl.TopicTransactionBufferPr
  */
 public final class ActorTransactionBufferProvider implements TransactionBufferProvider {
 
-    private static final String PLUGIN = "io.ackrecovery.pulsar.buffer.BufferProvider";
-
     private static final String DEFAULT_SINCE_5_0 =
             "org.apache.pulsar.broker.transaction.buffer.impl.DispatchingTransactionBufferProvider";
 
     private final TransactionBufferProvider plugin = PluginClasses.create(
             Feature.BUFFER_RECOVERY,
             TransactionBufferProvider.class,
-            PLUGIN,
+            PluginClasses.BUFFERS,
             PluginClasses.newInstance(
                     TransactionBufferProvider.class, DEFAULT_SINCE_5_0, TopicTransactionBufferProvider::new));
 

@@ -19,12 +19,10 @@ import org.apache.pulsar.transaction.coordinator.impl.TxnLogBufferedWriterConfig
  */
 public final class ActorTransactionMetadataStoreProvider implements TransactionMetadataStoreProvider {
 
-    private static final String PLUGIN = "io.ackrecovery.pulsar.coordinator.CoordinatorProvider";
-
     private final TransactionMetadataStoreProvider plugin = PluginClasses.create(
             Feature.COORDINATOR_RECOVERY,
             TransactionMetadataStoreProvider.class,
-            PLUGIN,
+            PluginClasses.COORDINATORS,
             new MLTransactionMetadataStoreProvider());
 
     @Override

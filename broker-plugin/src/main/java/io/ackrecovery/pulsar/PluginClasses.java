@@ -1,10 +1,12 @@
 package io.ackrecovery.pulsar;
 
+import com.google.common.base.Suppliers;
 import io.ackrecovery.pulsar.compat.Compatibility;
 import io.ackrecovery.pulsar.compat.Feature;
 import io.ackrecovery.pulsar.compat.UnsupportedPulsar;
 import java.lang.ref.WeakReference;
 import java.lang.reflect.InvocationTargetException;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.apache.pulsar.transaction.coordinator.impl.TxnLogBufferedWriter;
 
@@ -13,6 +15,15 @@ import org.apache.pulsar.transaction.coordinator.impl.TxnLogBufferedWriter;
  * with the last broker: so the providers of one broker find the same supervisor.
  */
 final class PluginClasses {
+
+    static final String PENDING_ACKS = "io.ackrecovery.pulsar.pendingack.PluginProvider";
+    static final String COORDINATORS = "io.ackrecovery.pulsar.coordinator.CoordinatorProvider";
+    static final String BUFFERS = "io.ackrecovery.pulsar.buffer.BufferProvider";
+    private static final String REHEARSAL = "io.ackrecovery.pulsar.runtime.Rehearsal";
+
+    /** The providers share most of their classes, so one check costs a third of three. */
+    private static final Supplier<Boolean> ALL_LINK =
+            Suppliers.memoize(() -> missing(PENDING_ACKS, COORDINATORS, BUFFERS).isEmpty());
 
     private static WeakReference<PluginLoader> shared = new WeakReference<>(null);
 
@@ -27,7 +38,7 @@ final class PluginClasses {
     static <T> T create(Feature recovery, Class<T> type, String name, T stock) {
         initialize(TxnLogBufferedWriter.class);
         PluginLoader loader = loader();
-        UnsupportedPulsar.refuse(type, new LinkCheck(loader, PluginLoader.class.getClassLoader()).missing(name));
+        UnsupportedPulsar.refuse(type, ALL_LINK.get() ? Set.of() : missing(name));
         Compatibility.ofBroker().require(recovery, type);
         try {
             return loader.loadClass(name).asSubclass(type).getConstructor(type).newInstance(stock);
@@ -36,6 +47,24 @@ final class PluginClasses {
         } catch (ReflectiveOperationException | LinkageError broken) {
             throw new IllegalStateException("Ack Recovery cannot be loaded from the plug-in's jar", broken);
         }
+    }
+
+    /**
+     * Does the slow part of {@link #create} in advance, and begins to load the classes of a recovery. Blocks.
+     *
+     * @return what the caller must keep until the providers exist, so that the classes stay loaded
+     */
+    static ClassLoader prepare() throws ReflectiveOperationException {
+        initialize(TxnLogBufferedWriter.class);
+        PluginLoader loader = loader();
+        if (ALL_LINK.get()) {
+            loader.loadClass(REHEARSAL).getMethod("begin").invoke(null);
+        }
+        return loader;
+    }
+
+    private static Set<String> missing(String... providers) {
+        return new LinkCheck(loader(), PluginLoader.class.getClassLoader()).missing(providers);
     }
 
     /** A static exception of the class has the stack trace of its initialization, which must not contain classes of the plug-in. */

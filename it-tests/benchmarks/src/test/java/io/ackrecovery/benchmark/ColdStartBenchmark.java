@@ -45,6 +45,7 @@ final class ColdStartBenchmark {
     private static final String KEEP_CLOSED = "--keep-idle-logs-closed";
     private static final String SHARED = "shared";
     private static final String CPU = "  CPU seconds of the broker: ";
+    private static final String STARTED = "  seconds until the broker had started: ";
     private static final String RESULT = "seconds until ready: ";
 
     private ColdStartBenchmark() {}
@@ -205,7 +206,9 @@ final class ColdStartBenchmark {
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
         String out = new String(child.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        out.lines().filter(line -> line.startsWith(CPU)).forEach(System.err::println);
+        out.lines()
+                .filter(line -> line.startsWith(CPU) || line.startsWith(STARTED))
+                .forEach(System.err::println);
         return Arrays.stream(out.split("\\n"))
                 .filter(line -> line.startsWith(RESULT))
                 .map(line -> Double.parseDouble(line.substring(RESULT.length())))
@@ -236,6 +239,7 @@ final class ColdStartBenchmark {
         withoutHousekeeping(conf);
         PulsarService broker = new PulsarService(conf);
         broker.start();
+        System.out.println(STARTED + ManagementFactory.getRuntimeMXBean().getUptime() / 1e3);
         // Clients find the broker, connect and look up their topics first.
         acquireNamespace(broker);
         TimeUnit.SECONDS.sleep(options.number("--pause", 2));
