@@ -71,11 +71,12 @@ final class LongReplayBenchmark implements Sides.Workload {
         }
         Findings findings = new Findings(options);
         Rounds rounds = new Rounds(options.number("--warm-ups", 1), options.number("--rounds", 3));
-        try (Sides sides = new Sides(options)) {
+        try (Sides sides = new Sides(options).awaitingCompilers()) {
             for (String name : cases) {
                 sides.prepare("write " + name);
                 Samples samples = sides.measure("replay", rounds).withRatio("ours/stock speed", "stock s", "ours s");
                 for (int round = 0; WITH_LIMITS.contains(name) && round < rounds.counted(); round++) {
+                    sides.awaitCompilers();
                     sides.ask("stock", "limits").forEach(samples::add);
                 }
                 findings.add(name, samples.medians());

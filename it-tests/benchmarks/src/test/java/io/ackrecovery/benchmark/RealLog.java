@@ -104,15 +104,16 @@ final class RealLog {
     double seconds(TransactionPendingAckStoreProvider provider, boolean isCursorLost) throws Exception {
         if (isCursorLost) {
             log.subscription().getCursor().resetCursor(entries.get(0));
-            checkAcknowledged(0, false);
+            check("acknowledged", acknowledged(), 0, false);
         }
         PendingAckHandle unused = log.subscription().getPendingAckHandle();
         try (Loading loading = broker.begin(provider, List.of(log))) {
             PendingAckHandleImpl handle = loading.handles().get(0);
             install(log.subscription(), handle);
             double seconds = loading.untilReplayed(TIMEOUT_SECONDS);
-            check("held", handle.getIndividualAckPositions().size(), AT_ONCE * ACKS / batchSize);
-            checkAcknowledged(committed * ACKS / batchSize, !(provider instanceof ActorPendingAckStoreProvider));
+            boolean isStock = !(provider instanceof ActorPendingAckStoreProvider);
+            check("held", handle.getIndividualAckPositions().size(), AT_ONCE * ACKS / batchSize, isStock);
+            check("acknowledged", acknowledged(), committed * ACKS / batchSize, isStock);
             return seconds;
         } finally {
             install(log.subscription(), unused);
@@ -125,21 +126,21 @@ final class RealLog {
         Interception.setField(PersistentSubscription.class, "pendingAckHandle", subscription, handle);
     }
 
-    /** Stock 5.0 can miss a few, which does not change its speed. */
-    private void checkAcknowledged(int expected, boolean isStock) {
-        long found = entries.stream()
+    private long acknowledged() {
+        return entries.stream()
                 .filter(log.subscription().getCursor()::isMessageDeleted)
                 .count();
-        if (isStock && found != expected) {
-            System.out.println("  stock has acknowledged " + found + " entries instead of " + expected);
-        } else {
-            check("acknowledged", found, expected);
-        }
     }
 
-    private static void check(String state, long found, int expected) {
-        if (found != expected) {
-            throw new IllegalStateException(found + " entries are " + state + " instead of " + expected);
+    /** Pulsar's own replay can miss a few commits, which does not change its speed. */
+    private static void check(String state, long found, int expected, boolean isStock) {
+        if (found == expected) {
+            return;
         }
+        String wrong = found + " entries are " + state + " instead of " + expected;
+        if (!isStock) {
+            throw new IllegalStateException(wrong);
+        }
+        System.out.println("  stock: " + wrong);
     }
 }

@@ -2,6 +2,7 @@ package io.ackrecovery.benchmark;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.ProductionCluster;
 import java.io.BufferedReader;
@@ -10,6 +11,7 @@ import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,6 +26,8 @@ import java.util.concurrent.TimeUnit;
 final class Sides implements AutoCloseable {
 
     private static final String RESULT = "result\t";
+    private static final Duration SAMPLE = Duration.ofMillis(500);
+    private static final int MAX_SAMPLES = 40;
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** Runs in the process of a side. */
@@ -34,6 +38,7 @@ final class Sides implements AutoCloseable {
     }
 
     private final Map<String, Process> processes = new LinkedHashMap<>();
+    private boolean awaitsCompilers;
 
     Sides(Options options) throws IOException {
         boolean isControl = Boolean.parseBoolean(options.text("--control", "false"));
@@ -51,6 +56,29 @@ final class Sides implements AutoCloseable {
                             .redirectError(ProcessBuilder.Redirect.INHERIT)
                             .start());
         }
+    }
+
+    /** The compilers work for many seconds after a long replay, and would take the cores of the next measurement. */
+    Sides awaitingCompilers() {
+        awaitsCompilers = true;
+        return this;
+    }
+
+    /** Waits until both sides together use less than half a core. */
+    void awaitCompilers() {
+        for (int sample = 0; sample < MAX_SAMPLES; sample++) {
+            Duration before = cpuTime();
+            Uninterruptibles.sleepUninterruptibly(SAMPLE);
+            if (cpuTime().minus(before).compareTo(SAMPLE.dividedBy(2)) < 0) {
+                return;
+            }
+        }
+    }
+
+    private Duration cpuTime() {
+        return processes.values().stream()
+                .flatMap(process -> process.info().totalCpuDuration().stream())
+                .reduce(Duration.ZERO, Duration::plus);
     }
 
     static List<String> inOrder(int round) {
@@ -73,6 +101,9 @@ final class Sides implements AutoCloseable {
     /** Runs the command on one side after the other. The name of each figure gets its side as a prefix. */
     void measure(String command, int round, Samples samples) throws IOException {
         for (String side : inOrder(round)) {
+            if (awaitsCompilers) {
+                awaitCompilers();
+            }
             Map<String, Double> figures = ask(side, command);
             System.err.println("  " + side + " " + command + ": " + figures);
             figures.forEach((figure, value) -> samples.add(side + " " + figure, value));

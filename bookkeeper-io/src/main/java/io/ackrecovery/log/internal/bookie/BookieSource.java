@@ -51,6 +51,8 @@ public final class BookieSource implements EntrySource {
     private final Function<ByteBuf, byte[]> copy;
     private final boolean keepsHeaders;
 
+    private final Map<Stripe, List<BookieId>> policyOrder = new ConcurrentHashMap<>();
+
     /** The bookie that has answered last comes first: it has read ahead, and it has the entries. */
     private final Map<Stripe, List<BookieId>> copies = new ConcurrentHashMap<>();
 
@@ -60,8 +62,7 @@ public final class BookieSource implements EntrySource {
      */
     private volatile boolean hasHoles;
 
-    /** Runs leave no choice of the copy. So they end at the first hole, or if the placement policy prefers a copy. */
-    private volatile boolean choosesCopies;
+    private volatile boolean hadHole;
 
     private volatile LongPredicate isOmitted = entry -> false;
 
@@ -133,15 +134,21 @@ public final class BookieSource implements EntrySource {
         return range;
     }
 
-    /** How many neighbouring stripes are read together, from the bookie that has them all. */
+    /**
+     * How many neighbouring stripes are read together, from the bookie that has them all. Such runs leave no choice of
+     * the copy, so they end at the first hole, or if the placement policy prefers a copy.
+     */
     private int runLength(LedgerMetadata metadata, long first) {
         if (!isStriped(metadata) || !metadata.getEnsembleAt(first).stream().allMatch(ledger::supportsBatches)) {
             return 1;
         }
-        // Asks the placement policy about each stripe.
-        IntStream.range(0, stripes(metadata))
-                .forEach(index -> copies(metadata, new Stripe(metadata.getEnsembleAt(first), index)));
-        return choosesCopies ? 1 : Stripes.runLength(metadata.getEnsembleSize(), metadata.getWriteQuorumSize());
+        List<BookieId> ensemble = metadata.getEnsembleAt(first);
+        boolean prefersCopy = IntStream.range(0, ensemble.size())
+                .anyMatch(index ->
+                        !ofPolicy(metadata, new Stripe(ensemble, index)).get(0).equals(ensemble.get(index)));
+        return hadHole || prefersCopy
+                ? 1
+                : Stripes.runLength(metadata.getEnsembleSize(), metadata.getWriteQuorumSize());
     }
 
     /** Only in a striped ledger, where reads that ended at each lost entry would have a few entries each. */
@@ -167,7 +174,11 @@ public final class BookieSource implements EntrySource {
     }
 
     private List<BookieId> copies(LedgerMetadata metadata, Stripe stripe) {
-        return copies.computeIfAbsent(stripe, unknown -> inOrderOfPolicy(metadata, stripe));
+        return copies.computeIfAbsent(stripe, unknown -> ofPolicy(metadata, stripe));
+    }
+
+    private List<BookieId> ofPolicy(LedgerMetadata metadata, Stripe stripe) {
+        return policyOrder.computeIfAbsent(stripe, unknown -> inOrderOfPolicy(metadata, stripe));
     }
 
     private List<BookieId> inOrderOfPolicy(LedgerMetadata metadata, Stripe stripe) {
@@ -178,9 +189,6 @@ public final class BookieSource implements EntrySource {
                 .getClientCtx()
                 .getPlacementPolicy()
                 .reorderReadSequence(stripe.ensemble(), NO_HISTORY, written);
-        if (ordered.get(0) != stripe.index()) {
-            choosesCopies = true;
-        }
         return IntStream.range(0, ordered.size())
                 .mapToObj(position -> stripe.ensemble().get(ordered.get(position)))
                 .distinct()
@@ -190,7 +198,7 @@ public final class BookieSource implements EntrySource {
     private void onServed(BookieRange range, List<Stripe> stripes, BookieId bookie) {
         hasHoles = range.hasMetHole() || (hasHoles && !range.hasLastEntry());
         if (range.hasMetHole()) {
-            choosesCopies = true;
+            hadHole = true;
         }
         stripes.forEach(stripe -> prefer(stripe, bookie));
     }

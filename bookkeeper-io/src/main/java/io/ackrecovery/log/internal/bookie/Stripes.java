@@ -38,12 +38,13 @@ record Stripes(int start, int step, List<List<BookieId>> bookies) {
 
     /** The bookies that have all stripes come first. */
     List<BookieId> all() {
-        List<BookieId> any = bookies.stream().flatMap(List::stream).distinct().toList();
-        return width() == 1
-                ? any
-                : Stream.concat(any.stream().filter(this::hasAll), any.stream())
-                        .distinct()
-                        .toList();
+        if (width() == 1) {
+            return bookies.get(0);
+        }
+        List<BookieId> any = bookies.stream().flatMap(List::stream).toList();
+        return Stream.concat(any.stream().filter(this::hasAll), any.stream())
+                .distinct()
+                .toList();
     }
 
     private boolean hasAll(BookieId bookie) {
