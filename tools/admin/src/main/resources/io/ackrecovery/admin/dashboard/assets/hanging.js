@@ -22,13 +22,20 @@ function element(tag, ...children) {
   return created;
 }
 
-function instruction(decision, outcome, reason) {
+function instruction(decision, outcome) {
   if (decision === null) {
-    return `No decision was found: ${reason}. Check in the application whether it was committed, then run one of these.`;
+    return "No decision was found. Check in the application whether it was committed, then run one of the commands.";
   }
   return outcome === "conflict"
-    ? `Its records contradict each other: ${reason}. Only this end is allowed; check in the application first.`
-    : `It must ${decision}: ${reason}.`;
+    ? "Its records contradict each other. Only the end below is allowed; check in the application first."
+    : `It must ${decision}.`;
+}
+
+/** @param reason the facts, separated by semicolons; empty from an early release */
+function evidence(reason) {
+  return reason
+    ? [element("p", "The evidence, strongest first:"), ...reason.split("; ").map((fact, i) => element("p", `${i + 1}. ${fact}`))]
+    : [];
 }
 
 function hangingItem({transaction, kind, decision, outcome, reason, warnings = [], participants, commands, node}) {
@@ -37,7 +44,9 @@ function hangingItem({transaction, kind, decision, outcome, reason, warnings = [
     ...participants.map((each) =>
       element("p", `${topicName(each)}${each.subscription === null ? "" : `, subscription ${each.subscription}`}: ${each.state}`)),
     ...warnings.map((warning) => element("p", warning)),
-    element("p", `${instruction(decision, outcome, reason)} Omit --yes for a preview.`),
+    element("p", instruction(decision, outcome)),
+    ...evidence(reason),
+    element("p", "Omit --yes for a preview."),
     ...commands.map((command) => element("code", command)));
 }
 
