@@ -39,7 +39,7 @@ import java.util.function.Supplier;
  * entries of the current one are read. Subclasses define who owns the log. Stages complete on threads of BookKeeper and
  * the managed ledger. Thread-safe.
  */
-abstract class BookKeeperLog implements PendingAckLog {
+abstract class BookKeeperLog implements PendingAckLog, Losses.Reader {
 
     /** Limits of one read. */
     private record Limits(int entries, int bytes) {}
@@ -61,7 +61,7 @@ abstract class BookKeeperLog implements PendingAckLog {
     private final AtomicReference<CompletableFuture<Void>> closed = new AtomicReference<>();
     private final AtomicLong reads = new AtomicLong();
     private volatile Duration failoverTime = Duration.ZERO;
-    private final Losses losses;
+    private volatile Losses losses;
 
     private final Supplier<Set<Long>> approvedLedgers =
             Suppliers.memoize(() -> approved().ledgers());
@@ -133,6 +133,13 @@ abstract class BookKeeperLog implements PendingAckLog {
     public final LogGap unavailableFrom(LogPosition from) {
         FailedRange read = latest;
         return read != null && read.rest().first().equals(nextNeeded(from)) ? read.unavailable() : null;
+    }
+
+    @Deprecated
+    @Override
+    public final void leaveOut(Losses givenUp) {
+        losses = givenUp;
+        omitted.set(givenUp);
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.internal.loss.Losses;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Set;
@@ -83,6 +84,18 @@ class UncountedEntriesTest {
                 .hasSize(PER_LEDGER);
         PendingAckLog log = open(writer.managedLedger(), written.get(4));
         Answers.failure(log.read(log.first(), 1, 1), LedgerLost.class);
+    }
+
+    @Test
+    @SuppressWarnings("deprecation") // As a program that was built with 1.2.0.
+    void leavesOutLossesThatItLearnsAfterOpening() {
+        PendingAckLog log = open(writer.managedLedger(), written.get(5));
+        BitSet second = new BitSet();
+        second.set(1);
+
+        ((ManagedLedgerLog) log).leaveOut(Losses.NONE.withGone(written.get(7).ledgerId(), second));
+
+        assertThat(Answers.positions(Answers.readAll(log))).containsExactly(written.get(6), written.get(8));
     }
 
     private PendingAckLog open(ManagedLedger topic, LogPosition after) {

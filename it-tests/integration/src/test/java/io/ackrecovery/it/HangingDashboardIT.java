@@ -47,8 +47,8 @@ class HangingDashboardIT {
                             transaction + " is unknown to its coordinator, open for at least",
                             "public/default/<i>orders: holds back all messages",
                             "It must commit.",
-"The evidence, strongest first:",
-"1. ");
+                            "The evidence, strongest first:",
+                            "1. ");
             for (boolean dark : List.of(true, false)) {
                 browser.show(dark ? 390 : 1280, 800, dark);
                 browser.screenshot(Path.of("target/screenshots/hanging" + (dark ? "-phone" : "") + ".png"));
