@@ -3,7 +3,7 @@ package io.ackrecovery.pulsar.runtime;
 import io.ackrecovery.admin.internal.ReadMetrics;
 import io.ackrecovery.admin.internal.ReadMetrics.Reads;
 import io.ackrecovery.log.internal.ReadWindows;
-import io.ackrecovery.pulsar.compat.StockBatchReads;
+import io.ackrecovery.pulsar.logs.StockBatchReads;
 import io.opentelemetry.api.metrics.Meter;
 import io.opentelemetry.api.metrics.ObservableDoubleGauge;
 import java.util.ArrayList;

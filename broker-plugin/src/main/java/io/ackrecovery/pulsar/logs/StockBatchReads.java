@@ -1,0 +1,34 @@
+package io.ackrecovery.pulsar.logs;
+
+import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
+import org.apache.pulsar.broker.ServiceConfiguration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The batch reads of Pulsar's managed ledger, whose public settings exist only since 5.0. */
+public final class StockBatchReads {
+    private static final Logger LOG = LoggerFactory.getLogger(StockBatchReads.class);
+
+    private StockBatchReads() {}
+
+    public static boolean areOn(ServiceConfiguration conf) {
+        try {
+            return conf.isBookkeeperUseV2WireProtocol()
+                    && (Boolean) ServiceConfiguration.class
+                            .getMethod("isManagedLedgerBatchReadEnabled")
+                            .invoke(conf);
+        } catch (ReflectiveOperationException absent) {
+            return false;
+        }
+    }
+
+    public static void turnOff(ManagedLedgerConfig config) {
+        try {
+            ManagedLedgerConfig.class
+                    .getMethod("setBatchReadEnabled", boolean.class)
+                    .invoke(config, false);
+        } catch (ReflectiveOperationException absent) {
+            LOG.debug("This version of Pulsar has no batch reads", absent);
+        }
+    }
+}
