@@ -180,22 +180,37 @@ class StorageReturnIT {
         // Written directly: after the load of a topic, Pulsar's reader would have the snapshots in memory.
         writeSnapshot(prefix, COPIES);
         cluster.inject(Fault.STOP, COPIES);
-        for (String topic : topics) {
-            broker.broker().getBrokerService().getOrCreateTopic(topic).get();
-        }
-        topics.forEach(topic -> awaitBackoff(buffer(topic)));
-
-        cluster.heal(COPIES.get(0));
-
-        try (TransactionClient client = new TransactionClient(cluster.serviceUrl(), Pause.TIMEOUT)) {
+        try (LogLines lines = new LogLines();
+                TransactionClient client = new TransactionClient(cluster.serviceUrl(), Pause.TIMEOUT)) {
             for (String topic : topics) {
-                // One more if both early attempts have waited for the snapshot of another topic.
-                assertThat(attempts(broker, buffer(topic))).isBetween(2, MAX_ATTEMPTS + 1);
+                broker.broker().getBrokerService().getOrCreateTopic(topic).get();
+            }
+            topics.forEach(topic -> awaitBackoff(buffer(topic)));
+
+            cluster.heal(COPIES.get(0));
+
+            for (String topic : topics) {
+                assertWokenWithDeferrals(lines, buffer(topic));
                 try (Consumer<Integer> consumer = client.subscribe(topic)) {
                     assertThat(client.deliveredBeforeNext(consumer)).isEmpty();
                 }
             }
         }
+    }
+
+    /**
+     * The topics of a namespace read their snapshots one after the other. An attempt that finds its read in that queue
+     * is deferred without a failure, and the end of the read begins the next attempt. The first one is deferred twice,
+     * because opening the log ends its backoff.
+     */
+    private static void assertWokenWithDeferrals(LogLines lines, String log) {
+        int attempts = attempts(broker, log);
+        List<String> failed = lines.all().stream()
+                .filter(line -> line.startsWith("Recovery attempt failed") && line.contains("id=" + log + ","))
+                .toList();
+        int reads = failed.size() + 1;
+        assertThat(failed).hasSizeLessThanOrEqualTo(MAX_ATTEMPTS);
+        assertThat(attempts).as("%s", failed).isBetween(2, 2 * reads + 1);
     }
 
     /** The schema of the snapshots stays readable. Without it, Pulsar closes the namespace's topics. */
