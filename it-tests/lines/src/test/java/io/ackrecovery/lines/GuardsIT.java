@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import org.apache.commons.lang3.StringUtils;
 import org.apache.pulsar.PulsarVersion;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.assertj.core.api.AutoCloseableSoftAssertions;
@@ -43,8 +44,9 @@ class GuardsIT {
     /** A unit test keeps the manual's list complete. */
     @BeforeAll
     static void start() throws Exception {
+        String manual = Files.readString(Path.of("../../../docs/changes-to-pulsar.md"));
         guards = Pattern.compile("(?m)^\\| `([a-z-]+)` \\|")
-                .matcher(Files.readString(Path.of("../../../docs/changes-to-pulsar.md")))
+                .matcher(StringUtils.substringBetween(manual, "## Guards", "\n## "))
                 .results()
                 .map(row -> row.group(1))
                 .toList();
