@@ -1,7 +1,10 @@
 package io.ackrecovery.lines;
 
 import static io.ackrecovery.it.support.DirectSubscription.await;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.TransactionClient;
@@ -20,6 +23,7 @@ import org.apache.pulsar.client.api.Producer;
 import org.apache.pulsar.client.api.Schema;
 import org.apache.pulsar.client.api.SubscriptionInitialPosition;
 import org.apache.pulsar.client.impl.ConsumerBase;
+import org.awaitility.Awaitility;
 
 /** Topics whose first keys are only in the compacted ledger. Blocking. */
 final class CompactedKeys {
@@ -57,11 +61,18 @@ final class CompactedKeys {
         }
         broker.client().produce(topic, COMPACTED, RECENT);
         ManagedLedger ledgers = broker.loaded(topic).getManagedLedger();
-        Pause.until(() -> {
-            ledgers.getConfig().setRetentionTime(0, TimeUnit.SECONDS).setRetentionSizeInMB(0);
-            ledgers.trimConsumedLedgersInBackground(new CompletableFuture<>());
-            return ledgers.getNumberOfEntries() == RECENT;
-        });
+        Awaitility.await()
+                .atMost(Pause.TIMEOUT)
+                .pollInterval(20, TimeUnit.MILLISECONDS)
+                .untilAsserted(() -> {
+                    ledgers.getConfig().setRetentionTime(0, TimeUnit.SECONDS).setRetentionSizeInMB(0);
+                    ledgers.trimConsumedLedgersInBackground(new CompletableFuture<>());
+                    assertThat(ledgers.getNumberOfEntries())
+                            .as(() -> "ledgers "
+                                    + Maps.transformValues(ledgers.getLedgersInfo(), info -> info.getEntries())
+                                    + ", cursors " + Iterables.toString(ledgers.getCursors()))
+                            .isEqualTo(RECENT);
+                });
     }
 
     static Consumer<Integer> subscribe(RunningBroker broker, String topic) throws Exception {
