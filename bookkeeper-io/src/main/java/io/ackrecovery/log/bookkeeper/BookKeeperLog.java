@@ -39,7 +39,7 @@ import java.util.function.Supplier;
  * entries of the current one are read. Subclasses define who owns the log. Stages complete on threads of BookKeeper and
  * the managed ledger. Thread-safe.
  */
-abstract class BookKeeperLog implements PendingAckLog, Losses.Reader {
+abstract class BookKeeperLog implements PendingAckLog {
 
     /** Limits of one read. */
     private record Limits(int entries, int bytes) {}
@@ -135,8 +135,12 @@ abstract class BookKeeperLog implements PendingAckLog, Losses.Reader {
         return read != null && read.rest().first().equals(nextNeeded(from)) ? read.unavailable() : null;
     }
 
+    /**
+     * Only before the first read.
+     *
+     * @deprecated pass the losses when the log is created
+     */
     @Deprecated
-    @Override
     public final void leaveOut(Losses givenUp) {
         losses = givenUp;
         omitted.set(givenUp);

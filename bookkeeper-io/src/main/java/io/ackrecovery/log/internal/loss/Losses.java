@@ -31,18 +31,6 @@ public record Losses(
 
     private static final BitSet NO_ENTRIES = new BitSet();
 
-    /** Only for programs that were built with 1.2.0, whose public logs have this interface. */
-    public interface Reader {
-
-        /**
-         * Only before the first read.
-         *
-         * @deprecated pass the losses when the log is created
-         */
-        @Deprecated
-        void leaveOut(Losses losses);
-    }
-
     public Losses {
         gone = withoutEmpty(gone);
         ends = Map.copyOf(ends);
