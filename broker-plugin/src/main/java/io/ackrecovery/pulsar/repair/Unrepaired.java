@@ -11,7 +11,7 @@ enum Unrepaired {
     LOAD_MANAGER("Brokers with the extensible load manager cannot start without it."),
     SHADOW("The repair does not know shadow topics."),
     /** No topic of its namespace loads meanwhile. */
-    POLICIES("Without their lost policies, its topics could delete messages."),
+    POLICIES("It has the topic policies of its namespace. Without those, topics could delete messages."),
     /** The repair cannot read tiered storage, so a merge would hide its keys from compacted readers. */
     COMPACTED("Its compacted ledger has lost entries, and tiered storage may have their only copy.");
 

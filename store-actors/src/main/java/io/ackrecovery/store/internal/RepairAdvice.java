@@ -35,7 +35,7 @@ public final class RepairAdvice {
             "All segments of snapshots in a namespace are deleted if one is lost. Snapshots without segments are kept.";
 
     public static final String LOST_SCHEMAS =
-            "Lost versions of schemas are dropped. Read no schema before the repair, because Pulsar can then DELETE"
+            "Lost versions of schemas are dropped. Do not read a schema before the repair: Pulsar can then DELETE"
                     + " all its versions. Afterwards, restore them before you start a producer: docs/repair.md#schemas.";
 
     public static final String LOST_POLICIES =
@@ -103,7 +103,7 @@ public final class RepairAdvice {
     /** @param bookies ids that need no quotes in a shell */
     public static Step toCopyTheRest(Collection<String> bookies) {
         return new Step(
-                "Let BookKeeper copy the ledgers that have lost only a copy, unless its autorecovery does. Repair all namespaces first.",
+                "Some ledgers are readable, but lack a copy. Let BookKeeper restore it, unless its autorecovery does. Repair all namespaces first.",
                 List.of(),
                 "bookkeeper shell recover --force --skipUnrecoverableLedgers " + String.join(",", bookies));
     }

@@ -85,8 +85,12 @@ record Repair(BrokerApi api, Output out) {
             report.path("totals")
                     .forEach(total ->
                             printKind(total, report.path("losses"), isPreview ? TOPICS_PER_KIND : Integer.MAX_VALUE));
-            out.note("ENDS are open ledgers that have lost an unknown number of entries."
+            out.note("Each kind of log has a row with its totals, followed by its topics."
                     + (isPreview ? " --json lists the other topics." : ""));
+            out.note(
+                    "ENTRIES are messages or records. ENDS are open ledgers that have lost an unknown number of entries.");
+            out.note(
+                    "CURSORS store what was acknowledged. SCHEMAS counts versions, and COMPACTED counts compacted ledgers.");
         }
         printList("These topics have a ledger that may have been cut:", report.path("mayBeCut"));
         printList("An earlier repair has given up entries of:", report.path("repairedEarlier"));
@@ -183,7 +187,7 @@ record Repair(BrokerApi api, Output out) {
                 out.note("");
                 out.note(
                         "The repair is complete. The damaged topics have loaded, and test readers have read from them.");
-                out.note("It has consumed from no subscription and run no compaction, because both change data.");
+                out.note("Consuming from your subscriptions and compaction were not tested, because both change data.");
                 out.note("Follow the steps above and end the listed transactions before you start the clients.");
             }
             default -> {
