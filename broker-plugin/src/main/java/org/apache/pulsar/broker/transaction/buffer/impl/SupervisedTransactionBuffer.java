@@ -30,8 +30,12 @@ public class SupervisedTransactionBuffer extends TopicTransactionBuffer {
     /** A low-water mark that ends no other transaction. */
     private static final long KEEP_OTHERS = Long.MIN_VALUE;
 
-    /** Takes a waiting message out of Pulsar's queue. Never reaches a producer. */
-    private static final Exception DEQUEUED = new Exception("dequeued");
+    /**
+     * Takes a waiting message out of Pulsar's queue. Never reaches a producer. A stack trace would keep the plug-in's
+     * classes loaded.
+     */
+    @SuppressWarnings("serial") // Never serialized.
+    private static final Exception DEQUEUED = new Exception("dequeued", null, false, false) {};
 
     private static final boolean CAN_STORE_WHILE_STOPPED =
             Compatibility.ofBroker().supports(Feature.STORING_WHILE_STOPPED);
