@@ -34,7 +34,7 @@ public final class AckRecoveryServlet extends GenericServlet implements Addition
 
     private PulsarService broker;
 
-    /** Keeps the plug-in's classes loaded until the broker has its providers. */
+    /** Keeps the plug-in's classes loaded while the broker has no providers yet. Cleared at the close. */
     private final AtomicReference<ClassLoader> prepared = new AtomicReference<>();
 
     /**

@@ -261,7 +261,7 @@ public final class SnapshotTopics {
     private static CompletableFuture<Void> readAndClose(
             CompletionStage<PendingAckLog> opened, LogPosition from, long lastLedger, Consumer<ByteBuf> entries) {
         return opened.toCompletableFuture()
-                .thenCompose(log -> ReadLoop.readWhile(log, from, batch -> {
+                .thenCompose(log -> ReadLoop.readWhile(log, from, ReadLoop.ENTRIES, ReadLoop.BYTES, batch -> {
                             batch.entries().forEach(entry -> entries.accept(Unpooled.wrappedBuffer(entry.payload())));
                             return batch.next().ledgerId() <= lastLedger;
                         })

@@ -17,10 +17,11 @@ public final class ReadLoop {
     private ReadLoop() {}
 
     /** Passes on each batch that has entries, until the log ends or {@code more} returns false. */
-    public static CompletableFuture<Void> readWhile(PendingAckLog log, LogPosition from, Predicate<LogBatch> more) {
+    public static CompletableFuture<Void> readWhile(
+            PendingAckLog log, LogPosition from, int maxEntries, int maxBytes, Predicate<LogBatch> more) {
         return repeat(
                         from,
-                        at -> log.read(at, ENTRIES, BYTES)
+                        at -> log.read(at, maxEntries, maxBytes)
                                 .thenApply(batch -> Optional.of(batch.next())
                                         .filter(next -> !batch.entries().isEmpty() && more.test(batch))))
                 .thenAccept(last -> {});

@@ -7,6 +7,7 @@ import io.ackrecovery.log.internal.ReadLoop;
 import io.ackrecovery.pulsar.logs.TopicLog;
 import io.ackrecovery.pulsar.runtime.BrokerSupervision;
 import io.ackrecovery.store.record.MalformedRecord;
+import io.ackrecovery.store.replay.StoreSettings;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
@@ -27,21 +28,22 @@ final class OwnRecords {
 
     /** False only if the whole log was read in time, and acknowledges no message of the topic. Never fails. */
     static CompletableFuture<Boolean> mayExist(LiveSubscription live, TopicLog log, BrokerSupervision recovery) {
+        StoreSettings settings = recovery.settings().store();
         OwnRecords search =
                 new OwnRecords(live.topic().getManagedLedger().getLedgersInfo().keySet());
         CompletableFuture<PendingAckLog> opened = Stages.call(
                 () -> TopicLog.readOnly(log.broker(), recovery.batches()).open(log.name(), Set.of()));
         return Stages.withTimeout(
-                        recovery.settings().store().readTimeout(),
-                        opened.thenCompose(search::existIn),
+                        settings.readTimeout(),
+                        opened.thenCompose(open -> search.existIn(open, settings)),
                         TimeoutException::new)
                 .exceptionally(doubt -> true)
                 // This also ends a search that has timed out.
                 .whenComplete((found, never) -> opened.thenAccept(PendingAckLog::close));
     }
 
-    private CompletableFuture<Boolean> existIn(PendingAckLog log) {
-        return ReadLoop.readWhile(log, log.first(), batch -> {
+    private CompletableFuture<Boolean> existIn(PendingAckLog log, StoreSettings settings) {
+        return ReadLoop.readWhile(log, log.first(), settings.maxBatchEntries(), settings.maxBatchBytes(), batch -> {
                     isFound = batch.entries().stream().anyMatch(this::mayBeOwn);
                     return !isFound;
                 })

@@ -186,7 +186,7 @@ final class Repair {
         BookKeeper client = (BookKeeper) stored.client();
         NamedBookies bookies = new NamedBookies(
                 request.bookies(),
-                Work.await(RegisteredBookies.of(client)).withCookie(),
+                Work.await(RegisteredBookies.registry(client).getAllBookies()).getValue(),
                 () -> Work.await(RegisteredBookies.running(client)));
         return new Survey(broker, stored, bookies, new OtherLedgers(), work);
     }
