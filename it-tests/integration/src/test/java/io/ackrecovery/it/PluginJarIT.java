@@ -35,7 +35,7 @@ class PluginJarIT {
 
     /** In a package of Pulsar, because they need a constructor there that is not public. */
     private static final String BUFFER =
-            "org/apache/pulsar/broker/transaction/buffer/impl/(SupervisedTransactionBuffer|RecentAborts)\\.class";
+            "org/apache/pulsar/broker/transaction/buffer/impl/(SupervisedTransactionBuffer|RecentAborts)(\\$.+)?\\.class";
 
     @Test
     void isSmallEnough() throws IOException {

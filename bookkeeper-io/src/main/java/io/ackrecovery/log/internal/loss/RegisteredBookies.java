@@ -41,10 +41,12 @@ public record RegisteredBookies(Set<BookieId> withCookie, Set<BookieId> writable
     private static CompletableFuture<RegisteredBookies> read(
             BookKeeper client, CompletableFuture<Set<BookieId>> cookies) {
         RegistrationClient registry = registry(client);
-        return cookies.thenCompose(withCookie -> registry.getWritableBookies()
-                .thenCombine(
-                        registry.getReadOnlyBookies(),
-                        (writable, readOnly) -> new RegisteredBookies(
-                                withCookie, Set.copyOf(writable.getValue()), Set.copyOf(readOnly.getValue()))));
+        CompletableFuture<Versioned<Set<BookieId>>> writable = registry.getWritableBookies();
+        CompletableFuture<Versioned<Set<BookieId>>> readOnly = registry.getReadOnlyBookies();
+        return CompletableFuture.allOf(cookies, writable, readOnly)
+                .thenApply(all -> new RegisteredBookies(
+                        cookies.join(),
+                        Set.copyOf(writable.join().getValue()),
+                        Set.copyOf(readOnly.join().getValue())));
     }
 }

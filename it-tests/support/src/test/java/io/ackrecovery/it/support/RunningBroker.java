@@ -6,7 +6,10 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.pulsar.broker.PulsarServerException;
 import org.apache.pulsar.broker.PulsarService;
@@ -185,6 +188,18 @@ public final class RunningBroker implements AutoCloseable {
         if (client != null) {
             client.close();
         }
-        broker.close();
+        // Pulsar can wait forever: it may stop its event loops while BookKeeper's client still closes a channel.
+        FutureTask<Void> closing = new FutureTask<>(() -> {
+            broker.close();
+            return null;
+        });
+        Thread closer = new Thread(closing, "close-broker");
+        closer.setDaemon(true);
+        closer.start();
+        try {
+            closing.get(2, TimeUnit.MINUTES);
+        } catch (ExecutionException | InterruptedException | TimeoutException e) {
+            throw new PulsarServerException("The broker did not close", e);
+        }
     }
 }
