@@ -43,10 +43,9 @@ public record RegisteredBookies(Set<BookieId> withCookie, Set<BookieId> writable
         RegistrationClient registry = registry(client);
         CompletableFuture<Versioned<Set<BookieId>>> writable = registry.getWritableBookies();
         CompletableFuture<Versioned<Set<BookieId>>> readOnly = registry.getReadOnlyBookies();
-        return CompletableFuture.allOf(cookies, writable, readOnly)
-                .thenApply(all -> new RegisteredBookies(
-                        cookies.join(),
-                        Set.copyOf(writable.join().getValue()),
-                        Set.copyOf(readOnly.join().getValue())));
+        return cookies.thenCompose(withCookie -> writable.thenCombine(
+                readOnly,
+                (writing, reading) -> new RegisteredBookies(
+                        withCookie, Set.copyOf(writing.getValue()), Set.copyOf(reading.getValue()))));
     }
 }
