@@ -172,6 +172,7 @@ final class Drill {
         if (disaster.fate() == Fate.BACK_WITH_CHECK) {
             for (String bookie : DOOMED) {
                 cluster.empty(bookie);
+                cluster.awaitUnregistered(bookie);
             }
             start(DOOMED);
         }

@@ -39,8 +39,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.bookkeeper.bookie.storage.ldb.DbLedgerStorage;
 import org.apache.bookkeeper.client.BookKeeper;
+import org.apache.bookkeeper.client.BookKeeperAdmin;
 import org.apache.bookkeeper.conf.ClientConfiguration;
 import org.apache.bookkeeper.meta.MetadataDrivers;
+import org.apache.bookkeeper.net.BookieId;
 import org.apache.pulsar.PulsarClusterMetadataSetup;
 import org.apache.pulsar.client.admin.PulsarAdmin;
 import org.apache.pulsar.client.api.PulsarClientException;
@@ -405,6 +407,19 @@ final class PulsarCluster implements AutoCloseable {
     /** Gives a stopped bookie an empty volume. It keeps its id and its cookie. */
     void empty(String bookie) throws IOException, InterruptedException {
         Hosts.run("sh", "-c", "rm -rf " + data(bookie) + "/*");
+    }
+
+    /** Makes a stopped bookie repeat its data integrity check, as the manual says. */
+    void deleteJournalCookie(String bookie) throws IOException {
+        Files.delete(data(bookie).resolve("journal/current/VERSION"));
+    }
+
+    /** Before that, a new process of the bookie cannot register, and ends without the marks of its check. */
+    void awaitUnregistered(String bookie) throws Exception {
+        try (BookKeeper client = bookKeeper()) {
+            BookKeeperAdmin admin = new BookKeeperAdmin(client);
+            awaitRecovery().until(() -> !admin.getAvailableBookies().contains(BookieId.parse(bookieId(bookie))));
+        }
     }
 
     /** Gives a stopped bookie empty disks, as an operator does. It keeps its id. */

@@ -45,12 +45,13 @@ final class VolumeDrill {
      * Any six seeds in a row have each number of crashes with each number of copies.
      *
      * @param refillIsHeld whether the bookie copies nothing back until the application is served
+     * @param bookieCrashes whether it crashes right after its data integrity check, and has to repeat it
      */
-    private record Variant(int crashingBrokers, int copies, boolean refillIsHeld) {
+    private record Variant(int crashingBrokers, int copies, boolean refillIsHeld, boolean bookieCrashes) {
 
         static Variant of(long seed) {
             int turn = (int) ((seed - 1) % 6);
-            return new Variant((turn + 1) % 3, 2 + turn % 2, turn != 2 && turn != 3);
+            return new Variant((turn + 1) % 3, 2 + turn % 2, turn != 2 && turn != 3, turn == 4);
         }
     }
 
@@ -198,11 +199,11 @@ final class VolumeDrill {
         }
         cluster.kill(VICTIM);
         if (options.loss() == Loss.VOLUME) {
-            cluster.empty(VICTIM);
+            returnWithCheck();
         } else {
             cluster.format(VICTIM);
+            start(List.of(VICTIM));
         }
-        start(List.of(VICTIM));
         start(crashed);
         long back = System.currentTimeMillis();
         PulsarCluster.awaitRecovery().until(() -> servedSince(back) >= 2L * Application.TOPICS.size());
@@ -212,6 +213,19 @@ final class VolumeDrill {
         assertThat(idle.notAccepting(PulsarCluster.RECOVERY))
                 .as("subscriptions that accept no consumer")
                 .isEmpty();
+    }
+
+    private void returnWithCheck() throws Exception {
+        cluster.empty(VICTIM);
+        cluster.awaitUnregistered(VICTIM);
+        start(List.of(VICTIM));
+        if (variant.bookieCrashes()) {
+            say("%s crashes, and repeats its check.", VICTIM);
+            cluster.kill(VICTIM);
+            cluster.deleteJournalCookie(VICTIM);
+            cluster.awaitUnregistered(VICTIM);
+            start(List.of(VICTIM));
+        }
     }
 
     /** Counts the subscriptions with a committed acknowledgement from after this time. */
