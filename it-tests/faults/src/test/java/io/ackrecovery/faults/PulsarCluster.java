@@ -416,9 +416,12 @@ final class PulsarCluster implements AutoCloseable {
 
     /** Before that, a new process of the bookie cannot register, and ends without the marks of its check. */
     void awaitUnregistered(String bookie) throws Exception {
-        try (BookKeeper client = bookKeeper()) {
+        BookKeeper client = bookKeeper();
+        try {
             BookKeeperAdmin admin = new BookKeeperAdmin(client);
             awaitRecovery().until(() -> !admin.getAvailableBookies().contains(BookieId.parse(bookieId(bookie))));
+        } finally {
+            client.close();
         }
     }
 
