@@ -53,8 +53,9 @@ public record EmptiedBookieAdvice(EmptiedBookies found) {
         if (unprotected.size() < found.bookies().size()) {
             steps.add(Step.of("A bookie that has kept its cookie copies the entries back with its data integrity check."
                     + " Keep it and the other bookies running."));
-            steps.add(Step.of("If that bookie has restarted since, it may have forgotten the loss, and can cut open"
-                    + " ledgers. Then stop it, delete current/VERSION in its journal directory, and start it."));
+            steps.add(Step.of("If such a bookie has restarted during that check, it can cut open ledgers."
+                    + " Stop it, delete current/VERSION in its journal directory, and start it."
+                    + " Do this for one bookie at a time."));
         }
         boolean mayHaveLost = found.withoutCopy() > 0 || found.bookies().size() > 1;
         if (mayHaveLost) {
