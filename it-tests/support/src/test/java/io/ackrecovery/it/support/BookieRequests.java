@@ -41,10 +41,11 @@ public final class BookieRequests {
         return Interception.proceed(real, method, arguments);
     }
 
-    /** The name of a v2 request's operation, or the whole request for other protocol versions. */
+    /** The name of a v2 request's operation. Of v3, only a read without a fence has a name; else the whole request. */
     private static String kind(Object request) throws ReflectiveOperationException {
         if (!(request instanceof BookieProtocol.Request)) {
-            return request.toString();
+            String text = request.toString();
+            return text.contains("operation: READ_ENTRY") && !text.contains("FENCE_LEDGER") ? "read" : text;
         }
         Object operation = Interception.field(BookieProtocol.Request.class, "opCode", request);
         short flags = (short) Interception.field(BookieProtocol.Request.class, "flags", request);
