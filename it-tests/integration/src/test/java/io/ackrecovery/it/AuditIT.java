@@ -57,7 +57,7 @@ class AuditIT {
 
     @Test
     void theAuditPredictsWhichLogsTheBrokerLoads() throws Exception {
-        try (BrokerCluster cluster = new BrokerCluster(2)) {
+        try (BrokerCluster cluster = BrokerCluster.withoutGarbageCollection(2)) {
             Map<String, Expected> damaged;
             AuditDocument audit;
             try (RunningBroker broker = cluster.run(BrokerCluster.OURS, AuditIT::configure)) {

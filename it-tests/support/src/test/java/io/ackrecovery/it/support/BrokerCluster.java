@@ -62,21 +62,26 @@ public final class BrokerCluster implements AutoCloseable {
      * @param data folder for the data of ZooKeeper and the bookies, which may have data of an earlier cluster; null for a temporary one
      */
     public BrokerCluster(int bookies, Path data) throws Exception {
-        this(bookies, data, false);
+        this(bookies, data, null);
     }
 
     /** With bookies that queue and refuse reads as they do in production. Others read on their network thread. */
     public static BrokerCluster withProductionQueues(int bookies) throws Exception {
-        return new BrokerCluster(bookies, null, true);
+        return new BrokerCluster(bookies, null, smallBookieWithQueues());
     }
 
-    private BrokerCluster(int bookies, Path data, boolean hasQueues) throws Exception {
+    /** Other bookies collect deleted ledgers every minute. A deleted last ledger then looks unused. */
+    public static BrokerCluster withoutGarbageCollection(int bookies) throws Exception {
+        return new BrokerCluster(bookies, null, smallBookieWithQueues().setGcWaitTime(24 * 3600_000L));
+    }
+
+    private BrokerCluster(int bookies, Path data, ServerConfiguration ofBookies) throws Exception {
         String zooKeeper = data == null ? null : data.resolve("zookeeper").toString();
         String ledgers = data == null ? null : data.resolve("bookies").toString();
         prepared = data != null && Files.exists(data);
         ensemble = new LocalBookkeeperEnsemble(bookies, 0, 0, zooKeeper, ledgers, false, "127.0.0.1");
-        if (hasQueues) {
-            ensemble.startStandalone(smallBookieWithQueues(), false);
+        if (ofBookies != null) {
+            ensemble.startStandalone(ofBookies, false);
         } else {
             ensemble.start();
         }
