@@ -70,9 +70,9 @@ public final class BrokerCluster implements AutoCloseable {
         return new BrokerCluster(bookies, null, smallBookieWithQueues());
     }
 
-    /** Other bookies collect deleted ledgers every minute. A deleted last ledger then looks unused. */
+    /** For 50 minutes. Other bookies collect deleted ledgers each minute, and a lost last ledger then looks unused. */
     public static BrokerCluster withoutGarbageCollection(int bookies) throws Exception {
-        return new BrokerCluster(bookies, null, smallBookieWithQueues().setGcWaitTime(24 * 3600_000L));
+        return new BrokerCluster(bookies, null, smallBookieWithQueues().setGcWaitTime(3_000_000));
     }
 
     private BrokerCluster(int bookies, Path data, ServerConfiguration ofBookies) throws Exception {
