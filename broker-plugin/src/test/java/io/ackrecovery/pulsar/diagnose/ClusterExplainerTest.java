@@ -158,8 +158,8 @@ class ClusterExplainerTest {
                 .get(0);
 
         assertThat(refilling.toString())
-                .contains("bookies_emptied", "copies the entries back")
-                .doesNotContain("Stop", " cut", "repair");
+                .contains("bookies_emptied", "copies the entries back", "If such a bookie has restarted")
+                .doesNotContain("Stop a;b", "may have been cut", "repair");
         assertThat(formatted.toString())
                 .contains("Stop a;b", "may have been cut", "orders", "recover --force 'a;b'")
                 .doesNotContain("repair");
