@@ -1,9 +1,9 @@
 package io.ackrecovery.pulsar.buffer;
 
 import io.ackrecovery.log.bookkeeper.Stages;
-import io.ackrecovery.pulsar.hanging.access.LoadedBuffer;
-import io.ackrecovery.pulsar.hanging.access.LoadedParticipant;
-import io.ackrecovery.pulsar.hanging.evidence.StoredDecisions;
+import io.ackrecovery.pulsar.operations.hanging.access.LoadedBuffer;
+import io.ackrecovery.pulsar.operations.hanging.access.LoadedParticipant;
+import io.ackrecovery.pulsar.operations.hanging.evidence.StoredDecisions;
 import io.ackrecovery.store.hanging.Decision;
 import io.ackrecovery.supervisor.policy.Backoff;
 import java.time.Duration;

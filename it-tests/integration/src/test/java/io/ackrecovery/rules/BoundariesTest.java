@@ -71,7 +71,7 @@ class BoundariesTest {
     private static final String OBSERVED_HANDLER = "io.ackrecovery.simulation.world.ObservedHandler";
 
     /** A repair has its own threads, which serve no actor or callback. */
-    private static final String REPAIR_THREADS = "io.ackrecovery.pulsar.repair.Work";
+    private static final String REPAIR_THREADS = "io.ackrecovery.pulsar.operations.repair.Work";
 
     @ArchTest
     static final ArchRule modulesDependOnlyOnAllowedModules = layeredArchitecture()

@@ -1,2 +1,0 @@
-/** Reaches coordinators, topics and subscriptions, with timeouts and without waiting for their locks. */
-package io.ackrecovery.pulsar.hanging.access;

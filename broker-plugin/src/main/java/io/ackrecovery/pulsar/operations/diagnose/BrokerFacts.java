@@ -1,0 +1,82 @@
+package io.ackrecovery.pulsar.operations.diagnose;
+
+import io.ackrecovery.admin.hanging.HangingReport;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What is wrong in one broker. Healthy logs and transactions are only counted. Brokers exchange this as JSON.
+ *
+ * @param coordinators the recoveries of coordinators that have failed or are slow
+ * @param groups the failed or slow recoveries of topics and subscriptions
+ * @param recoveries the number of all recoveries, also of the finished ones
+ * @param bypassedGuards null from a broker of release 1.1.0 or earlier
+ * @param storage null from such a broker too, and if only the coordinators were requested
+ * @param full null from a broker of release 1.2.0 or earlier
+ */
+record BrokerFacts(
+        List<RecoveryFacts> coordinators,
+        List<RecoveryGroup> groups,
+        int recoveries,
+        Transactions transactions,
+        @Nullable List<String> bypassedGuards,
+        @Nullable StorageFacts storage,
+        @Nullable List<Full> full) {
+
+    BrokerFacts(
+            List<RecoveryFacts> coordinators,
+            List<RecoveryGroup> groups,
+            int recoveries,
+            Transactions transactions,
+            @Nullable List<String> bypassedGuards,
+            @Nullable List<Full> full) {
+        this(coordinators, groups, recoveries, transactions, bypassedGuards, null, full);
+    }
+
+    BrokerFacts with(StorageFacts found) {
+        return new BrokerFacts(coordinators, groups, recoveries, transactions, bypassedGuards, found, full);
+    }
+
+    BrokerFacts with(List<RecoveryFacts> ofCoordinators, List<RecoveryGroup> others) {
+        return new BrokerFacts(ofCoordinators, others, recoveries, transactions, bypassedGuards, storage, full);
+    }
+
+    /** A coordinator that has reached {@code maxActiveTransactionsPerCoordinator}. */
+    record Full(long coordinator, int open, long limit) {}
+
+    /**
+     * The transactions that hold back topics.
+     *
+     * @param isChecked whether the periodic check for hanging transactions is on and has a result
+     * @param old the transactions that the coordinators of this broker have had open for long
+     * @param hasSkipped whether a recent skip in this broker outdates the periodic checks of all
+     */
+    record Transactions(
+            int readyCoordinators,
+            boolean isChecked,
+            Sample hanging,
+            Sample old,
+            List<HangingReport.NotKnown> notKnown,
+            boolean hasSkipped) {
+
+        static final Transactions NONE = new Transactions(0, false, Sample.NONE, Sample.NONE, List.of());
+
+        Transactions(int ready, boolean isChecked, Sample hanging, Sample old, List<HangingReport.NotKnown> notKnown) {
+            this(ready, isChecked, hanging, old, notKnown, false);
+        }
+    }
+
+    /** The oldest of some transactions. Their ids are kept, because several brokers can report one transaction. */
+    record Sample(List<Held> oldest, boolean hasMore) {
+
+        static final int MAX = 100;
+        static final Sample NONE = new Sample(List.of(), false);
+    }
+
+    /**
+     * A transaction with one of its topics.
+     *
+     * @param since milliseconds since 1970
+     */
+    record Held(String transaction, String topic, long since) {}
+}

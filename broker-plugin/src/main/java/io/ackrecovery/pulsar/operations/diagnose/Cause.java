@@ -1,0 +1,44 @@
+package io.ackrecovery.pulsar.operations.diagnose;
+
+/** What holds consumers back, in the order of the output. The names are part of the JSON. */
+enum Cause {
+    OWNER_NOT_EXAMINED,
+    RECOVERY_STOPPED,
+    LOAD_FAILING,
+    SNAPSHOT_UNAVAILABLE,
+    SNAPSHOT_UNREADABLE,
+    STORAGE_UNAVAILABLE,
+    RECOVERING,
+    MESSAGES_LOST,
+    MESSAGES_UNAVAILABLE,
+    COMPACTED_UNREADABLE,
+    SCHEMA_UNREADABLE,
+    SCHEMA_LOST,
+    TRANSACTION_IN_DOUBT,
+    TRANSACTION_HANGING,
+    TRANSACTION_ENDING,
+    COORDINATOR_UNAVAILABLE,
+    TRANSACTION_RUNNING,
+    LOADING,
+    CLOSING,
+    NOT_LOADED,
+    NO_SUBSCRIPTION,
+    UNACKED_LIMIT,
+    NO_PERMITS,
+    NOT_DISPATCHED,
+    NO_CONSUMER,
+    SNAPSHOT_DAMAGED,
+
+    // These causes concern only the Pulsar cluster, whose findings have the order of ClusterFindings.
+    BROKERS_MISSING,
+    BOOKIES_DOWN,
+    BOOKIES_EMPTIED,
+    TOO_FEW_BOOKIES,
+    COORDINATORS_NOT_INITIALISED,
+    COORDINATOR_STOPPED,
+    COORDINATOR_RECOVERING,
+    COORDINATOR_FULL,
+    SNAPSHOT_SKIPPED,
+    LEDGERS_UNREADABLE,
+    GUARDS_BYPASSED
+}

@@ -1,0 +1,61 @@
+package io.ackrecovery.pulsar.operations.diagnose;
+
+import static io.ackrecovery.pulsar.operations.diagnose.Draft.count;
+
+import io.ackrecovery.admin.diagnose.Diagnosis;
+import io.ackrecovery.admin.internal.ClusterDiagnosis;
+import io.ackrecovery.store.internal.Advice;
+import io.ackrecovery.store.internal.BookieAdvice;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.ToIntFunction;
+
+/**
+ * Turns the facts of the Pulsar cluster into its diagnosis: a pure function.
+ *
+ * @param now milliseconds since 1970
+ */
+record ClusterExplainer(ClusterFacts seen, long now) {
+
+    ClusterDiagnosis explain() {
+        Set<Diagnosis.Step> printed = new HashSet<>();
+        List<Diagnosis.Finding> findings = new ArrayList<>();
+        Advice.Step repair = BookieAdvice.toRepair(seen.suspects());
+        new ClusterFindings(seen).all().forEach(draft -> findings.add(draft.finish("", now, printed, repair)));
+        List<String> omitted = new ArrayList<>(seen.omitted());
+        if (!seen.missing().isEmpty()) {
+            omitted.add("the recoveries and transactions of the brokers that are missing");
+        }
+        return new ClusterDiagnosis(
+                Draft.time(now),
+                findings,
+                checked(),
+                omitted.stream().map(clause -> "Not examined: " + clause + ".").toList());
+    }
+
+    private List<String> checked() {
+        List<String> lines = new ArrayList<>();
+        lines.add("Examined " + count(seen.brokers().size(), "broker", "brokers") + " with "
+                + count(sum(BrokerFacts::recoveries), "recovery.", "recoveries."));
+        seen.bookies()
+                .ifPresent(bookies -> lines.add("Bookies: " + bookies.writable() + " writable, "
+                        + bookies.readOnly().size() + " read-only. A new ledger needs " + bookies.needed() + "."));
+        seen.coordinators()
+                .ifPresent(all -> lines.add("Transaction coordinators: "
+                        + sum(broker -> broker.transactions().readyCoordinators()) + " of " + all
+                        + " are loaded. A client with transactions loads all."));
+        int unchecked = sum(broker -> broker.transactions().isChecked() ? 0 : 1);
+        if (unchecked > 0) {
+            lines.add("Not checked: hanging transactions on " + count(unchecked, "broker", "brokers")
+                    + " whose periodic check is off or has not run yet. Run find-hanging.");
+        }
+        lines.add("Not checked: slow consumers, scalable topics, and most stored data, which audit reads.");
+        return lines;
+    }
+
+    private int sum(ToIntFunction<BrokerFacts> number) {
+        return seen.brokers().stream().mapToInt(number).sum();
+    }
+}

@@ -1,0 +1,313 @@
+package io.ackrecovery.pulsar.operations.diagnose;
+
+import static io.ackrecovery.pulsar.operations.diagnose.Draft.count;
+import static io.ackrecovery.pulsar.operations.diagnose.RecoveryGroup.MAX_EXAMPLES;
+
+import io.ackrecovery.admin.brokers.Gathered;
+import io.ackrecovery.admin.hanging.HangingReport.NotKnown;
+import io.ackrecovery.log.LogKind;
+import io.ackrecovery.pulsar.operations.diagnose.BrokerFacts.Held;
+import io.ackrecovery.pulsar.operations.diagnose.BrokerFacts.Sample;
+import io.ackrecovery.pulsar.operations.diagnose.BrokerFacts.Transactions;
+import io.ackrecovery.store.internal.Advice;
+import io.ackrecovery.store.internal.BookieAdvice;
+import io.ackrecovery.store.internal.EmptiedBookieAdvice;
+import io.ackrecovery.store.internal.Problem;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** The findings about the Pulsar cluster: one for each cause, the worst first. A summary has numbers, but no names. */
+record ClusterFindings(ClusterFacts seen) {
+
+    /**
+     * The findings that can concern any topic.
+     *
+     * @param isWanted selects the recoveries of coordinators
+     */
+    List<Draft> shared(Predicate<RecoveryFacts> isWanted) {
+        List<Draft> found = new ArrayList<>();
+        if (!seen.missing().isEmpty()) {
+            found.add(missingBrokers());
+        }
+        seen.bookies().ifPresent(bookies -> found.addAll(bookies(bookies)));
+        if (seen.emptied().ledgers() > 0) {
+            found.add(emptiedBookies());
+        }
+        if (seen.coordinators().equals(Optional.of(0))) {
+            found.add(new Draft(
+                            Cause.COORDINATORS_NOT_INITIALISED, "The transaction coordinators were never initialised.")
+                    .inCluster(1)
+                    .detail("No client with transactions can start.")
+                    .lasts()
+                    .step(Advice.toInitialiseCoordinators()));
+        }
+        RecoveryGroup.merge(seen.brokers().stream()
+                        .flatMap(broker -> broker.coordinators().stream())
+                        .filter(isWanted)
+                        .map(RecoveryGroup::of))
+                .forEach(group -> found.add(coordinators(group)));
+        fullCoordinators().ifPresent(found::add);
+        return found;
+    }
+
+    List<Draft> all() {
+        List<Draft> found = shared(any -> true);
+        RecoveryGroup.merge(seen.brokers().stream().flatMap(broker -> broker.groups().stream()))
+                .forEach(group -> found.add(recoveries(group)));
+        found.addAll(new StorageFindings(seen).all());
+        held(Cause.TRANSACTION_HANGING, Transactions::hanging, "transaction hangs.", "transactions hang.")
+                .ifPresent(draft -> found.add(draft.step(Advice.toFindHanging())));
+        notKnown().ifPresent(found::add);
+        held(
+                        Cause.TRANSACTION_RUNNING,
+                        Transactions::old,
+                        "long transaction holds back its topics.",
+                        "long transactions hold back their topics.")
+                .ifPresent(draft -> found.add(draft.step(
+                        Advice.toDiagnose(oldest(Transactions::old).get(0).topic()))));
+        bypassedGuards().ifPresent(found::add);
+        return found;
+    }
+
+    private Draft emptiedBookies() {
+        EmptiedBookieAdvice advice = new EmptiedBookieAdvice(seen.emptied());
+        Draft draft = new Draft(Cause.BOOKIES_EMPTIED, advice.summary())
+                .inCluster(seen.emptied().bookies().size());
+        advice.details().forEach(draft::detail);
+        return draft.steps(advice.advice(BookieAdvice.REPAIR));
+    }
+
+    private Optional<Draft> fullCoordinators() {
+        List<BrokerFacts.Full> full = seen.brokers().stream()
+                .flatMap(broker -> Stream.ofNullable(broker.full()))
+                .flatMap(List::stream)
+                .sorted(Comparator.comparingLong(BrokerFacts.Full::coordinator))
+                .toList();
+        if (full.isEmpty()) {
+            return Optional.empty();
+        }
+        Draft draft = new Draft(
+                        Cause.COORDINATOR_FULL,
+                        count(full.size(), "transaction coordinator has", "transaction coordinators have")
+                                + " reached the limit of open transactions.")
+                .inCluster(full.size())
+                .detail("Pulsar does not answer a request for a new transaction there, so the client times out.");
+        full.stream()
+                .limit(MAX_EXAMPLES)
+                .forEach(each -> draft.detail("Coordinator " + each.coordinator() + ": " + each.open()
+                        + " open, and maxActiveTransactionsPerCoordinator=" + each.limit()));
+        more(draft, full.size());
+        return Optional.of(draft.ends("when open transactions end or time out", null)
+                .steps(Advice.forFullCoordinator(full.get(0).coordinator())));
+    }
+
+    private Optional<Draft> bypassedGuards() {
+        List<List<String>> brokers = seen.brokers().stream()
+                .flatMap(broker -> Stream.ofNullable(broker.bypassedGuards()))
+                .filter(guards -> !guards.isEmpty())
+                .toList();
+        if (brokers.isEmpty()) {
+            return Optional.empty();
+        }
+        List<String> guards = brokers.stream().flatMap(List::stream).distinct().toList();
+        return Optional.of(new Draft(
+                        Cause.GUARDS_BYPASSED,
+                        "Pulsar bypasses guards on " + count(brokers.size(), "broker.", "brokers."))
+                .inCluster(brokers.size())
+                .detail("Guards correct defects of Pulsar in live requests. These guards do not act: "
+                        + String.join(", ", guards) + ".")
+                .lasts()
+                .step(Advice.forBypassedGuards()));
+    }
+
+    private Draft missingBrokers() {
+        int missing = seen.missing().size();
+        Draft draft = new Draft(
+                Cause.BROKERS_MISSING,
+                seen.missing().containsKey(Gathered.UNLISTED)
+                        ? "The metadata store does not list the brokers."
+                        : missing + " of " + (missing + seen.brokers().size()) + " brokers cannot be examined.");
+        seen.missing().values().stream().limit(MAX_EXAMPLES).forEach(reason -> draft.detail("Reason: " + reason + "."));
+        if (missing > MAX_EXAMPLES) {
+            draft.detail("Also: "
+                    + Draft.list(
+                            seen.missing().keySet().stream().skip(MAX_EXAMPLES).toList()) + ".");
+        }
+        return draft.inCluster(missing).step(Advice.forMissingBrokers());
+    }
+
+    private static List<Draft> bookies(BookieFacts bookies) {
+        List<Draft> found = new ArrayList<>();
+        int down = bookies.down().size();
+        if (down > 0) {
+            int all = down + bookies.writable() + bookies.readOnly().size();
+            found.add(new Draft(
+                            Cause.BOOKIES_DOWN,
+                            down + " of " + count(all, "bookie", "bookies") + (down == 1 ? " is down." : " are down."))
+                    .inCluster(down)
+                    .detail("Not registered: " + Draft.list(bookies.down()) + ".")
+                    .steps(BookieAdvice.forBookiesDown()));
+        }
+        if (bookies.writable() < bookies.needed()) {
+            Draft draft = new Draft(
+                            Cause.TOO_FEW_BOOKIES,
+                            "A new ledger needs " + count(bookies.needed(), "writable bookie", "writable bookies")
+                                    + ", but " + count(bookies.writable(), "is", "are") + " left.")
+                    .inCluster(bookies.needed() - bookies.writable())
+                    .detail("Sends and loads hang or fail, except in namespaces with a smaller ensemble.");
+            if (!bookies.readOnly().isEmpty()) {
+                draft.detail("Read-only: " + Draft.list(bookies.readOnly()) + ".");
+            }
+            found.add(draft.step(BookieAdvice.forTooFewBookies()));
+        }
+        return found;
+    }
+
+    private Draft coordinators(RecoveryGroup group) {
+        Draft draft = new Draft(
+                group.stopped() ? Cause.COORDINATOR_STOPPED : Cause.COORDINATOR_RECOVERING,
+                count(group.count(), "transaction coordinator", "transaction coordinators") + state(group));
+        return describe(group, draft.detail("No client with transactions can start, and running ones can fail."));
+    }
+
+    private Draft recoveries(RecoveryGroup group) {
+        Cause cause = Cause.RECOVERING;
+        if (group.stopped()) {
+            cause = Cause.RECOVERY_STOPPED;
+        } else if (group.problem() == Problem.UNAVAILABLE) {
+            cause = Cause.STORAGE_UNAVAILABLE;
+        } else if (group.problem() == Problem.SNAPSHOT_UNAVAILABLE) {
+            cause = Cause.SNAPSHOT_UNAVAILABLE;
+        }
+        return describe(group, new Draft(cause, count(group.count(), "recovery", "recoveries") + state(group)));
+    }
+
+    private static String state(RecoveryGroup group) {
+        boolean isOne = group.count() == 1;
+        Problem problem = group.problem();
+        if (problem == null) {
+            return isOne ? " takes long to replay its log." : " take long to replay their logs.";
+        }
+        String stopped = isOne ? " has stopped: " : " have stopped: ";
+        String retrying = isOne ? " keeps retrying: " : " keep retrying: ";
+        return (group.stopped() ? stopped : retrying)
+                + switch (problem) {
+                    case LOST -> "data is lost.";
+                    case DAMAGED -> "data is damaged.";
+                    case MALFORMED -> "an entry is malformed.";
+                    case REFUSED -> "access is refused.";
+                    case UNAVAILABLE -> "the storage is unavailable.";
+                    case SNAPSHOT_UNAVAILABLE -> "the snapshot is unavailable.";
+                    case MOVED, OTHER -> "the failure is unknown.";
+                };
+    }
+
+    private Draft describe(RecoveryGroup group, Draft draft) {
+        draft.inCluster(group.count()).since(group.since());
+        for (RecoveryFacts example : group.examples()) {
+            RecoveryFacts.Failure failure = example.failure();
+            draft.detail(name(example) + ": "
+                    + (failure == null
+                            ? example.applied() + " of " + example.expected() + " entries"
+                            : failure.text()));
+            if (!example.topic().isEmpty()) {
+                draft.in(example.topic(), null);
+            }
+        }
+        more(draft, group.count());
+        RecoveryFacts first = group.examples().get(0);
+        RecoveryFacts.Failure failure = first.failure();
+        if (failure != null && failure.copies() != null) {
+            draft.copies(failure.copies());
+        } else if (!group.bookies().isEmpty()) {
+            draft.detail(TopicFindings.storedOn(group.bookies(), seen.bookiesDown()));
+        }
+        if (failure == null) {
+            draft.step(Advice.whileReplaying());
+        } else {
+            draft.steps(RecoveryFindings.advice(first, failure));
+        }
+        if (group.count() > 1) {
+            draft.step(Advice.forTheOthers(!group.stopped()));
+        }
+        return group.stopped() ? draft.lasts() : draft;
+    }
+
+    private static String name(RecoveryFacts recovery) {
+        if (recovery.topic().isEmpty()) {
+            return "Log " + recovery.log();
+        }
+        return switch (LogKind.of(recovery.log())) {
+            case PENDING_ACKS -> recovery.topic() + ", subscription " + recovery.subscription();
+            case TRANSACTION_BUFFER -> recovery.topic();
+            case COORDINATOR -> "Coordinator " + RecoveryFindings.coordinatorOf(recovery);
+        };
+    }
+
+    private static void more(Draft draft, int count) {
+        if (count > MAX_EXAMPLES) {
+            draft.detail("And " + (count - MAX_EXAMPLES) + " more.");
+        }
+    }
+
+    private Stream<Transactions> transactions() {
+        return seen.brokers().stream().map(BrokerFacts::transactions);
+    }
+
+    /** The transactions of all brokers without duplicates, the oldest first. */
+    private List<Held> oldest(Function<Transactions, Sample> kind) {
+        Set<String> ids = new HashSet<>();
+        return transactions()
+                .flatMap(broker -> kind.apply(broker).oldest().stream())
+                .sorted(Comparator.comparingLong(Held::since).thenComparing(Held::transaction))
+                .filter(held -> ids.add(held.transaction()))
+                .toList();
+    }
+
+    private Optional<Draft> held(Cause cause, Function<Transactions, Sample> kind, String one, String many) {
+        List<Held> oldest = oldest(kind);
+        if (oldest.isEmpty()) {
+            return Optional.empty();
+        }
+        String bound = transactions().map(kind).anyMatch(Sample::hasMore) ? "At least " : "";
+        Draft draft = new Draft(cause, bound + count(oldest.size(), one, many))
+                .inCluster(oldest.size())
+                .since(oldest.get(0).since());
+        for (Held held : oldest.subList(0, Math.min(MAX_EXAMPLES, oldest.size()))) {
+            if (held.topic().isEmpty()) {
+                draft.detail(held.transaction() + " in its coordinator");
+            } else {
+                draft.detail(held.transaction() + " in " + held.topic()).in(held.topic(), null);
+            }
+        }
+        more(draft, oldest.size());
+        return Optional.of(draft);
+    }
+
+    private Optional<Draft> notKnown() {
+        Set<Long> ids = new HashSet<>();
+        List<NotKnown> silent = transactions()
+                .flatMap(broker -> broker.notKnown().stream())
+                .filter(each -> ids.add(each.coordinator()))
+                .toList();
+        if (silent.isEmpty()) {
+            return Optional.empty();
+        }
+        Draft draft = new Draft(
+                Cause.COORDINATOR_UNAVAILABLE,
+                count(silent.size(), "coordinator gives", "coordinators give")
+                        + " no answer about old open transactions.");
+        silent.stream()
+                .limit(MAX_EXAMPLES)
+                .forEach(each -> draft.detail("Coordinator " + each.coordinator() + ": " + each.reason()));
+        more(draft, silent.size());
+        return Optional.of(draft.inCluster(silent.size()).step(Advice.forSilentCoordinators()));
+    }
+}

@@ -1,0 +1,85 @@
+package io.ackrecovery.pulsar.operations.diagnose;
+
+import io.ackrecovery.pulsar.operations.diagnose.TopicFacts.Subscription;
+import io.ackrecovery.store.internal.TopicAdvice;
+import java.util.List;
+import java.util.Optional;
+
+/** The findings about a recovered subscription that delivers nothing. */
+record ConsumerFindings(Observations seen) {
+
+    Optional<Draft> delivery(TopicFacts partition, Subscription subscription, List<String> omitted) {
+        String subject = "Subscription " + subscription.name();
+        if (!subscription.recovered()) {
+            return Optional.of(new Draft(Cause.LOADING, subject + " is not ready, and has no supervised recovery.")
+                    .step(TopicAdvice.forUnreadySubscription(partition.owner().broker())));
+        }
+        if (subscription.consumers().connected() == 0) {
+            return Optional.of(new Draft(Cause.NO_CONSUMER, subject + " has no consumer.")
+                    .lasts()
+                    .step(TopicAdvice.forNoConsumer(hasSchemaDamage())));
+        }
+        long lastDelivery = subscription.consumers().lastDelivery();
+        // A busy consumer is out of permits most of the time, so only a subscription that stands still counts.
+        return seen.earlier().stream()
+                .filter(earlier -> earlier.topic().equals(partition.topic()))
+                .flatMap(earlier -> earlier.subscriptions().stream())
+                .filter(earlier -> earlier.name().equals(subscription.name())
+                        && earlier.progress().equals(subscription.progress())
+                        && earlier.backlog() > 0
+                        && subscription.backlog() > 0)
+                .findFirst()
+                .flatMap(earlier -> standstill(partition, earlier, subscription, omitted))
+                .map(draft -> draft.since(lastDelivery == 0 ? null : lastDelivery));
+    }
+
+    private Optional<Draft> standstill(
+            TopicFacts partition, Subscription earlier, Subscription subscription, List<String> omitted) {
+        String subject = "Subscription " + subscription.name();
+        TopicFacts.Consumers consumers = subscription.consumers();
+        if (consumers.allAtLimit() || (consumers.ready() == 0 && consumers.atLimit() > 0)) {
+            return Optional.of(new Draft(
+                            Cause.UNACKED_LIMIT,
+                            subject + " has reached the limit of unacknowledged messages per "
+                                    + (consumers.allAtLimit() ? "subscription or broker." : "consumer."))
+                    .unacknowledged(consumers.unacknowledged())
+                    .ends("when the consumers acknowledge those messages", null)
+                    .step(new TopicFindings(seen).advice(partition).forUnackedLimit(consumers.allAtLimit())));
+        }
+        if (consumers.ready() == 0) {
+            return Optional.of(new Draft(Cause.NO_PERMITS, subject + " has no active consumer that asks for messages.")
+                    .detail("Its consumers have no permits: their receive queues are full, or they are paused.")
+                    .ends("when the application takes messages from its queue", null)
+                    .step(new TopicFindings(seen).advice(partition).forNoPermits()));
+        }
+        if (earlier.unread() == 0 || subscription.unread() == 0) {
+            return Optional.empty();
+        }
+        if (subscription.untried()) {
+            omitted.add("the next entries of waiting subscriptions after " + EntryReads.MAX_READS
+                    + " reads on a broker; name a partition or a subscription");
+            return Optional.empty();
+        }
+        if (subscription.unreadable() == null
+                && partition.damage(TopicDamage.Kind.COMPACTED).isPresent()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                subscription.unreadable() != null
+                        ? new CursorFindings(new StorageFacts.StuckCursor(
+                                        partition.topic(), subscription.name(), subscription.unreadable()))
+                                .inTopic(seen)
+                        : new Draft(
+                                        Cause.NOT_DISPATCHED,
+                                        subject
+                                                + " has a consumer with permits, but Pulsar has sent nothing for a second.")
+                                .detail("The cause is not known. Its next entry can be read.")
+                                .step(new TopicFindings(seen).advice(partition).forNoDispatch())
+                                .step(TopicAdvice.toRestartDispatch(partition.topic())));
+    }
+
+    private boolean hasSchemaDamage() {
+        return seen.partitions().stream()
+                .anyMatch(each -> each.damage(TopicDamage.Kind.SCHEMA).isPresent());
+    }
+}

@@ -1,0 +1,71 @@
+package io.ackrecovery.pulsar.operations.diagnose;
+
+import io.ackrecovery.log.internal.Reply;
+import io.ackrecovery.log.internal.loss.CopyFacts;
+import io.ackrecovery.store.internal.Advice;
+import io.ackrecovery.store.internal.BookieAdvice;
+import io.ackrecovery.store.internal.BookieAdvice.Disks;
+import io.ackrecovery.store.internal.CursorAdvice;
+import io.ackrecovery.store.internal.CursorAdvice.Role;
+import io.ackrecovery.store.internal.TopicAdvice;
+import java.util.List;
+import java.util.Objects;
+
+/** The finding about a subscription, reader or replicator whose next entry cannot be read. */
+record CursorFindings(StorageFacts.StuckCursor cursor) {
+    /** Another Pulsar cluster can still deliver the messages of a replicated subscription. */
+    Cause cause() {
+        return cursor.entry().lost() && cursor.entry().role() != Role.REPLICATED_SUBSCRIPTION
+                ? Cause.MESSAGES_LOST
+                : Cause.MESSAGES_UNAVAILABLE;
+    }
+
+    String summary() {
+        TopicFacts.Unreadable entry = cursor.entry();
+        String subject = switch (Objects.requireNonNullElse(entry.role(), Role.SUBSCRIPTION)) {
+            case SUBSCRIPTION -> "Subscription ";
+            case REPLICATED_SUBSCRIPTION -> "Replicated subscription ";
+            case READER -> "Reader ";
+            case REPLICATOR -> "Replicator ";
+        };
+        String loss = cause() == Cause.MESSAGES_LOST && !entry.topicReplicated()
+                ? "is lost."
+                : "this Pulsar cluster no longer has.";
+        return subject + cursor.name() + " stands at entry " + entry.entry() + " of the topic's ledger "
+                + entry.ledger() + ", which " + (entry.lost() ? loss : "cannot be read now.");
+    }
+
+    Advice advice() {
+        TopicFacts.Unreadable entry = cursor.entry();
+        if (entry.role() == null) {
+            return entry.lost()
+                    ? new Advice(List.of(CursorAdvice.forOlderOwner()))
+                    : BookieAdvice.forUnreadable(Disks.UNKNOWN);
+        }
+        if (hasCopy()) {
+            return TopicAdvice.forFailedRead(cursor.topic());
+        }
+        CursorAdvice advice = new CursorAdvice(cursor.topic(), cursor.name(), entry.role(), entry.topicReplicated());
+        return entry.gap() == null
+                ? advice.forUnreadable(Disks.of(entry.copies()))
+                : advice.forGap(entry.gap(), entry.backlogBefore());
+    }
+
+    private boolean hasCopy() {
+        CopyFacts copies = cursor.entry().copies();
+        return cursor.entry().gap() == null && copies != null && copies.any(Reply.INTACT);
+    }
+
+    Draft inTopic(Observations seen) {
+        TopicFacts.Unreadable entry = cursor.entry();
+        Draft draft = new Draft(cause(), summary()).detail(entry.error()).steps(advice());
+        if (hasCopy() && !entry.lost()) {
+            return draft.copies(entry.copies());
+        }
+        return entry.lost()
+                ? draft.copies(entry.copies()).lasts()
+                : new TopicFindings(seen)
+                        .withBookies(draft, entry.bookies(), entry.copies())
+                        .ends("when the storage is back", null);
+    }
+}

@@ -1,0 +1,244 @@
+package io.ackrecovery.pulsar.operations.diagnose;
+
+import io.ackrecovery.admin.TermNames;
+import io.ackrecovery.admin.diagnose.Diagnosis;
+import io.ackrecovery.log.internal.loss.CopyFacts;
+import io.ackrecovery.store.internal.Advice;
+import io.ackrecovery.store.internal.BookieAdvice;
+import io.ackrecovery.store.record.TxnId;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** A finding while it is written. Times are milliseconds since 1970. Not thread-safe. */
+final class Draft {
+
+    private static final int MAX_NAMED = 10;
+
+    final Cause cause;
+    final Set<String> suspects = new HashSet<>();
+    private final String summary;
+    private final Set<String> topics = new LinkedHashSet<>();
+    private final List<String> details = new ArrayList<>();
+    private final Set<Diagnosis.Step> steps = new LinkedHashSet<>();
+    private final Set<Diagnosis.Step> inherited = new HashSet<>();
+    private @Nullable String subscription;
+    private @Nullable String transaction;
+    private @Nullable Long since;
+    private @Nullable Long entries;
+    private @Nullable Boolean endsByItself;
+    private @Nullable Long endsAt;
+    private @Nullable Integer inCluster;
+    private @Nullable Long unacknowledged;
+    private String end = "It is not known whether this ends by itself.";
+
+    Draft(Cause cause, String summary) {
+        this.cause = cause;
+        this.summary = summary;
+    }
+
+    /** Adds a partition with the entries that wait there. */
+    Draft in(String topic, @Nullable Long waiting) {
+        topics.add(topic);
+        if (waiting != null) {
+            entries = Objects.requireNonNullElse(entries, 0L) + waiting;
+        }
+        return this;
+    }
+
+    /** Marks the finding as one about the Pulsar cluster, with the number of affected logs, brokers or the like. */
+    Draft inCluster(int count) {
+        inCluster = count;
+        return this;
+    }
+
+    Draft subscription(@Nullable String name) {
+        subscription = name;
+        return this;
+    }
+
+    Draft transaction(TxnId id) {
+        transaction = id.toString();
+        return this;
+    }
+
+    Draft since(@Nullable Long time) {
+        since = time;
+        return this;
+    }
+
+    Draft detail(String sentence) {
+        details.add(sentence);
+        return this;
+    }
+
+    /** The number is kept apart from the details, because equal details of partitions merge without adding up. */
+    Draft unacknowledged(long messages) {
+        unacknowledged = Objects.requireNonNullElse(unacknowledged, 0L) + messages;
+        return this;
+    }
+
+    Draft ends(String when, @Nullable Long at) {
+        endsByItself = true;
+        endsAt = at;
+        end = "This ends by itself " + when + ".";
+        return this;
+    }
+
+    Draft lasts() {
+        endsByItself = false;
+        endsAt = null;
+        end = "This does not end by itself.";
+        return this;
+    }
+
+    /** Names the bookies of a ledger, and notes those that a repair needs. */
+    Draft copies(@Nullable CopyFacts copies) {
+        if (copies != null && !copies.wasDeleted()) {
+            suspects.addAll(copies.suspects());
+            detail("Bookies of ledger " + copies.ledger() + ": " + list(copies.answers()) + ".");
+        }
+        return this;
+    }
+
+    Draft step(Advice.Step step) {
+        steps.add(shown(step));
+        return this;
+    }
+
+    private static Diagnosis.Step shown(Advice.Step step) {
+        return new Diagnosis.Step(step.text(), step.command());
+    }
+
+    Draft steps(Advice advice) {
+        advice.steps().forEach(this::step);
+        return this;
+    }
+
+    /** Continues the chain with a finding that must end first. */
+    Draft because(Draft deeper) {
+        suspects.addAll(deeper.suspects);
+        details.add(deeper.summary);
+        details.addAll(deeper.details);
+        steps.addAll(deeper.steps);
+        inherited.addAll(deeper.steps);
+        if (!Boolean.FALSE.equals(endsByItself)) {
+            endsByItself = deeper.endsByItself;
+            end = deeper.end;
+        }
+        return this;
+    }
+
+    /** Keeps only the summary, for a finding about what all tenants share. */
+    Draft forTenant() {
+        Draft reduced = new Draft(cause, summary).since(since).step(Advice.toAskAnOperator());
+        reduced.inCluster = inCluster;
+        reduced.endsByItself = endsByItself;
+        reduced.end = end;
+        return reduced;
+    }
+
+    /** A key that is equal for findings that differ only in their partition. */
+    List<Object> key() {
+        return List.of(summary, details, steps);
+    }
+
+    Draft merge(Draft same) {
+        topics.addAll(same.topics);
+        if (same.unacknowledged != null) {
+            unacknowledged(same.unacknowledged);
+        }
+        if (since == null || (same.since != null && same.since < since)) {
+            since = same.since;
+        }
+        return in(topics.iterator().next(), same.entries);
+    }
+
+    /**
+     * Writes the finding.
+     *
+     * @param printed the steps of earlier findings; the steps of this finding are added
+     * @param repair replaces {@link BookieAdvice#REPAIR}. It is a preview, so each finding may repeat it
+     */
+    Diagnosis.Finding finish(String asked, long now, Set<Diagnosis.Step> printed, Advice.Step repair) {
+        List<String> lines = new ArrayList<>();
+        String prefix = asked + "-partition-";
+        List<String> partitions = topics.stream()
+                .filter(topic -> inCluster == null && topic.startsWith(prefix))
+                .map(topic -> topic.substring(prefix.length()))
+                .toList();
+        if (!partitions.isEmpty()) {
+            lines.add((partitions.size() == 1 ? "In partition " : "In partitions ") + list(partitions) + ".");
+        }
+        lines.addAll(details);
+        if (unacknowledged != null) {
+            lines.add("Its consumers have not acknowledged " + count(unacknowledged, "message.", "messages."));
+        }
+        String extent = (since == null ? "" : "Since " + time(since) + ", for " + span(now - since) + ". ")
+                + (entries == null
+                        ? ""
+                        : "Waiting: up to " + count(entries, "message or batch", "messages or batches") + ".");
+        if (!extent.isEmpty()) {
+            lines.add(extent.strip());
+        }
+        if (inCluster == null || endsByItself != null) {
+            lines.add(end);
+        }
+        return new Diagnosis.Finding(
+                TermNames.of(cause),
+                List.copyOf(topics),
+                subscription,
+                transaction,
+                summary,
+                lines,
+                since == null ? null : time(since),
+                entries,
+                endsByItself,
+                endsAt == null ? null : time(endsAt),
+                newSteps(printed).stream()
+                        .map(step -> step.equals(shown(BookieAdvice.REPAIR)) ? shown(repair) : step)
+                        .toList(),
+                inCluster == null ? "topic" : "cluster",
+                inCluster == null ? topics.size() : inCluster);
+    }
+
+    /** A command that is pasted a second time fails, or does harm. */
+    private List<Diagnosis.Step> newSteps(Set<Diagnosis.Step> printed) {
+        List<Diagnosis.Step> own = new ArrayList<>(steps);
+        if (own.removeIf(step -> printed.contains(step) && (step.command() != null || inherited.contains(step)))) {
+            own.add(new Diagnosis.Step("The steps above for the same cause also apply here.", null));
+        }
+        printed.addAll(steps);
+        return List.copyOf(own);
+    }
+
+    static String list(List<String> names) {
+        return names.stream().limit(MAX_NAMED).collect(Collectors.joining(", "))
+                + (names.size() > MAX_NAMED ? " and " + (names.size() - MAX_NAMED) + " more" : "");
+    }
+
+    static String count(long number, String one, String many) {
+        return number + " " + (number == 1 ? one : many);
+    }
+
+    static String time(long millis) {
+        return Instant.ofEpochMilli(millis).truncatedTo(ChronoUnit.SECONDS).toString();
+    }
+
+    /** The duration is never negative, although the clocks of brokers and clients differ. */
+    static String span(long millis) {
+        Duration span = Duration.ofMillis(Math.max(0, millis));
+        if (span.toHours() > 0) {
+            return span.toHours() + " h " + span.toMinutesPart() + " min";
+        }
+        return (span.toMinutes() > 0 ? span.toMinutes() + " min " : "") + span.toSecondsPart() + " s";
+    }
+}

@@ -1,0 +1,207 @@
+package io.ackrecovery.pulsar.operations.diagnose;
+
+import com.google.common.collect.Range;
+import io.ackrecovery.pulsar.compat.StockInternals;
+import io.ackrecovery.pulsar.logs.OpenTransactions;
+import io.ackrecovery.pulsar.logs.TxnIds;
+import io.ackrecovery.pulsar.operations.diagnose.TopicFacts.Hold;
+import io.ackrecovery.store.internal.CursorAdvice.Role;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.apache.bookkeeper.mledger.ManagedCursor;
+import org.apache.bookkeeper.mledger.Position;
+import org.apache.bookkeeper.mledger.PositionFactory;
+import org.apache.commons.lang3.tuple.Pair;
+import org.apache.pulsar.broker.service.AbstractDispatcherSingleActiveConsumer;
+import org.apache.pulsar.broker.service.Consumer;
+import org.apache.pulsar.broker.service.Dispatcher;
+import org.apache.pulsar.broker.service.persistent.AbstractPersistentDispatcherMultipleConsumers;
+import org.apache.pulsar.broker.service.persistent.PersistentReplicator;
+import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
+import org.apache.pulsar.broker.service.persistent.PersistentTopic;
+import org.apache.pulsar.broker.transaction.buffer.impl.SupervisedTransactionBuffer;
+import org.apache.pulsar.broker.transaction.buffer.impl.TopicTransactionBuffer;
+import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl;
+import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.common.api.proto.CommandSubscribe.SubType;
+import org.apache.pulsar.compaction.Compactor;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the facts of a loaded topic from the fields behind Pulsar's statistics, because those take its locks. */
+record LoadedTopic(PersistentTopic topic) {
+
+    /** The limit of reported transactions per log. Later transactions appear when the earlier ones have ended. */
+    private static final int HOLDS_PER_LOG = 5;
+
+    /** The named subscription, or else all subscriptions that applications use. */
+    List<PersistentSubscription> subscriptions(@Nullable String only) {
+        return only != null
+                ? Stream.ofNullable(topic.getSubscription(only)).toList()
+                : topic.getSubscriptions().values().stream()
+                        .filter(each -> !each.getName().equals(Compactor.COMPACTION_SUBSCRIPTION))
+                        .sorted(Comparator.comparing(PersistentSubscription::getName))
+                        .toList();
+    }
+
+    /** The largest backlog of these subscriptions. */
+    long backlog(@Nullable String only) {
+        return subscriptions(only).stream().mapToLong(this::backlogOf).max().orElse(0);
+    }
+
+    private long backlogOf(PersistentSubscription subscription) {
+        return entries(subscription.getCursor().getMarkDeletedPosition(), topic.getLastPosition());
+    }
+
+    long entries(Position after, Position last) {
+        return after.compareTo(last) >= 0
+                ? 0
+                : topic.getManagedLedger().getNumberOfEntries(Range.openClosed(after, last));
+    }
+
+    /** A topic without a transaction buffer, such as a system topic, has no limit for reads. */
+    private Position lastDeliverable() {
+        return Collections.min(List.of(topic.getMaxReadPosition(), topic.getLastPosition()));
+    }
+
+    static Position before(Position position) {
+        return PositionFactory.create(position.getLedgerId(), position.getEntryId() - 1);
+    }
+
+    boolean isRecovered() {
+        return !(topic.getTransactionBuffer() instanceof TopicTransactionBuffer buffer && buffer.checkIfInitializing());
+    }
+
+    private static boolean isRecovered(PersistentSubscription subscription) {
+        CompletableFuture<?> recovered = subscription.getPendingAckHandle().pendingAckHandleFuture();
+        return recovered.isDone() && !recovered.isCompletedExceptionally();
+    }
+
+    List<CompletableFuture<Hold>> heldMessages(EntryReads reads) {
+        Set<TxnID> inDoubt =
+                topic.getTransactionBuffer() instanceof SupervisedTransactionBuffer ours ? ours.inDoubt() : Set.of();
+        List<CompletableFuture<Hold>> holds = new ArrayList<>();
+        OpenTransactions.in(topic, HOLDS_PER_LOG).forEach((id, first) -> {
+            long entries = entries(before(first), topic.getLastPosition());
+            holds.add(reads.publishTime(topic.getManagedLedger(), first)
+                    .thenApply(since -> new Hold(
+                            TxnIds.fromPulsar(id),
+                            topic.getName(),
+                            null,
+                            first.toString(),
+                            entries,
+                            since.orElse(null),
+                            inDoubt.contains(id),
+                            topic.getManagedLedger().isTerminated())));
+        });
+        return holds;
+    }
+
+    List<Hold> heldAcknowledgements(PersistentSubscription subscription) {
+        List<Hold> holds = new ArrayList<>();
+        if (subscription.getPendingAckHandle() instanceof PendingAckHandleImpl handle
+                && handle.checkIfReady()
+                && StockInternals.showsOpenTransactions()) {
+            Pair<TxnID, Position> cumulative = StockInternals.cumulativeAck(handle);
+            if (cumulative != null) {
+                Position last = PositionFactory.create(
+                        cumulative.getValue().getLedgerId(),
+                        cumulative.getValue().getEntryId());
+                holds.add(hold(
+                        cumulative.getKey(),
+                        subscription,
+                        last.toString(),
+                        entries(subscription.getCursor().getMarkDeletedPosition(), last)));
+            }
+            OpenTransactions.oldest(StockInternals.individualAcks(handle), HOLDS_PER_LOG)
+                    .forEach((id, acknowledged) -> holds.add(hold(id, subscription, null, acknowledged.size())));
+        }
+        return holds;
+    }
+
+    private Hold hold(TxnID id, PersistentSubscription subscription, @Nullable String position, long entries) {
+        return new Hold(
+                TxnIds.fromPulsar(id), topic.getName(), subscription.getName(), position, entries, null, false, false);
+    }
+
+    CompletableFuture<TopicFacts.Subscription> delivery(PersistentSubscription subscription, EntryReads reads) {
+
+        Position read = before(subscription.getCursor().getReadPosition());
+        TopicFacts.Consumers consumers = consumers(subscription);
+        long backlog = backlogOf(subscription);
+        long unread = entries(read, lastDeliverable());
+        String progress = read + " "
+                + subscription.getConsumers().stream()
+                        .mapToLong(Consumer::getMsgOutCounter)
+                        .sum();
+        Optional<WaitingCursor> waiting = waiting(subscription);
+        boolean untried =
+                waiting.isPresent() && reads.isBeyondLimit(waiting.get().awaited());
+        CompletableFuture<Optional<TopicFacts.Unreadable>> next = waiting.map(cursor -> cursor.unreadable(reads))
+                .orElse(CompletableFuture.completedFuture(Optional.empty()));
+        return next.thenApply(failure -> new TopicFacts.Subscription(
+                subscription.getName(),
+                isRecovered(subscription),
+                consumers,
+                backlog,
+                unread,
+                progress,
+                failure.orElse(null),
+                untried));
+    }
+
+    Stream<WaitingCursor> waitingCursors() {
+        return Stream.concat(
+                subscriptions(null).stream().flatMap(each -> waiting(each).stream()), waitingReplicators());
+    }
+
+    Stream<WaitingCursor> waitingReplicators() {
+        return topic.getReplicators().values().stream()
+                .filter(PersistentReplicator.class::isInstance)
+                .map(each -> ((PersistentReplicator) each).getCursor())
+                .flatMap(cursor -> waiting(cursor.getName(), Role.REPLICATOR, cursor).stream());
+    }
+
+    private Optional<WaitingCursor> waiting(PersistentSubscription subscription) {
+        ManagedCursor cursor = subscription.getCursor();
+        Role durable = subscription.isReplicated() ? Role.REPLICATED_SUBSCRIPTION : Role.SUBSCRIPTION;
+        return waiting(subscription.getName(), cursor.isDurable() ? durable : Role.READER, cursor)
+                .filter(any -> consumers(subscription).ready() > 0);
+    }
+
+    private Optional<WaitingCursor> waiting(String name, Role role, ManagedCursor cursor) {
+        Position next = cursor.getReadPosition();
+        return entries(before(next), lastDeliverable()) > 0
+                ? Optional.of(new WaitingCursor(topic, name, role, cursor, next))
+                : Optional.empty();
+    }
+
+    @SuppressWarnings("deprecation") // The successor of getLastConsumedTimestamp returns formatted text.
+    private static TopicFacts.Consumers consumers(PersistentSubscription subscription) {
+        Dispatcher dispatcher = StockInternals.dispatcher(subscription);
+        List<Consumer> connected = List.copyOf(subscription.getConsumers());
+        List<Consumer> active = dispatcher instanceof AbstractDispatcherSingleActiveConsumer single
+                ? Stream.ofNullable(single.getActiveConsumer()).toList()
+                : connected;
+        return new TopicFacts.Consumers(
+                connected.size(),
+                (int) active.stream()
+                        .filter(each -> each.getAvailablePermits() > 0 && !each.isBlocked())
+                        .count(),
+                (int) active.stream().filter(Consumer::isBlocked).count(),
+                dispatcher instanceof AbstractPersistentDispatcherMultipleConsumers shared
+                        && shared.isBlockedDispatcherOnUnackedMsgs(),
+                active.stream().mapToLong(Consumer::getUnackedMessages).sum(),
+                // The statistics of a Key_Shared consumer take a lock of its dispatcher.
+                active.stream()
+                        .filter(each -> each.subType() != SubType.Key_Shared)
+                        .mapToLong(each -> each.getStats().getLastConsumedTimestamp())
+                        .max()
+                        .orElse(0));
+    }
+}

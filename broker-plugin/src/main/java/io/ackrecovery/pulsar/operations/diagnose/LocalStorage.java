@@ -1,0 +1,217 @@
+package io.ackrecovery.pulsar.operations.diagnose;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.ackrecovery.log.LogKind;
+import io.ackrecovery.log.TopicNames;
+import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.log.internal.loss.CopyFacts;
+import io.ackrecovery.log.internal.loss.EmptiedBookieSearch;
+import io.ackrecovery.log.internal.loss.EmptiedBookies;
+import io.ackrecovery.pulsar.logs.SkippedSnapshots;
+import io.ackrecovery.pulsar.logs.SnapshotScans;
+import io.ackrecovery.pulsar.operations.diagnose.StorageFacts.StuckCursor;
+import io.ackrecovery.pulsar.operations.diagnose.StorageFacts.Symptom;
+import io.ackrecovery.store.internal.Problem;
+import io.ackrecovery.supervisor.policy.Causes;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.pulsar.broker.service.persistent.PersistentTopic;
+import org.apache.pulsar.common.naming.TopicName;
+import org.jspecify.annotations.Nullable;
+
+/** Collects the {@link StorageFacts} of this broker. Concurrent requests share one look. Use it only on its thread. */
+final class LocalStorage {
+    /** Below the default time for which another broker waits for the answer. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(7);
+
+    private static final Duration STANDSTILL = Duration.ofMillis(500);
+    private static final Duration SHORT_WAIT = Duration.ofSeconds(1);
+    private static final int MAX_SCANS = 3;
+    private static final int MAX_LISTED = 32;
+
+    private final LedgerChecks checks;
+    private final FailedLoads loads;
+    private final Executor thread;
+    private final SnapshotScans scans = new SnapshotScans();
+    private final EmptiedBookieSearch emptied = new EmptiedBookieSearch();
+    private @Nullable CompletableFuture<StorageFacts> latest;
+
+    LocalStorage(LedgerChecks checks, FailedLoads loads, Executor thread) {
+        this.checks = checks;
+        this.loads = loads;
+        this.thread = thread;
+    }
+
+    CompletableFuture<StorageFacts> collect() {
+        if (latest == null || latest.isDone()) {
+            latest = look();
+        }
+        return latest;
+    }
+
+    /** Searches the whole Pulsar cluster. A search that takes too long goes on for the next diagnosis. Never fails. */
+    CompletableFuture<EmptiedBookies> emptiedBookies() {
+        return searchEmptied(TIMEOUT)
+                .exceptionally(failure -> emptied.known().plus(EmptiedBookies.notExamined(Causes.text(failure))));
+    }
+
+    /** For a topic, whose diagnosis must not depend on that search: what is known after a short wait. Never fails. */
+    CompletableFuture<EmptiedBookies> knownEmptiedBookies() {
+        return searchEmptied(SHORT_WAIT)
+                .handle((found, failure) -> emptied.known().findings());
+    }
+
+    private CompletableFuture<EmptiedBookies> searchEmptied(Duration patience) {
+        return Stages.withTimeout(
+                patience,
+                Stages.call(checks.transactions()::storage).thenCompose(stored -> emptied.run(checks.copies(), stored)),
+                () -> new TimeoutException("the search is still running; try again later"));
+    }
+
+    private CompletableFuture<StorageFacts> look() {
+        List<PersistentTopic> topics = new ArrayList<>();
+        checks.broker().getBrokerService().forEachTopic(loaded -> {
+            if (loaded instanceof PersistentTopic topic && !topic.isClosingOrDeleting()) {
+                topics.add(topic);
+            }
+        });
+        Set<String> omitted = new ConcurrentSkipListSet<>();
+        CompletableFuture<List<Symptom>> failed =
+                orOmitted(() -> loads.lasting(checks), List.of(), "failed loads", omitted);
+        CompletableFuture<List<Symptom>> skipped =
+                orOmitted(() -> skipped(topics), List.of(), "skipped snapshots", omitted);
+        CompletableFuture<List<Symptom>> awaited = orOmitted(this::awaitedSnapshots, List.of(), "snapshots", omitted);
+        CompletableFuture<List<StuckCursor>> cursors = orOmitted(() -> stuck(topics), List.of(), "cursors", omitted);
+        CompletableFuture<LedgerSample.Result> sample =
+                orOmitted(new LedgerSample(checks)::take, LedgerSample.Result.NONE, "ledgers", omitted);
+        return CompletableFuture.allOf(failed, skipped, awaited, cursors)
+                .thenCombine(
+                        sample,
+                        (all, sampled) -> new StorageFacts(
+                                failed.getNow(List.of()),
+                                skipped.getNow(List.of()),
+                                Stream.concat(sampled.unreadable().stream(), awaited.getNow(List.of()).stream())
+                                        .toList(),
+                                cursors.getNow(List.of()),
+                                sampled.suspects(),
+                                List.copyOf(omitted)));
+    }
+
+    private <T> CompletableFuture<T> orOmitted(
+            Supplier<CompletableFuture<T>> check, T nothing, String what, Set<String> omitted) {
+        return LedgerChecks.within(TIMEOUT, check).exceptionally(failure -> {
+            omitted.add("the " + what + " of broker " + checks.broker().getBrokerId() + ": " + Causes.text(failure));
+            return nothing;
+        });
+    }
+
+    private static String namespace(String topic) {
+        return TopicName.get(topic).getNamespace();
+    }
+
+    private CompletableFuture<List<Symptom>> skipped(List<PersistentTopic> topics) {
+        List<List<PersistentTopic>> namespaces = topics.stream()
+                .filter(SkippedSnapshots::includes)
+                .sorted(Comparator.comparing(PersistentTopic::getName))
+                .collect(Collectors.groupingBy(topic -> namespace(topic.getName()), TreeMap::new, Collectors.toList()))
+                .values()
+                .stream()
+                .limit(MAX_LISTED)
+                .toList();
+        return Stages.forEach(namespaces.stream().limit(MAX_SCANS).toList(), MAX_SCANS, this::stillUnreadable)
+                .thenApply(found -> Stream.concat(
+                                found.stream().flatMap(Optional::stream),
+                                namespaces.stream()
+                                        .skip(MAX_SCANS)
+                                        .map(each -> symptom(each, "its snapshots were not read again", null)))
+                        .toList());
+    }
+
+    private CompletableFuture<Optional<Symptom>> stillUnreadable(List<PersistentTopic> namespace) {
+        return checks.snapshots(namespace.get(0).getName(), scans, LedgerChecks.TIMEOUT)
+                .thenApply(found -> {
+                    if (found.isEmpty()) {
+                        namespace.forEach(SkippedSnapshots::remove);
+                    }
+                    return found.map(snapshots -> symptom(namespace, snapshots.error(), snapshots.copies()));
+                })
+                .exceptionally(failure -> Optional.of(symptom(namespace, Causes.text(failure), null)));
+    }
+
+    private static Symptom symptom(List<PersistentTopic> topics, String text, @Nullable CopyFacts copies) {
+        return new Symptom(topics.get(0).getName(), text, topics.size(), copies);
+    }
+
+    /** Pulsar's reader only times out, so the failure of a recovery that waits for it names no ledger. */
+    private CompletableFuture<List<Symptom>> awaitedSnapshots() {
+        Set<String> namespaces = new HashSet<>();
+        List<String> topics = checks.unfinished()
+                .logs()
+                .filter(log -> LogKind.of(log) == LogKind.TRANSACTION_BUFFER)
+                .filter(log -> checks.unfinished()
+                        .failure(log)
+                        .filter(failure -> Problem.of(failure) == Problem.UNAVAILABLE)
+                        .isPresent())
+                .flatMap(log -> TopicNames.topicOf(LogKind.topicOf(log)).stream())
+                .sorted()
+                .filter(topic -> namespaces.add(namespace(topic)))
+                .limit(MAX_SCANS)
+                .toList();
+        return Stages.forEach(
+                        topics,
+                        MAX_SCANS,
+                        topic -> checks.snapshots(topic, scans, LedgerChecks.TIMEOUT)
+                                .exceptionally(unexplained -> Optional.empty())
+                                .thenApply(found -> found.filter(each -> each.copies() != null
+                                                && each.copies().hasNoCopy())
+                                        .map(each -> new Symptom(topic, each.error(), 1, each.copies()))))
+                .thenApply(found -> found.stream().flatMap(Optional::stream).toList());
+    }
+
+    /** The oldest positions come first, because cursors that are only throttled move on. */
+    private CompletableFuture<List<StuckCursor>> stuck(List<PersistentTopic> topics) {
+        List<WaitingCursor> waiting = topics.stream()
+                .map(LoadedTopic::new)
+                .filter(LoadedTopic::isRecovered)
+                .flatMap(LoadedTopic::waitingCursors)
+                .toList();
+        Executor later = waiting.isEmpty()
+                ? thread
+                : CompletableFuture.delayedExecutor(STANDSTILL.toMillis(), TimeUnit.MILLISECONDS, thread);
+        return completedFuture(new EntryReads(checks))
+                .thenComposeAsync(
+                        reads -> Stages.forEach(
+                                waiting.stream()
+                                        .filter(WaitingCursor::standsStill)
+                                        .sorted(Comparator.comparing(WaitingCursor::readPosition))
+                                        .limit(EntryReads.MAX_READS)
+                                        .toList(),
+                                EntryReads.MAX_READS,
+                                each -> each.stuck(reads)),
+                        later)
+                .thenApply(found -> found.stream()
+                        .flatMap(Optional::stream)
+                        .filter(each -> isCertain(each.entry()))
+                        .toList());
+    }
+
+    /** A read can also time out on a busy bookie, or in tiered storage. */
+    private static boolean isCertain(TopicFacts.Unreadable entry) {
+        return entry.lost() || (entry.copies() != null && entry.copies().hasNoCopy());
+    }
+}

@@ -1,0 +1,140 @@
+package io.ackrecovery.pulsar.operations.diagnose;
+
+import io.ackrecovery.admin.AdminContext;
+import io.ackrecovery.admin.SubscriptionNames.Name;
+import io.ackrecovery.admin.hanging.HangingReport;
+import io.ackrecovery.log.LogKind;
+import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.pulsar.guard.BypassedGuards;
+import io.ackrecovery.pulsar.logs.TxnIds;
+import io.ackrecovery.pulsar.operations.diagnose.BrokerFacts.Held;
+import io.ackrecovery.pulsar.operations.diagnose.BrokerFacts.Sample;
+import io.ackrecovery.pulsar.operations.hanging.access.CoordinatorAnswer;
+import io.ackrecovery.pulsar.operations.hanging.access.Coordinators;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.pulsar.broker.PulsarService;
+import org.apache.pulsar.transaction.coordinator.TransactionSubscription;
+import org.apache.pulsar.transaction.coordinator.TxnMeta;
+
+/** Collects the {@link BrokerFacts} of this broker from memory. Visits no topic, and no recovery that has finished. */
+record LocalSummary(
+        PulsarService broker,
+        AdminContext node,
+        UnfinishedRecoveries unfinished,
+        Supplier<HangingReport> lastCheck,
+        Predicate<Collection<Coordinators.Local>> hasSkipped,
+        DiagnoseSettings settings,
+        Executor thread) {
+
+    /** The default operation timeout of Pulsar's clients, which fail if a recovery takes longer. */
+    private static final Duration SLOW = Duration.ofSeconds(30);
+
+    /** Limits concurrent requests, to leave room for other messages in the supervisor's mailbox. */
+    private static final int AT_ONCE = 64;
+
+    CompletableFuture<BrokerFacts> collect(boolean onlyCoordinators, long now) {
+        List<String> logs = unfinished
+                .failedOrBegunBefore(now - SLOW.toMillis())
+                .filter(log -> !onlyCoordinators || isCoordinator(log))
+                .toList();
+        BrokerFacts.Transactions transactions = onlyCoordinators ? BrokerFacts.Transactions.NONE : transactions(now);
+        return Stages.forEach(logs, AT_ONCE, this::recovery)
+                .thenApply(found -> found.stream().flatMap(Optional::stream).toList())
+                .thenCombineAsync(
+                        node.recoveries().status("", 1),
+                        (found, status) -> new BrokerFacts(
+                                found.stream()
+                                        .filter(each -> isCoordinator(each.log()))
+                                        .toList(),
+                                RecoveryGroup.merge(found.stream()
+                                        .filter(each -> !isCoordinator(each.log()))
+                                        .map(RecoveryGroup::of)),
+                                status.total(),
+                                transactions,
+                                BypassedGuards.of(broker),
+                                full()),
+                        thread);
+    }
+
+    private List<BrokerFacts.Full> full() {
+        long limit = broker.getConfiguration().getMaxActiveTransactionsPerCoordinator();
+        return limit == 0
+                ? List.of()
+                : Coordinators.local(broker).entrySet().stream()
+                        .map(each -> new BrokerFacts.Full(
+                                each.getKey(), each.getValue().unfinished().size(), limit))
+                        .filter(each -> each.open() >= limit)
+                        .toList();
+    }
+
+    private static boolean isCoordinator(String log) {
+        return LogKind.of(log) == LogKind.COORDINATOR;
+    }
+
+    /** A log counts even if its subscription is not known. */
+    private CompletionStage<Optional<RecoveryFacts>> recovery(String log) {
+        Name name = node.subscriptions().find(log).orElseGet(() -> new Name("", null));
+        return node.recoveries()
+                .find(log)
+                .thenApply(found -> found.flatMap(status -> unfinished.describe(status, name, null)));
+    }
+
+    private BrokerFacts.Transactions transactions(long now) {
+        HangingReport report = lastCheck.get();
+        String checkedAt = report.checkedAt();
+        long checked = checkedAt == null ? now : Instant.parse(checkedAt).toEpochMilli();
+        Stream<Held> hanging = report.transactions().stream()
+                .map(each -> new Held(
+                        each.transaction(),
+                        each.participants().isEmpty()
+                                ? ""
+                                : each.participants().get(0).topic(),
+                        checked - each.ageInMillis()));
+        Collection<Coordinators.Local> ready = Coordinators.local(broker).values();
+        Stream<Held> old = ready.stream()
+                .flatMap(coordinator -> coordinator.unfinished().values().stream())
+                .filter(each -> now - each.getOpenTimestamp()
+                        >= settings.heldBackAfter().toMillis())
+                // The periodic check reports the other transactions.
+                .filter(each ->
+                        checkedAt == null || CoordinatorAnswer.Here.of(each).isRunning(now))
+                .flatMap(each -> held(each, now).stream());
+        return new BrokerFacts.Transactions(
+                ready.size(),
+                checkedAt != null,
+                sample(hanging, report.incomplete()),
+                sample(old, false),
+                report.notKnown(),
+                hasSkipped.test(ready));
+    }
+
+    /** Empty if the transaction has not used a topic. Its beginning is 0 if its first record was skipped. */
+    private static Optional<Held> held(TxnMeta transaction, long now) {
+        return Stream.concat(
+                        transaction.producedPartitions().stream(),
+                        transaction.ackedPartitions().stream().map(TransactionSubscription::getTopic))
+                .findFirst()
+                .map(topic -> new Held(
+                        TxnIds.fromPulsar(transaction.id()).toString(),
+                        topic,
+                        transaction.getOpenTimestamp() > 0 ? transaction.getOpenTimestamp() : now));
+    }
+
+    private static Sample sample(Stream<Held> transactions, boolean isPartial) {
+        List<Held> all =
+                transactions.sorted(Comparator.comparingLong(Held::since)).toList();
+        return new Sample(
+                all.stream().limit(Sample.MAX).toList(), all.size() > Sample.MAX || (isPartial && !all.isEmpty()));
+    }
+}

@@ -1,0 +1,75 @@
+package io.ackrecovery.pulsar.operations.diagnose;
+
+import io.ackrecovery.log.internal.loss.CopyFacts;
+import io.ackrecovery.store.internal.BookieAdvice.Disks;
+import io.ackrecovery.store.internal.Problem;
+import io.ackrecovery.supervisor.status.RecoveryPhase;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A recovery that has not succeeded yet. Brokers exchange this as JSON.
+ *
+ * @param topic for a coordinator, the partition that assigns it; empty if the topic is not known
+ * @param since milliseconds since 1970
+ * @param entries the backlog that waits for the recovery
+ * @param waitingFor the bookie for which its current read has waited noticeably
+ */
+record RecoveryFacts(
+        String log,
+        String topic,
+        @Nullable String subscription,
+        RecoveryPhase phase,
+        long since,
+        @Nullable Long entries,
+        long applied,
+        long expected,
+        @Nullable Long timeLeftInMillis,
+        @Nullable String waitingFor,
+        @Nullable Failure failure) {
+
+    /**
+     * The last failure.
+     *
+     * @param bookies the bookies that store the unavailable entries, if known
+     * @param copies null if the bookies were not asked
+     */
+    record Failure(
+            Problem problem,
+            String text,
+            @Nullable Long ledger,
+            List<String> bookies,
+            boolean skippable,
+            @Nullable CopyFacts copies) {
+        Failure(Problem problem, String text, @Nullable Long ledger, List<String> bookies, boolean skippable) {
+            this(problem, text, ledger, bookies, skippable, null);
+        }
+
+        Disks disks() {
+            return copies == null && !bookies.isEmpty() ? Disks.KNOWN : Disks.of(copies);
+        }
+    }
+
+    RecoveryFacts with(CopyFacts copies) {
+        return failure == null
+                ? this
+                : new RecoveryFacts(
+                        log,
+                        topic,
+                        subscription,
+                        phase,
+                        since,
+                        entries,
+                        applied,
+                        expected,
+                        timeLeftInMillis,
+                        waitingFor,
+                        new Failure(
+                                failure.problem,
+                                failure.text,
+                                copies.ledger(),
+                                failure.bookies,
+                                failure.skippable,
+                                copies));
+    }
+}

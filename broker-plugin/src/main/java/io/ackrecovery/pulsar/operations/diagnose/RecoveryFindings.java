@@ -1,0 +1,150 @@
+package io.ackrecovery.pulsar.operations.diagnose;
+
+import io.ackrecovery.log.LogKind;
+import io.ackrecovery.log.bookkeeper.SnapshotDamage;
+import io.ackrecovery.pulsar.operations.diagnose.Observations.Transaction;
+import io.ackrecovery.pulsar.operations.diagnose.RecoveryFacts.Failure;
+import io.ackrecovery.store.internal.Advice;
+import io.ackrecovery.store.internal.BookieAdvice;
+import io.ackrecovery.store.internal.BookieAdvice.Disks;
+import io.ackrecovery.store.internal.Problem;
+import io.ackrecovery.store.internal.SnapshotAdvice;
+import io.ackrecovery.supervisor.status.RecoveryPhase;
+import java.util.List;
+import org.apache.pulsar.common.naming.TopicName;
+
+/** The findings about recoveries that have not succeeded, and about damaged snapshots. */
+record RecoveryFindings(Observations seen, long now) {
+
+    List<Draft> otherCoordinators() {
+        return seen.coordinators().stream()
+                .filter(each -> seen.transactions().stream().noneMatch(open -> isCoordinatorOf(open, each)))
+                .map(each -> recovery(each).detail("Until it is recovered, no client with transactions can start."))
+                .toList();
+    }
+
+    static boolean isCoordinatorOf(Transaction transaction, RecoveryFacts recovery) {
+        return recovery.log()
+                .equals(LogKind.logOfCoordinator(transaction.known().id().mostBits()));
+    }
+
+    static String coordinatorOf(RecoveryFacts recovery) {
+        return recovery.log().substring(recovery.log().lastIndexOf('_') + 1);
+    }
+
+    Draft recovery(RecoveryFacts recovery) {
+        String subject = "The recovery of "
+                + switch (LogKind.of(recovery.log())) {
+                    case PENDING_ACKS -> "subscription " + recovery.subscription();
+                    case TRANSACTION_BUFFER -> "the topic's transactions";
+                    case COORDINATOR -> "transaction coordinator " + coordinatorOf(recovery);
+                };
+        Failure failure = recovery.failure();
+        Draft draft = failure == null
+                ? replaying(subject, recovery)
+                : recovery.phase() == RecoveryPhase.STOPPED
+                        ? stopped(subject, recovery, failure)
+                        : retrying(subject, recovery, failure);
+        if (seen.isForTenant() && LogKind.of(recovery.log()) == LogKind.COORDINATOR) {
+            return draft.since(recovery.since()).forTenant().in(seen.topic(), null);
+        }
+        return draft.in(recovery.topic(), recovery.entries())
+                .subscription(recovery.subscription())
+                .since(recovery.since());
+    }
+
+    private Draft replaying(String subject, RecoveryFacts recovery) {
+        if (recovery.phase() == RecoveryPhase.AWAITING_PERMIT) {
+            return new Draft(
+                            Cause.RECOVERING,
+                            subject + " waits for a permit, because the broker limits how many run at once.")
+                    .ends("when other recoveries have finished", null)
+                    .step(Advice.forMissingPermit());
+        }
+        Long left = recovery.timeLeftInMillis();
+        return new Draft(
+                        Cause.RECOVERING,
+                        subject
+                                + (recovery.applied() == 0
+                                        ? " waits for the first entries of its log."
+                                        : " has replayed " + recovery.applied() + " of " + recovery.expected()
+                                                + " entries.")
+                                + (recovery.waitingFor() == null
+                                        ? ""
+                                        : " Its read waits for " + recovery.waitingFor() + "."))
+                .ends(
+                        left == null ? "when the log is replayed" : "in about " + Draft.span(left),
+                        left == null ? null : now + left)
+                .step(Advice.whileReplaying());
+    }
+
+    private Draft retrying(String subject, RecoveryFacts recovery, Failure failure) {
+        if (failure.problem() == Problem.SNAPSHOT_UNAVAILABLE) {
+            return new TopicFindings(seen)
+                    .withBookies(
+                            new Draft(Cause.SNAPSHOT_UNAVAILABLE, subject + " cannot read its snapshot.")
+                                    .detail(failure.text()),
+                            failure.bookies())
+                    .ends("when __transaction_buffer_snapshot of the namespace can be read", null)
+                    .steps(advice(recovery, failure));
+        }
+        if (failure.problem() != Problem.UNAVAILABLE) {
+            return new Draft(Cause.RECOVERING, subject + " has failed, and is being retried.")
+                    .detail(failure.text())
+                    .steps(advice(recovery, failure));
+        }
+        return new TopicFindings(seen)
+                .withBookies(
+                        new Draft(Cause.STORAGE_UNAVAILABLE, subject + " cannot read its log, and keeps retrying.")
+                                .detail(failure.text()),
+                        failure.bookies(),
+                        failure.copies())
+                .ends("when the storage is back", null)
+                .steps(advice(recovery, failure));
+    }
+
+    private static Draft stopped(String subject, RecoveryFacts recovery, Failure failure) {
+        return new Draft(Cause.RECOVERY_STOPPED, subject + " has stopped.")
+                .detail(failure.text())
+                .copies(failure.copies())
+                .lasts()
+                .steps(advice(recovery, failure));
+    }
+
+    static Advice advice(RecoveryFacts recovery, Failure failure) {
+        return Advice.of(
+                failure.problem(),
+                Advice.Log.of(
+                        recovery.log(), recovery.topic().isEmpty() ? null : recovery.topic(), recovery.subscription()),
+                new Advice.Known(
+                        recovery.phase() != RecoveryPhase.STOPPED,
+                        failure.skippable(),
+                        failure.ledger(),
+                        failure.disks()));
+    }
+
+    Draft damaged(LedgerChecks.Snapshots snapshots) {
+        SnapshotDamage damage = snapshots.damage();
+        Disks disks = Disks.of(snapshots.copies());
+        if (damage == null) {
+            return new Draft(Cause.SNAPSHOT_UNREADABLE, "The snapshots of the namespace cannot be read.")
+                    .in(seen.topic(), null)
+                    .detail(snapshots.error())
+                    .copies(snapshots.copies())
+                    .detail("Each topic of the namespace can wait for them at its load.")
+                    .ends("when the storage is back", null)
+                    .steps(BookieAdvice.forUnreadable(disks));
+        }
+        Draft draft = new Draft(
+                        Cause.SNAPSHOT_DAMAGED,
+                        "The snapshot topic " + damage.topic() + " has lost data in ledger " + damage.ledger() + ".")
+                .in(seen.topic(), null)
+                .detail(
+                        "Topics that are loaded keep working. At its next load, a topic without its snapshot is read whole, and its consumers wait. On a stock broker it may not load.")
+                .lasts()
+                .copies(snapshots.copies());
+        return disks.callForRepair(Problem.LOST)
+                ? draft.steps(BookieAdvice.forUnreadable(disks))
+                : draft.step(SnapshotAdvice.toAudit(TopicName.get(seen.topic()).getNamespace()));
+    }
+}

@@ -1,0 +1,71 @@
+package io.ackrecovery.pulsar.operations.diagnose;
+
+import io.ackrecovery.store.internal.Problem;
+import io.ackrecovery.supervisor.status.RecoveryPhase;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Recoveries with the same cause, in a size that does not grow with their number. Brokers exchange this as JSON.
+ *
+ * @param problem null if the recoveries are slow, and have not failed
+ * @param since the earliest beginning, in milliseconds since 1970
+ * @param examples the first recoveries by the name of the log, so that each broker gives the same steps
+ * @param bookies the bookies that store the unavailable entries, if known
+ */
+record RecoveryGroup(
+        boolean stopped,
+        @Nullable Problem problem,
+        int count,
+        long since,
+        List<RecoveryFacts> examples,
+        List<String> bookies) {
+
+    static final int MAX_EXAMPLES = 3;
+
+    private static final Comparator<RecoveryGroup> WORST_FIRST = Comparator.comparing(
+                    (RecoveryGroup group) -> !group.stopped)
+            .thenComparing(RecoveryGroup::problem, Comparator.nullsLast(Comparator.naturalOrder()));
+
+    static RecoveryGroup of(RecoveryFacts recovery) {
+        RecoveryFacts.Failure failure = recovery.failure();
+        return new RecoveryGroup(
+                recovery.phase() == RecoveryPhase.STOPPED,
+                failure == null ? null : failure.problem(),
+                1,
+                recovery.since(),
+                List.of(recovery),
+                failure == null ? List.of() : failure.bookies());
+    }
+
+    /** One group for each cause, the worst first. */
+    static List<RecoveryGroup> merge(Stream<RecoveryGroup> groups) {
+        Map<RecoveryGroup, RecoveryGroup> byCause = new TreeMap<>(WORST_FIRST);
+        groups.forEach(group -> byCause.merge(group, group, RecoveryGroup::and));
+        return List.copyOf(byCause.values());
+    }
+
+    RecoveryGroup with(List<RecoveryFacts> sameExamples) {
+        return new RecoveryGroup(stopped, problem, count, since, sameExamples, bookies);
+    }
+
+    private RecoveryGroup and(RecoveryGroup other) {
+        return new RecoveryGroup(
+                stopped,
+                problem,
+                count + other.count,
+                Math.min(since, other.since),
+                Stream.concat(examples.stream(), other.examples.stream())
+                        .sorted(Comparator.comparing(RecoveryFacts::log))
+                        .limit(MAX_EXAMPLES)
+                        .toList(),
+                Stream.concat(bookies.stream(), other.bookies.stream())
+                        .distinct()
+                        .sorted()
+                        .toList());
+    }
+}

@@ -1,0 +1,40 @@
+package io.ackrecovery.pulsar.operations.diagnose;
+
+import io.ackrecovery.log.internal.loss.CopyFacts;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The unreadable data of one broker that no recovery reports. Each list is limited. Brokers exchange this as JSON.
+ *
+ * @param skippedSnapshots one for each namespace
+ * @param suspects the bookies that a sample of ledgers has shown to be down, empty or faulty
+ * @param omitted what a failure has left out, as clauses
+ */
+record StorageFacts(
+        List<Symptom> failedLoads,
+        List<Symptom> skippedSnapshots,
+        List<Symptom> ledgers,
+        List<StuckCursor> cursors,
+        List<String> suspects,
+        List<String> omitted) {
+
+    /**
+     * A topic with what is wrong.
+     *
+     * @param count the number of topics or ledgers for which it stands
+     */
+    record Symptom(
+            String topic, String text, int count, @Nullable CopyFacts copies) {}
+
+    record StuckCursor(String topic, String name, TopicFacts.Unreadable entry) {}
+
+    Stream<CopyFacts> copies() {
+        return Stream.concat(
+                Stream.of(failedLoads, skippedSnapshots, ledgers)
+                        .flatMap(List::stream)
+                        .flatMap(each -> Stream.ofNullable(each.copies())),
+                cursors.stream().flatMap(each -> Stream.ofNullable(each.entry().copies())));
+    }
+}

@@ -1,0 +1,111 @@
+package io.ackrecovery.pulsar.operations.diagnose;
+
+import static io.ackrecovery.pulsar.operations.diagnose.Draft.count;
+import static io.ackrecovery.pulsar.operations.diagnose.RecoveryGroup.MAX_EXAMPLES;
+
+import io.ackrecovery.log.internal.loss.CopyFacts;
+import io.ackrecovery.pulsar.operations.diagnose.StorageFacts.StuckCursor;
+import io.ackrecovery.pulsar.operations.diagnose.StorageFacts.Symptom;
+import io.ackrecovery.store.internal.Advice;
+import io.ackrecovery.store.internal.BookieAdvice;
+import io.ackrecovery.store.internal.BookieAdvice.Disks;
+import io.ackrecovery.store.internal.CursorAdvice;
+import io.ackrecovery.store.internal.SnapshotAdvice;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** The findings of the Pulsar cluster about its {@link StorageFacts}. Their counts are lower bounds. */
+record StorageFindings(ClusterFacts seen) {
+    List<Draft> all() {
+        List<Draft> found = new ArrayList<>();
+        finding(
+                        Cause.LOAD_FAILING,
+                        symptoms(StorageFacts::failedLoads, Symptom::topic),
+                        "topic cannot load.",
+                        "topics cannot load.",
+                        topic -> new Advice(List.of(Advice.toDiagnose(topic), BookieAdvice.REPAIR)))
+                .ifPresent(found::add);
+        finding(
+                        Cause.SNAPSHOT_SKIPPED,
+                        symptoms(StorageFacts::skippedSnapshots, Symptom::topic),
+                        "topic was loaded without its snapshot.",
+                        "topics were loaded without their snapshots.",
+                        SnapshotAdvice::afterSkip)
+                .ifPresent(draft -> found.add(draft.detail(
+                        "At their next load, all topics of such a namespace can wait for their snapshots.")));
+        seen.storage()
+                .flatMap(broker -> broker.cursors().stream())
+                .sorted(Comparator.comparing(StuckCursor::topic).thenComparing(StuckCursor::name))
+                .collect(Collectors.groupingBy(
+                        cursor -> new CursorFindings(cursor).cause(), TreeMap::new, Collectors.toList()))
+                .forEach((cause, cursors) -> found.add(cursors(cause, cursors)));
+        finding(
+                        Cause.LEDGERS_UNREADABLE,
+                        symptoms(
+                                StorageFacts::ledgers,
+                                each -> Optional.ofNullable(each.copies()).map(CopyFacts::ledger)),
+                        "ledger has entries without a readable copy.",
+                        "ledgers have entries without a readable copy.",
+                        topic -> BookieAdvice.forUnreadable(Disks.UNKNOWN))
+                .ifPresent(found::add);
+        return found;
+    }
+
+    /** Several brokers can report the same topic or ledger. */
+    private List<Symptom> symptoms(Function<StorageFacts, List<Symptom>> kind, Function<Symptom, Object> key) {
+        Set<Object> keys = new HashSet<>();
+        return seen.storage()
+                .map(kind)
+                .flatMap(List::stream)
+                .filter(each -> keys.add(key.apply(each)))
+                .sorted(Comparator.comparing(Symptom::topic))
+                .toList();
+    }
+
+    private static Optional<Draft> finding(
+            Cause cause, List<Symptom> symptoms, String one, String many, Function<String, Advice> withoutBookies) {
+        if (symptoms.isEmpty()) {
+            return Optional.empty();
+        }
+        int total = symptoms.stream().mapToInt(Symptom::count).sum();
+        Draft draft = new Draft(cause, "At least " + count(total, one, many)).inCluster(total);
+        symptoms.stream()
+                .limit(MAX_EXAMPLES)
+                .forEach(each -> draft.in(each.topic(), null)
+                        .detail(each.topic() + ": " + each.text())
+                        .copies(each.copies()));
+        Disks disks = Disks.of(symptoms.get(0).copies());
+        return Optional.of(draft.steps(
+                disks == Disks.UNKNOWN
+                        ? withoutBookies.apply(symptoms.get(0).topic())
+                        : BookieAdvice.forUnreadable(disks)));
+    }
+
+    private static Draft cursors(Cause cause, List<StuckCursor> cursors) {
+        Draft draft = new Draft(
+                        cause,
+                        "At least "
+                                + count(
+                                        cursors.size(),
+                                        "subscription, reader or replicator stands",
+                                        "subscriptions, readers or replicators stand")
+                                + (cause == Cause.MESSAGES_LOST
+                                        ? " at lost entries."
+                                        : " at entries that cannot be read."))
+                .inCluster(cursors.size());
+        cursors.stream()
+                .limit(MAX_EXAMPLES)
+                .forEach(each -> draft.in(each.topic(), null)
+                        .detail(each.topic() + ": " + new CursorFindings(each).summary())
+                        .copies(each.entry().copies()));
+        draft.steps(new CursorFindings(cursors.get(0)).advice());
+        return cursors.size() > 1 ? draft.step(CursorAdvice.forTheOthers()) : draft;
+    }
+}

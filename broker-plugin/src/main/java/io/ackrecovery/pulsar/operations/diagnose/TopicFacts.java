@@ -1,0 +1,120 @@
+package io.ackrecovery.pulsar.operations.diagnose;
+
+import io.ackrecovery.log.internal.loss.CopyFacts;
+import io.ackrecovery.store.internal.CursorAdvice;
+import io.ackrecovery.store.internal.CursorAdvice.Role;
+import io.ackrecovery.store.record.TxnId;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A topic or partition as its owner sees it at one moment. Brokers exchange this as JSON.
+ *
+ * @param recoveries the unfinished recoveries of the topic and its subscriptions
+ * @param holds the oldest open transactions of each log
+ * @param omitted what a limit has left out, as clauses
+ * @param replicators those whose next entry cannot be read; null from a broker of release 1.1.0 or earlier
+ * @param damage null from a broker of release 1.2.0 or earlier
+ */
+record TopicFacts(
+        String topic,
+        Owner owner,
+        State state,
+        List<RecoveryFacts> recoveries,
+        List<Hold> holds,
+        List<Subscription> subscriptions,
+        List<String> omitted,
+        @Nullable List<StorageFacts.StuckCursor> replicators,
+        @Nullable List<TopicDamage> damage) {
+
+    enum State {
+        LOADED,
+        LOADING,
+        CLOSING,
+        /** The topic is not loaded, or its owner has not answered. */
+        NOT_LOADED
+    }
+
+    /**
+     * An open transaction in one log.
+     *
+     * @param subscription null for messages in the topic
+     * @param position its first message, or the end of its cumulative acknowledgement; null for individual ones
+     * @param since the publish time of that first message, in milliseconds since 1970
+     * @param inDoubt whether skipped entries of the topic may have ended it
+     */
+    record Hold(
+            TxnId transaction,
+            String topic,
+            @Nullable String subscription,
+            @Nullable String position,
+            long entries,
+            @Nullable Long since,
+            boolean inDoubt,
+            boolean terminated) {}
+
+    /**
+     * The state of delivery.
+     *
+     * @param backlog the entries after the mark-delete position
+     * @param unread the entries after the read position that no transaction holds back
+     * @param progress changes whenever the subscription reads or delivers
+     * @param unreadable null if the next entry can be read, or no consumer waits for it
+     * @param untried whether the limit of reads has left it open if the next entry can be read
+     */
+    record Subscription(
+            String name,
+            boolean recovered,
+            Consumers consumers,
+            long backlog,
+            long unread,
+            String progress,
+            @Nullable Unreadable unreadable,
+            boolean untried) {}
+
+    /**
+     * The consumers of a subscription. Consumers on standby count only as connected.
+     *
+     * @param ready the consumers that have permits and are below their limit of unacknowledged messages
+     * @param atLimit the consumers that have reached that limit
+     * @param allAtLimit whether the limit of the subscription or the broker is reached
+     * @param lastDelivery in milliseconds since 1970; 0 if it is not known
+     */
+    record Consumers(
+            int connected, int ready, int atLimit, boolean allAtLimit, long unacknowledged, long lastDelivery) {}
+
+    /**
+     * The failed read of a topic's entry.
+     *
+     * @param nextLedger to which a broker of release 1.1.0 advises a reset; null if that is not safe
+     * @param backlogBefore the entries of the cursor's backlog before the loss
+     * @param role null from a broker of release 1.1.0 or earlier
+     * @param gap null unless the entry will not return, and the end of the loss is known
+     */
+    record Unreadable(
+            long ledger,
+            long entry,
+            boolean lost,
+            String error,
+            List<String> bookies,
+            @Nullable Long nextLedger,
+            long backlogBefore,
+            @Nullable Role role,
+            boolean topicReplicated,
+            CursorAdvice.@Nullable Gap gap,
+            @Nullable CopyFacts copies) {}
+
+    static TopicFacts notLoaded(String topic, Owner owner) {
+        return new TopicFacts(
+                topic, owner, State.NOT_LOADED, List.of(), List.of(), List.of(), List.of(), List.of(), List.of());
+    }
+
+    Optional<TopicDamage> damage(TopicDamage.Kind kind) {
+        return Stream.ofNullable(damage)
+                .flatMap(List::stream)
+                .filter(each -> each.kind() == kind)
+                .findFirst();
+    }
+}

@@ -1,0 +1,222 @@
+package io.ackrecovery.pulsar.operations.diagnose;
+
+import io.ackrecovery.admin.hanging.Participant;
+import io.ackrecovery.pulsar.operations.diagnose.Observations.Transaction;
+import io.ackrecovery.pulsar.operations.diagnose.TopicFacts.Hold;
+import io.ackrecovery.pulsar.operations.hanging.evidence.TransactionLookup;
+import io.ackrecovery.store.hanging.Fact;
+import io.ackrecovery.store.hanging.Ruling;
+import io.ackrecovery.store.internal.Advice;
+import io.ackrecovery.store.internal.TopicAdvice;
+import io.ackrecovery.store.record.TxnId;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** The findings about transactions that hold back messages. {@link Ruling} decides how one may end. */
+record TransactionFindings(Observations seen, long now) {
+
+    Draft transaction(Transaction transaction) {
+        TransactionLookup.Known known = transaction.known();
+        Draft draft;
+        if (known.facts().isEmpty()) {
+            draft = unanswered(transaction);
+        } else if (known.facts().contains(Fact.RUNNING)) {
+            draft = running(transaction);
+        } else if (known.facts().contains(Fact.COMMITTING) || known.facts().contains(Fact.ABORTING)) {
+            draft = ending(transaction);
+        } else {
+            draft = hanging(transaction);
+        }
+        transaction.holds().forEach(hold -> draft.in(hold.topic(), hold.entries()));
+        // A publish time is from the client's clock, which can be behind.
+        Optional<Long> firstMessage = transaction.holds().stream()
+                .flatMap(hold -> Stream.ofNullable(hold.since()))
+                .min(Long::compare);
+        return draft.transaction(known.id())
+                .since(Stream.concat(
+                                firstMessage.stream().filter(time -> time <= now), Stream.ofNullable(known.begunAt()))
+                        .max(Long::compare)
+                        .orElse(null));
+    }
+
+    private static Draft held(Cause cause, Transaction transaction) {
+        List<Hold> sent = transaction.holds().stream()
+                .filter(hold -> hold.subscription() == null)
+                .toList();
+        List<String> subscriptions = transaction.holds().stream()
+                .flatMap(hold -> Stream.ofNullable(hold.subscription()))
+                .distinct()
+                .toList();
+        List<String> what = new ArrayList<>();
+        if (!sent.isEmpty()) {
+            what.add("all messages from " + (sent.size() == 1 ? sent.get(0).position() : "its first one") + " on");
+        }
+        if (!subscriptions.isEmpty()) {
+            what.add("the messages that it has acknowledged in subscription " + Draft.list(subscriptions));
+        }
+        Draft draft = new Draft(
+                        cause,
+                        "Transaction " + transaction.known().id() + " holds back " + String.join(", and ", what) + ".")
+                .subscription(sent.isEmpty() && subscriptions.size() == 1 ? subscriptions.get(0) : null);
+        if (transaction.holds().stream().anyMatch(hold -> hold.subscription() != null && hold.position() != null)) {
+            draft.detail(
+                    "It has acknowledged cumulatively. After an abort, reconnect the consumer to get those messages again.");
+        }
+        return draft;
+    }
+
+    /** A log that is too long to be searched shows nothing, although the transaction is open there. */
+    private static Ruling ruling(Transaction transaction) {
+        Set<Fact> facts = new HashSet<>(Fact.union(transaction.known().facts(), transaction.recorded()));
+        for (Hold hold : transaction.holds()) {
+            boolean isMessage = hold.subscription() == null;
+            if (hold.terminated()) {
+                facts.add(Fact.TERMINATED);
+            } else if (!facts.contains(isMessage ? Fact.MESSAGES_LATE : Fact.ACKS_LATE)) {
+                facts.add(isMessage ? Fact.MESSAGES_OPEN : Fact.ACKS_OPEN);
+            }
+        }
+        return Ruling.of(facts);
+    }
+
+    private Draft running(Transaction transaction) {
+        Long timesOutAt = transaction.known().timesOutAt();
+        Draft draft = held(Cause.TRANSACTION_RUNNING, transaction)
+                .detail("It is open in its coordinator" + onBroker(transaction)
+                        + ", and its client can still commit it.");
+        if (transaction.holds().stream().anyMatch(Hold::terminated)) {
+            return undeliverable(draft);
+        }
+        return draft.ends(
+                        "when its client ends it, or at its timeout"
+                                + (timesOutAt == null ? "" : " in " + Draft.span(timesOutAt - now)),
+                        timesOutAt)
+                .step(Advice.toAbort(transaction.known().id()));
+    }
+
+    private static Draft undeliverable(Draft draft) {
+        return draft.detail("The topic is terminated, so it can never deliver these messages, or any later one.")
+                .detail("If it was migrated, stream consumers also get no new message of the scalable topic.")
+                .lasts()
+                .step(TopicAdvice.forTerminated());
+    }
+
+    private String onBroker(Transaction transaction) {
+        return seen.isForTenant()
+                ? ""
+                : " on broker " + transaction.coordinator().broker();
+    }
+
+    private Draft unanswered(Transaction transaction) {
+        TxnId id = transaction.known().id();
+        Owner owner = transaction.coordinator();
+        String coordinator = "transaction coordinator " + id.mostBits();
+        Draft draft = held(Cause.COORDINATOR_UNAVAILABLE, transaction);
+        Optional<RecoveryFacts> recovery = seen.coordinators().stream()
+                .filter(each -> RecoveryFindings.isCoordinatorOf(transaction, each))
+                .findFirst();
+        if (recovery.isPresent()) {
+            return draft.detail("It cannot end or time out without its coordinator.")
+                    .because(new RecoveryFindings(seen, now).recovery(recovery.get()));
+        }
+        if (owner.hasFailed()) {
+            return draft.because(TopicFindings.unexamined(coordinator, owner)).step(TopicAdvice.toAskCoordinator(id));
+        }
+        return draft.detail("No broker has loaded " + coordinator + ", so the transaction cannot time out.")
+                .step(TopicAdvice.toLoadCoordinator());
+    }
+
+    private Draft ending(Transaction transaction) {
+        Draft draft = held(Cause.TRANSACTION_ENDING, transaction)
+                .detail("Its coordinator" + onBroker(transaction) + " is "
+                        + (transaction.known().facts().contains(Fact.COMMITTING) ? "committing" : "aborting")
+                        + " it, and waits for its topics and subscriptions.");
+        for (TopicFacts participant : transaction.participants()) {
+            if (participant.owner().hasFailed()) {
+                draft.detail("The owner of " + participant.topic() + " cannot be examined: "
+                        + participant.owner().error() + ".");
+            }
+            for (RecoveryFacts each : participant.recoveries()) {
+                if (transaction.known().participants().stream()
+                        .anyMatch(listed -> listed.topic().equals(each.topic())
+                                && Objects.equals(listed.subscription(), each.subscription()))) {
+                    return draft.detail("It waits for " + each.topic() + ".")
+                            .because(new RecoveryFindings(seen, now).recovery(each));
+                }
+            }
+        }
+        return withEnds(draft, transaction);
+    }
+
+    private static Draft hanging(Transaction transaction) {
+        Set<Fact> facts = transaction.known().facts();
+        if (facts.contains(Fact.TIMED_OUT)) {
+            return withEnds(
+                    held(Cause.TRANSACTION_HANGING, transaction).detail("It is still open after its timeout."),
+                    transaction);
+        }
+        Draft draft;
+        if (facts.contains(Fact.IN_DOUBT)) {
+            draft = held(Cause.TRANSACTION_IN_DOUBT, transaction)
+                    .detail("Skipped records of its coordinator may have ended it, so it does not time out.")
+                    .step(TopicAdvice.toLetClientEnd())
+                    .lasts();
+        } else if (ruling(transaction).isScalable()) {
+            draft = held(Cause.TRANSACTION_HANGING, transaction)
+                    .detail(
+                            "A client of Pulsar 5 has begun it in a scalable coordinator. That coordinator ends nothing in a regular"
+                                    + " topic or in the backlog of a migrated one.");
+        } else if (transaction.holds().stream().anyMatch(Hold::inDoubt)) {
+            draft = held(Cause.TRANSACTION_IN_DOUBT, transaction)
+                    .detail("Skipped entries of the topic may have ended it, and its coordinator no longer has it.")
+                    .lasts();
+        } else {
+            draft = held(Cause.TRANSACTION_HANGING, transaction)
+                    .detail(
+                            facts.contains(Fact.NEVER_ASSIGNED)
+                                    ? "No coordinator of this Pulsar cluster has assigned its id."
+                                    : "Its coordinator no longer has it. When a later transaction ends here, Pulsar can abort it, even if it was committed.");
+        }
+        return withEnds(draft, transaction);
+    }
+
+    private static Draft withEnds(Draft draft, Transaction transaction) {
+        Ruling ruling = ruling(transaction);
+        if (ruling.isGivenUp()) {
+            return undeliverable(draft.detail("An operator has ended it."));
+        }
+        if (transaction.hasHiddenTopics()) {
+            // A command without the hidden topics could be the wrong one.
+            return draft.detail("It also has topics that your role may not read.")
+                    .step(Advice.toAskAnOperator());
+        }
+        List<Participant> listed = transaction.known().participants();
+        List<String> gone = listed.stream()
+                .filter(Participant::cannotEnd)
+                .map(each -> each.topic() + " " + each.state())
+                .distinct()
+                .toList();
+        if (!gone.isEmpty()) {
+            draft.detail("It can end only without some of its topics: " + Draft.list(gone) + ".")
+                    .lasts();
+        }
+        draft.detail("Decision: " + ruling.outcome() + ". The evidence, strongest first:");
+        List<String> evidence = ruling.evidence();
+        for (int i = 0; i < evidence.size(); i++) {
+            draft.detail((i + 1) + ". " + evidence.get(i));
+        }
+        ruling.unexamined().ifPresent(draft::detail);
+        List<String> topics = Stream.concat(
+                        transaction.holds().stream().map(Hold::topic),
+                        listed.stream().filter(each -> !each.deleted()).map(Participant::topic))
+                .toList();
+        List<String> commands = ruling.commands(
+                transaction.known().id(), topics, listed.stream().anyMatch(Participant::deleted));
+        return draft.steps(Advice.toEnd(ruling, commands));
+    }
+}

@@ -1,0 +1,125 @@
+package io.ackrecovery.pulsar.operations.diagnose;
+
+import io.ackrecovery.admin.SubscriptionNames;
+import io.ackrecovery.log.LogException;
+import io.ackrecovery.log.LogGap;
+import io.ackrecovery.log.LogKind;
+import io.ackrecovery.log.LogUnavailable;
+import io.ackrecovery.store.internal.Problem;
+import io.ackrecovery.supervisor.policy.Causes;
+import io.ackrecovery.supervisor.policy.Verdict;
+import io.ackrecovery.supervisor.status.Outcome;
+import io.ackrecovery.supervisor.status.Progress;
+import io.ackrecovery.supervisor.status.RecoveryObserver;
+import io.ackrecovery.supervisor.status.RecoveryPhase;
+import io.ackrecovery.supervisor.status.RecoveryStatus;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Remembers when each unfinished recovery began, and its last failure. Any thread may read it. */
+public final class UnfinishedRecoveries implements RecoveryObserver {
+
+    private record Begun(long at, @Nullable Throwable failure) {}
+
+    private final InstantSource clock;
+    private final Map<String, Begun> unfinished = new ConcurrentHashMap<>();
+
+    public UnfinishedRecoveries(InstantSource clock) {
+        this.clock = clock;
+    }
+
+    @Override
+    public void phaseChanged(String id, @Nullable RecoveryPhase from, @Nullable RecoveryPhase to) {
+        if (to == null || hasEnded(to)) {
+            unfinished.remove(id);
+        } else {
+            unfinished.computeIfAbsent(id, first -> new Begun(clock.millis(), null));
+        }
+    }
+
+    @Override
+    public void attemptFailed(String id, int attempt, RecoveryPhase phase, Throwable cause, Verdict verdict) {
+        unfinished.computeIfPresent(id, (same, begun) -> new Begun(begun.at(), cause));
+    }
+
+    /** A replay that advances has overcome its failure, although its status still shows it. */
+    @Override
+    public void progressed(String id, Progress before, Progress now) {
+        if (now.handedOver() > before.handedOver()) {
+            unfinished.computeIfPresent(
+                    id, (same, begun) -> begun.failure() == null ? begun : new Begun(begun.at(), null));
+        }
+    }
+
+    @Override
+    public void ended(String id, Outcome outcome, int attempts, Duration took) {
+        if (outcome instanceof Outcome.Stopped stopped) {
+            unfinished.computeIfPresent(id, (same, begun) -> new Begun(begun.at(), stopped.cause()));
+        }
+    }
+
+    private static boolean hasEnded(RecoveryPhase phase) {
+        return phase == RecoveryPhase.RECOVERED || phase == RecoveryPhase.CLOSING;
+    }
+
+    public Stream<String> logs() {
+        return unfinished.keySet().stream();
+    }
+
+    /** The time is in milliseconds since 1970. */
+    Stream<String> failedOrBegunBefore(long time) {
+        return unfinished.entrySet().stream()
+                .filter(each ->
+                        each.getValue().failure() != null || each.getValue().at() < time)
+                .map(Map.Entry::getKey);
+    }
+
+    Optional<Throwable> failure(String log) {
+        return Optional.ofNullable(unfinished.get(log)).map(Begun::failure).map(Causes::unwrap);
+    }
+
+    /** Empty if the recovery has ended meanwhile. */
+    Optional<RecoveryFacts> describe(RecoveryStatus status, SubscriptionNames.Name name, @Nullable Long entries) {
+        return Optional.ofNullable(unfinished.get(status.id()))
+                .filter(begun -> !hasEnded(status.phase()))
+                .map(begun -> new RecoveryFacts(
+                        status.id(),
+                        name.topic(),
+                        name.subscription(),
+                        status.phase(),
+                        begun.at(),
+                        entries,
+                        status.progress().applied(),
+                        status.progress().expected(),
+                        status.timeLeft() == null ? null : status.timeLeft().toMillis(),
+                        status.waitingFor(),
+                        begun.failure() == null ? null : describe(Causes.unwrap(begun.failure()), status)));
+    }
+
+    private static RecoveryFacts.Failure describe(Throwable cause, RecoveryStatus status) {
+        LogGap gap = cause instanceof LogException failure ? failure.gap() : null;
+        // Without a gap, only a snapshot can be skipped.
+        boolean awaitsSnapshot =
+                gap == null && status.skippable() && LogKind.of(status.id()) == LogKind.TRANSACTION_BUFFER;
+        return new RecoveryFacts.Failure(
+                awaitsSnapshot ? Problem.SNAPSHOT_UNAVAILABLE : problem(cause),
+                Causes.text(cause).replace("log " + LogKind.managedLedgerOf(status.id()) + ": ", ""),
+                gap == null ? null : gap.first().ledgerId(),
+                cause instanceof LogUnavailable unavailable
+                        ? unavailable.bookies().stream().sorted().toList()
+                        : List.of(),
+                status.skippable());
+    }
+
+    /** A broker reloads a log that has moved, and a broker of release 1.0.0 could not parse {@code MOVED}. */
+    private static Problem problem(Throwable cause) {
+        Problem problem = Problem.of(cause);
+        return problem == Problem.MOVED ? Problem.OTHER : problem;
+    }
+}

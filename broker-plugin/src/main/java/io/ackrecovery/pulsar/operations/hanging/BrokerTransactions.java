@@ -1,0 +1,418 @@
+package io.ackrecovery.pulsar.operations.hanging;
+
+import io.ackrecovery.admin.hanging.EndPreview;
+import io.ackrecovery.admin.hanging.HangingMetrics;
+import io.ackrecovery.admin.hanging.HangingReport;
+import io.ackrecovery.admin.hanging.HangingTransactions;
+import io.ackrecovery.admin.hanging.Participant;
+import io.ackrecovery.admin.hanging.RulingView;
+import io.ackrecovery.admin.hanging.SearchProgress;
+import io.ackrecovery.admin.hanging.TransactionRequest;
+import io.ackrecovery.admin.recoveries.Caller;
+import io.ackrecovery.admin.recoveries.Refusal;
+import io.ackrecovery.pulsar.brokers.BrokerDirectory;
+import io.ackrecovery.pulsar.brokers.WebLink;
+import io.ackrecovery.pulsar.compat.StockInternals;
+import io.ackrecovery.pulsar.logs.TxnIds;
+import io.ackrecovery.pulsar.operations.hanging.access.Calls;
+import io.ackrecovery.pulsar.operations.hanging.access.CoordinatorLoader;
+import io.ackrecovery.pulsar.operations.hanging.access.Coordinators;
+import io.ackrecovery.pulsar.operations.hanging.access.HangingSettings;
+import io.ackrecovery.pulsar.operations.hanging.access.LoadedParticipant;
+import io.ackrecovery.pulsar.operations.hanging.access.ParticipantLocks;
+import io.ackrecovery.pulsar.operations.hanging.access.Participants;
+import io.ackrecovery.pulsar.operations.hanging.access.Requests;
+import io.ackrecovery.pulsar.operations.hanging.access.UnloadedLogs;
+import io.ackrecovery.pulsar.operations.hanging.check.HangingCheck;
+import io.ackrecovery.pulsar.operations.hanging.check.LongTransactions;
+import io.ackrecovery.pulsar.operations.hanging.check.OnDemandCheck;
+import io.ackrecovery.pulsar.operations.hanging.ending.Ending;
+import io.ackrecovery.pulsar.operations.hanging.ending.InDoubtCommands;
+import io.ackrecovery.pulsar.operations.hanging.evidence.Evidence;
+import io.ackrecovery.pulsar.operations.hanging.evidence.EvidenceSearch;
+import io.ackrecovery.pulsar.operations.hanging.evidence.Examination;
+import io.ackrecovery.pulsar.operations.hanging.evidence.FullSearches;
+import io.ackrecovery.pulsar.operations.hanging.evidence.StoredDecisions;
+import io.ackrecovery.pulsar.operations.hanging.evidence.TransactionLookup;
+import io.ackrecovery.store.hanging.Decision;
+import io.ackrecovery.store.hanging.Fact;
+import io.ackrecovery.store.hanging.Ruling;
+import io.ackrecovery.store.preview.LossBook;
+import io.ackrecovery.store.record.TxnId;
+import io.ackrecovery.supervisor.policy.Causes;
+import io.ackrecovery.supervisor.status.LossPreviews;
+import io.opentelemetry.api.metrics.Meter;
+import io.opentelemetry.api.metrics.ObservableDoubleGauge;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.apache.pulsar.broker.PulsarService;
+import org.apache.pulsar.client.api.transaction.TxnID;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the periodic check and the commands for hanging transactions of one broker. Thread-safe; no method blocks. */
+public final class BrokerTransactions implements HangingTransactions, AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(BrokerTransactions.class);
+
+    private static final String UNSUPPORTED = "this version of Pulsar does not show its open transactions";
+    private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(2);
+
+    /** A command waits for the coordinator, the topics, their logs and the participants in turn. */
+    private static final int WAITS_OF_A_COMMAND = 5;
+
+    /** How long the result of a look is reported, unless a periodic check replaces it earlier. */
+    private static final Duration LOOK_COUNTS_FOR = Duration.ofMinutes(1);
+
+    private record Look(HangingReport report, Instant expiresAt) {}
+
+    private final PulsarService broker;
+    private final HangingSettings settings;
+    private final InstantSource clock;
+    private final String apiBase;
+    private final Predicate<Caller> usesTls;
+    private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(
+            1, task -> newThread(task, "ack-recovery-hanging"), new ThreadPoolExecutor.DiscardPolicy());
+    private final Coordinators coordinators;
+    private final EvidenceSearch search;
+    private final FullSearches searches;
+    private final HangingCheck check;
+    private final BrokerDirectory directory;
+    private final List<ObservableDoubleGauge> gauges = new CopyOnWriteArrayList<>();
+    private volatile HangingReport report = HangingReport.EMPTY;
+
+    /** Null if a periodic check or a command has followed it. */
+    private volatile @Nullable Look lastLook;
+
+    /** When the last periodic check has succeeded, in milliseconds since 1970. */
+    private volatile long checkedAt;
+
+    /** What the last periodic check has found stuck. */
+    private List<String> stuck = List.of();
+
+    /** The last check or look that was queued. Used on {@link #thread}, like {@link #queuedLook}. */
+    private CompletableFuture<?> checking = CompletableFuture.completedFuture(null);
+
+    /** A look that has not begun. Requests share it, so that at most one waits. */
+    private @Nullable CompletableFuture<HangingReport> queuedLook;
+
+    /**
+     * Starts nothing.
+     *
+     * @param doubts knows the transactions that a skip has left in doubt
+     * @param apiBase the path of the admin API in every broker
+     */
+    public BrokerTransactions(
+            PulsarService broker,
+            HangingSettings settings,
+            InstantSource clock,
+            LossPreviews doubts,
+            WebLink link,
+            String apiBase,
+            Predicate<Caller> usesTls) {
+        this.broker = broker;
+        this.settings = settings;
+        this.clock = clock;
+        this.apiBase = apiBase;
+        this.usesTls = usesTls;
+        Calls calls = new Calls(thread, settings.timeout());
+        UnloadedLogs unloaded = new UnloadedLogs(broker, calls);
+        coordinators = new Coordinators(broker, calls, new CoordinatorLoader(broker, calls, unloaded, link));
+        search = new EvidenceSearch(
+                calls,
+                new ParticipantLocks(calls, task -> newThread(task, "ack-recovery-topic-lock")),
+                new Participants(broker, calls, unloaded),
+                StoredDecisions.of(broker),
+                doubts,
+                coordinators::find,
+                settings.maxSearchEntries());
+        searches = new FullSearches(unloaded, clock);
+        check = new HangingCheck(
+                settings, clock, coordinators, search, new LongTransactions(broker.getLocalMetadataStore(), calls));
+        directory = new BrokerDirectory(broker.getLocalMetadataStore());
+    }
+
+    private static Thread newThread(Runnable task, String name) {
+        Thread thread = new Thread(task, name);
+        thread.setDaemon(true);
+        // The broker creates its admin client on first use, with the class loader of that thread.
+        thread.setContextClassLoader(PulsarService.class.getClassLoader());
+        return thread;
+    }
+
+    /** The previews of skips, and the commands for transactions in doubt, which follow the {@link Ruling}. */
+    public LossPreviews inDoubtCommands(LossBook losses, Duration answerTimeout) {
+        return new InDoubtCommands(search, coordinators, searches, clock, losses, answerTimeout.dividedBy(2));
+    }
+
+    /** Starts the periodic check and its metrics, unless it is off. */
+    public void start(boolean replayOnly, List<Meter> meters) {
+        if (replayOnly || !settings.enabled()) {
+            report = HangingReport.withoutCheck(
+                    replayOnly ? "ackRecoveryBrokerReplayOnly is true" : "ackRecoveryHangingEnabled is false");
+        } else if (!StockInternals.showsOpenTransactions()) {
+            report = HangingReport.withoutCheck(UNSUPPORTED);
+        } else {
+            checkedAt = clock.millis();
+            for (Meter meter : meters) {
+                gauges.addAll(HangingMetrics.register(meter, this::report));
+                gauges.add(HangingMetrics.registerDelay(meter, this::delay));
+            }
+            schedule();
+        }
+    }
+
+    private void schedule() {
+        thread.schedule(
+                () -> enqueue(this::run).whenComplete((found, failure) -> {
+                    if (failure == null) {
+                        checkedAt = clock.millis();
+                    } else {
+                        LOG.warn("Cannot check for hanging transactions: {}", Causes.text(failure));
+                    }
+                    schedule();
+                }),
+                settings.interval().toMillis(),
+                TimeUnit.MILLISECONDS);
+    }
+
+    private CompletableFuture<HangingReport> enqueue(Supplier<CompletableFuture<HangingReport>> next) {
+        CompletableFuture<HangingReport> found =
+                checking.handle((any, failure) -> next).thenComposeAsync(Supplier::get, thread);
+        checking = found;
+        return found;
+    }
+
+    private CompletableFuture<HangingReport> run() {
+        if (broker.getState() != PulsarService.State.Started) {
+            return CompletableFuture.completedFuture(report);
+        }
+        Map<TxnID, List<LoadedParticipant>> open = LoadedParticipant.byTransaction(broker);
+        return check.run(open).thenCombine(OnDemandCheck.stuck(search.locks(), open), (found, stuckNow) -> {
+            stuckNow.stream()
+                    .filter(each -> !stuck.contains(each))
+                    .forEach(each -> LOG.warn("Transactions cannot end: {}", each));
+            stuck = stuckNow;
+            report = found;
+            lastLook = null;
+            return found;
+        });
+    }
+
+    private Duration delay() {
+        return Duration.ofMillis(
+                Math.max(0, clock.millis() - checkedAt - settings.interval().toMillis()));
+    }
+
+    @Override
+    public HangingReport report() {
+        return report;
+    }
+
+    /** The result of the last periodic check, or of a {@link #look} since then. */
+    public HangingReport latestReport() {
+        Look look = lastLook;
+        return look != null && clock.instant().isBefore(look.expiresAt()) ? look.report() : report;
+    }
+
+    @Override
+    public String broker() {
+        return broker.getBrokerId();
+    }
+
+    @Override
+    public CompletionStage<List<String>> brokers() {
+        return directory.ids();
+    }
+
+    @Override
+    public CompletionStage<String> locate(String id, Caller caller) {
+        return directory.webUrl(id, usesTls.test(caller)).thenApply(url -> url + apiBase);
+    }
+
+    @Override
+    public CompletionStage<HangingReport> look() {
+        return command(() -> {
+            if (queuedLook == null) {
+                queuedLook = enqueue(() -> {
+                    queuedLook = null;
+                    return new OnDemandCheck(check, coordinators, search, clock)
+                            .run(report.off())
+                            .thenApply(found -> {
+                                lastLook = new Look(found, clock.instant().plus(LOOK_COUNTS_FOR));
+                                return found;
+                            });
+                });
+            }
+            return queuedLook;
+        });
+    }
+
+    @Override
+    public RulingView rule(List<String> facts) {
+        Ruling ruling = Ruling.of(Requests.facts(facts));
+        return new RulingView(
+                ruling.outcome().toString(),
+                ruling.decision().map(Decision::toString).orElse(null),
+                ruling.reason(),
+                ruling.unexamined().orElse(null),
+                ruling.needsSearch(),
+                view(ruling, Decision.COMMIT),
+                view(ruling, Decision.ABORT),
+                ruling.evidence());
+    }
+
+    private static RulingView.End view(Ruling ruling, Decision decision) {
+        Ruling.End end = ruling.end(decision);
+        return new RulingView.End(
+                end.refusal().orElse(null), end.acknowledgements().toString(), end.effect(), !ruling.offers(decision));
+    }
+
+    @Override
+    public CompletionStage<SearchProgress> search(String transaction) {
+        return search(transaction, List.of());
+    }
+
+    @Override
+    public CompletionStage<SearchProgress> search(String transaction, List<String> incident) {
+        TxnId id = TransactionLookup.parse(transaction);
+        Set<TxnId> others = incident.stream().map(TransactionLookup::parse).collect(Collectors.toSet());
+        return command(() -> searches.progress(id, others, PROGRESS_INTERVAL));
+    }
+
+    @Override
+    public CompletionStage<Void> loadCoordinator(String transaction, boolean forCommit) {
+        TxnID id = Requests.transaction(transaction);
+        return command(() -> load(id, forCommit));
+    }
+
+    /** Loads a coordinator on its owner, unless it is loaded. */
+    public CompletionStage<Void> requireLoaded(long coordinator) {
+        return command(() -> coordinators.requireLoaded(coordinator, () -> CompletableFuture.completedFuture(null)));
+    }
+
+    private CompletableFuture<Void> load(TxnID id, boolean forCommit) {
+        return coordinators.requireLoaded(
+                id.getMostSigBits(),
+                () -> forCommit ? refuseIfLoadAborts(id) : CompletableFuture.completedFuture(null));
+    }
+
+    private CompletableFuture<Void> refuseIfLoadAborts(TxnID id) {
+        return search.participants()
+                .unloaded()
+                .wouldTimeOut(TxnIds.fromPulsar(id))
+                .thenAccept(wouldTimeOut -> {
+                    if (wouldTimeOut) {
+                        throw new Refusal(
+                                409,
+                                "cannot commit transaction " + id + ": it is open in a coordinator that is not loaded,"
+                                        + " and that aborts it after its timeout; only its client can commit it");
+                    }
+                });
+    }
+
+    @Override
+    public CompletionStage<EndPreview> preview(String transaction, List<String> topics) {
+        TxnID id = Requests.transaction(transaction);
+        List<String> names = Requests.topics(topics);
+        return command(() -> examine(id, names).thenApply(this::describe));
+    }
+
+    @Override
+    public CompletionStage<EndPreview> end(
+            String transaction, List<String> topics, List<Participant> unlisted, boolean commit, boolean giveUp) {
+        return end(transaction, new TransactionRequest(topics, unlisted, giveUp, List.of(), false), commit);
+    }
+
+    @Override
+    public CompletionStage<EndPreview> end(String transaction, TransactionRequest received, boolean commit) {
+        TxnID id = Requests.transaction(transaction);
+        TransactionRequest request = Requests.withFullNames(received);
+        Set<Fact> given = Requests.facts(request.facts());
+        Decision decision = commit ? Decision.COMMIT : Decision.ABORT;
+        return command(() -> load(id, commit)
+                .thenCompose(loaded -> examine(id, request.topics()))
+                .thenCompose(found -> given.isEmpty()
+                        ? searchIfNeeded(found, request, decision)
+                        : CompletableFuture.completedFuture(found.and(given)))
+                .thenCompose(found -> end(found, request, decision)));
+    }
+
+    /** A client of an earlier version sends no facts, and cannot ask for a search. */
+    private CompletableFuture<Examination> searchIfNeeded(
+            Examination found, TransactionRequest request, Decision decision) {
+        Predicate<Evidence> allows =
+                evidence -> evidence.ruling().end(decision).refusal().isEmpty();
+        if (allows.test(found.evidence()) || !allows.test(found.evidence().and(Set.of(Fact.SEARCHED_ALL)))) {
+            return CompletableFuture.completedFuture(found);
+        }
+        return searches.progress(TxnIds.fromPulsar(found.transaction()), Set.of(), settings.timeout())
+                .thenCompose(searched -> examine(found.transaction(), request.topics())
+                        .thenApply(again -> again.and(Requests.facts(searched))));
+    }
+
+    private CompletableFuture<EndPreview> end(Examination found, TransactionRequest request, Decision decision) {
+        EndPreview before = describe(found);
+        return new Ending(found, request, decision, coordinators, search)
+                .run(clock.millis())
+                .whenCompleteAsync(
+                        (ended, failure) -> {
+                            check.onEnded(found.transaction());
+                            lastLook = null;
+                        },
+                        thread)
+                .thenApply(ended -> before);
+    }
+
+    private CompletableFuture<Examination> examine(TxnID id, List<String> topics) {
+        return Examination.of(id, topics, coordinators, search, clock.millis()).thenApply(found -> {
+            if (found.evidence().facts().contains(Fact.RUNNING)) {
+                throw new Refusal(
+                        409,
+                        "transaction " + id + ": " + found.evidence().ruling().reason());
+            }
+            return found;
+        });
+    }
+
+    private EndPreview describe(Examination found) {
+        return found.preview(
+                broker(), coordinators.local().containsKey(found.transaction().getMostSigBits()));
+    }
+
+    private <T> CompletionStage<T> command(Supplier<CompletableFuture<T>> steps) {
+        if (!StockInternals.showsOpenTransactions()) {
+            throw new Refusal(409, UNSUPPORTED);
+        }
+        return CompletableFuture.completedFuture(steps)
+                .thenComposeAsync(Supplier::get, thread)
+                .exceptionally(Requests::refuse);
+    }
+
+    @Override
+    public Duration timeout() {
+        return settings.timeout().multipliedBy(WAITS_OF_A_COMMAND);
+    }
+
+    @Override
+    public void close() {
+        thread.shutdownNow();
+        search.locks().close();
+        coordinators.loader().close();
+        gauges.forEach(ObservableDoubleGauge::close);
+    }
+}

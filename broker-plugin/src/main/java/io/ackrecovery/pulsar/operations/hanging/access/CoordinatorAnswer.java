@@ -1,0 +1,51 @@
+package io.ackrecovery.pulsar.operations.hanging.access;
+
+import io.ackrecovery.store.hanging.Fact;
+import io.ackrecovery.store.internal.TransactionCounter;
+import io.ackrecovery.store.record.CoordinatorRecord.Status;
+import java.util.Set;
+import org.apache.pulsar.transaction.coordinator.TxnMeta;
+
+/** What a coordinator says about a transaction. */
+public sealed interface CoordinatorAnswer {
+
+    /** Empty unless this broker knows the answer in full. */
+    default Set<Fact> facts(boolean inDoubt, long now) {
+        if (this instanceof Here here) {
+            return Set.of(Fact.ofCoordinator(here.status(), inDoubt, !here.isRunning(now)));
+        }
+        return this instanceof Forgotten forgotten ? Set.of(forgotten.how()) : Set.of();
+    }
+
+    default boolean isUnassigned() {
+        return this instanceof Forgotten absent && absent.how() == Fact.NEVER_ASSIGNED;
+    }
+
+    /** A coordinator in this broker has the transaction. */
+    record Here(TxnMeta transaction, Status status) implements CoordinatorAnswer {
+
+        public static Here of(TxnMeta transaction) {
+            return new Here(transaction, Status.valueOf(transaction.status().name()));
+        }
+
+        /** Whether a client may still use it. {@code getTimeoutAt} is a duration. */
+        public boolean isRunning(long now) {
+            return status == Status.OPEN && now - transaction.getOpenTimestamp() <= transaction.getTimeoutAt();
+        }
+    }
+
+    /**
+     * A coordinator in another broker has the transaction.
+     *
+     * @param timesOutAt milliseconds since 1970
+     */
+    record Elsewhere(long timesOutAt, int participants, Status status) implements CoordinatorAnswer {}
+
+    /** The coordinator is ready and does not have the transaction, or does not exist. */
+    record Forgotten(Fact how, TransactionCounter counter) implements CoordinatorAnswer {
+
+        public static final Forgotten NO_COORDINATOR = new Forgotten(Fact.NEVER_ASSIGNED, new TransactionCounter(-1));
+    }
+
+    record NotKnown(String reason) implements CoordinatorAnswer {}
+}

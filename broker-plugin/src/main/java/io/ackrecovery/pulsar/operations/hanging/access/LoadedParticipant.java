@@ -1,0 +1,134 @@
+package io.ackrecovery.pulsar.operations.hanging.access;
+
+import io.ackrecovery.admin.hanging.Participant;
+import io.ackrecovery.store.hanging.Decision;
+import io.ackrecovery.store.hanging.Fact;
+import io.ackrecovery.store.hanging.Trace;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.apache.bookkeeper.mledger.ManagedLedger;
+import org.apache.bookkeeper.mledger.Position;
+import org.apache.pulsar.broker.PulsarService;
+import org.apache.pulsar.broker.service.Topic;
+import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
+import org.apache.pulsar.broker.service.persistent.PersistentTopic;
+import org.apache.pulsar.broker.transaction.buffer.impl.TopicTransactionBuffer;
+import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl;
+import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.common.api.proto.TxnAction;
+
+/**
+ * A loaded topic or subscription, in which transactions can be open. A method reads only memory and takes no lock,
+ * unless it says so.
+ */
+public sealed interface LoadedParticipant permits LoadedBuffer, LoadedSubscription {
+
+    /** A low-water mark that ends no transaction. */
+    long KEEP_OTHERS = -1;
+
+    /** The topic and its subscriptions. Empty for scalable topics, whose transactions have other coordinators. */
+    static List<LoadedParticipant> of(Topic loaded) {
+        List<LoadedParticipant> holders = new ArrayList<>();
+        if (loaded instanceof PersistentTopic topic && topic.getName().startsWith("persistent://")) {
+            if (topic.getTransactionBuffer() instanceof TopicTransactionBuffer buffer) {
+                holders.add(new LoadedBuffer(topic, buffer));
+            }
+            for (PersistentSubscription subscription : topic.getSubscriptions().values()) {
+                if (subscription.getPendingAckHandle() instanceof PendingAckHandleImpl handle) {
+                    holders.add(new LoadedSubscription(topic, subscription, handle));
+                }
+            }
+        }
+        return holders;
+    }
+
+    /** Where each transaction is open in this broker. Omits what is being recovered or closed. */
+    static Map<TxnID, List<LoadedParticipant>> byTransaction(PulsarService broker) {
+        Map<TxnID, List<LoadedParticipant>> open = new HashMap<>();
+        broker.getBrokerService().forEachTopic(topic -> {
+            for (LoadedParticipant holder : of(topic)) {
+                if (holder.isReady()) {
+                    holder.open()
+                            .forEach(id -> open.computeIfAbsent(id, first -> new ArrayList<>(1))
+                                    .add(holder));
+                }
+            }
+        });
+        return open;
+    }
+
+    /** The loaded topics and subscriptions that cannot show their transactions yet. */
+    static List<LoadedParticipant> notRecovered(PulsarService broker) {
+        List<LoadedParticipant> found = new ArrayList<>();
+        broker.getBrokerService().forEachTopic(topic -> {
+            for (LoadedParticipant holder : of(topic)) {
+                CompletableFuture<?> recovered = holder.recovered();
+                if (!recovered.isDone() || recovered.isCompletedExceptionally()) {
+                    found.add(holder);
+                }
+            }
+        });
+        return found;
+    }
+
+    PersistentTopic topic();
+
+    Participant describe(String state);
+
+    default String name() {
+        String subscription = describe("").subscription();
+        return (subscription == null ? "" : "subscription " + subscription + " of ") + topic().getName();
+    }
+
+    /** What Pulsar synchronizes on. Only {@link ParticipantLocks} may take it. */
+    Object lock();
+
+    /** Completes when the participant is recovered, or has nothing to recover. */
+    CompletableFuture<?> recovered();
+
+    /** Whether the participant is recovered and has an open log. */
+    boolean isReady();
+
+    /** The open transactions, in the order in which Pulsar compares them with the low-water marks. */
+    List<TxnID> open();
+
+    /** Call this after the search, so that the records of an open transaction lie after these markers. Locks. */
+    default Trace trace(TxnID transaction, Set<Decision> markers) {
+        return new Trace(open().contains(transaction), markers);
+    }
+
+    Set<Fact> facts(Trace trace);
+
+    /** What the transaction holds back here, for people. */
+    String heldBack(TxnID transaction);
+
+    /** Why ending the transaction now would also affect another one, with the remedy. */
+    Optional<String> obstacle(TxnID transaction);
+
+    /** Writes the end to the log, as the request of a coordinator does. Locks. */
+    CompletableFuture<Void> end(TxnID transaction, TxnAction action);
+
+    CompletableFuture<ManagedLedger> log();
+
+    /** The last entry of the log that can have an earlier end of the transaction. */
+    Position searchFrom(TxnID transaction, ManagedLedger log);
+
+    /** After each end, Pulsar aborts the first open transaction if a low-water mark has passed it earlier. */
+    default Optional<TxnID> abortedAfter(TxnID transaction, Map<Long, Long> lowWaterMarks) {
+        return open().stream()
+                .filter(other -> !other.equals(transaction))
+                .findFirst()
+                .filter(next ->
+                        next.getLeastSigBits() <= lowWaterMarks.getOrDefault(next.getMostSigBits(), KEEP_OTHERS));
+    }
+
+    static String wouldAbort(TxnID other) {
+        return "Pulsar would also abort transaction " + other
+                + "; unload the topic first, which resets its low-water marks";
+    }
+}

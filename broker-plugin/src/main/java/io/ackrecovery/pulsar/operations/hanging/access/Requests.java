@@ -1,0 +1,74 @@
+package io.ackrecovery.pulsar.operations.hanging.access;
+
+import io.ackrecovery.admin.hanging.Participant;
+import io.ackrecovery.admin.hanging.SearchProgress;
+import io.ackrecovery.admin.hanging.TransactionRequest;
+import io.ackrecovery.admin.recoveries.Refusal;
+import io.ackrecovery.store.hanging.Fact;
+import io.ackrecovery.supervisor.policy.Causes;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.common.naming.TopicName;
+
+/** Checks and normalises what the admin API has received. Throws a {@link Refusal} for bad input. */
+public final class Requests {
+
+    private static final Pattern ID = Pattern.compile("\\((\\d{1,9}),(\\d{1,18})\\)");
+
+    private Requests() {}
+
+    public static TxnID transaction(String text) {
+        Matcher id = ID.matcher(text);
+        if (!id.matches()) {
+            throw new Refusal(400, "a transaction id has the form (0,12)");
+        }
+        return new TxnID(Long.parseLong(id.group(1)), Long.parseLong(id.group(2)));
+    }
+
+    public static List<String> topics(List<String> names) {
+        return names.stream().map(Requests::fullName).distinct().toList();
+    }
+
+    public static TransactionRequest withFullNames(TransactionRequest request) {
+        List<Participant> unlisted = request.unlisted().stream()
+                .map(each -> new Participant(fullName(each.topic()), each.subscription(), each.state(), false))
+                .toList();
+        return new TransactionRequest(
+                topics(request.topics()), unlisted, request.giveUp(), request.facts(), request.messagesOnly());
+    }
+
+    private static String fullName(String topic) {
+        try {
+            return TopicName.get(topic).toString();
+        } catch (RuntimeException invalid) {
+            throw new Refusal(400, "invalid topic name: " + topic);
+        }
+    }
+
+    /** A fact that this version ignored could be the one that forbids the command. */
+    public static Set<Fact> facts(List<String> names) {
+        return names.stream()
+                .map(name -> Fact.named(name)
+                        .orElseThrow(
+                                () -> new Refusal(400, "unknown fact: " + name + "; openapi.json lists the facts")))
+                .collect(Collectors.toSet());
+    }
+
+    /** A search does not report its own failure as a fact, which brokers of release 1.0.0 would refuse. */
+    public static Set<Fact> facts(SearchProgress searched) {
+        return Fact.union(
+                facts(searched.facts()),
+                searched.done() && !searched.unreadable().isEmpty() ? Set.of(Fact.SEARCH_FAILED) : Set.of());
+    }
+
+    @SuppressWarnings({"TypeParameterUnusedInFormals", "DoNotCallSuggester"}) // Never returns.
+    public static <T> T refuse(Throwable failure) {
+        throw Causes.unwrap(failure) instanceof Refusal refusal
+                ? refusal
+                : new Refusal(503, "the command has failed and may be repeated: " + Causes.text(failure));
+    }
+}

@@ -1,0 +1,297 @@
+package io.ackrecovery.pulsar.operations.hanging.check;
+
+import io.ackrecovery.admin.hanging.HangingReport;
+import io.ackrecovery.pulsar.logs.TxnIds;
+import io.ackrecovery.pulsar.operations.hanging.access.Calls;
+import io.ackrecovery.pulsar.operations.hanging.access.CoordinatorAnswer;
+import io.ackrecovery.pulsar.operations.hanging.access.Coordinators;
+import io.ackrecovery.pulsar.operations.hanging.access.HangingSettings;
+import io.ackrecovery.pulsar.operations.hanging.access.LoadedParticipant;
+import io.ackrecovery.pulsar.operations.hanging.access.Participants;
+import io.ackrecovery.pulsar.operations.hanging.evidence.EvidenceSearch;
+import io.ackrecovery.supervisor.policy.Causes;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.apache.pulsar.client.api.transaction.TxnID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compares the open transactions of this broker's topics and subscriptions with their coordinators, and examines the
+ * coordinators of this broker. Loads no topic, and ends nothing. Runs on the thread of {@link Calls}.
+ */
+public final class HangingCheck {
+
+    private static final Logger LOG = LoggerFactory.getLogger(HangingCheck.class);
+    private static final int MAX_LISTED = 1000;
+    private static final Comparator<TxnID> BY_ID =
+            Comparator.comparingLong(TxnID::getMostSigBits).thenComparingLong(TxnID::getLeastSigBits);
+
+    private final HangingSettings settings;
+    private final InstantSource clock;
+    private final Coordinators coordinators;
+    private final LongTransactions lists;
+    private final RemoteQueries remote;
+    private final EvidenceSearch evidence;
+    private final Map<TxnID, TrackedTransaction> transactions = new HashMap<>();
+    private Set<TrackedTransaction> logged = Set.of();
+    private Set<TxnID> inDoubt = Set.of();
+    private TxnID lastTurn = new TxnID(Long.MAX_VALUE, Long.MAX_VALUE);
+    private boolean hadLongUnknown;
+    private boolean incomplete;
+
+    public HangingCheck(
+            HangingSettings settings,
+            InstantSource clock,
+            Coordinators coordinators,
+            EvidenceSearch evidence,
+            LongTransactions lists) {
+        this.lists = lists;
+        this.settings = settings;
+        this.clock = clock;
+        this.coordinators = coordinators;
+        this.evidence = evidence;
+        remote = new RemoteQueries(coordinators, lists, settings.maxQueries());
+    }
+
+    /** The previous check must have completed. Keeps no topic afterwards. */
+    public CompletableFuture<HangingReport> run(Map<TxnID, List<LoadedParticipant>> open) {
+        long now = clock.millis();
+        Map<Long, Coordinators.Local> local = coordinators.local();
+        follow(open, local, now);
+        List<TrackedTransaction> others = answerLocally(local, now, tracked -> tracked.isOld(now));
+        // Half the age, so that a transaction is listed before another broker would ask about it.
+        return lists.publish(local, now - settings.minAge().toMillis() / 2)
+                .thenCompose(published -> remote.ask(others, now, true))
+                .thenCompose(asked -> searchEvidence(open, now))
+                .thenApply(searched -> report(open, now, 0));
+    }
+
+    /** The coordinators of this broker have these transactions in doubt. They hang even before their timeout. */
+    void onDoubts(Set<TxnID> doubtful) {
+        inDoubt = doubtful;
+    }
+
+    /** Begins an operator's look at all transactions that are open now. Asks nothing yet, because most end soon. */
+    long beginLook(Map<TxnID, List<LoadedParticipant>> open) {
+        long now = clock.millis();
+        follow(open, coordinators.local(), now);
+        transactions.values().forEach(TrackedTransaction::searchAgain);
+        return now;
+    }
+
+    /** One pass of that look. Like {@link #run}, but loads no coordinator and writes nothing. */
+    CompletableFuture<HangingReport> look(Map<TxnID, List<LoadedParticipant>> open, long begun) {
+        long now = clock.millis();
+        Map<Long, Coordinators.Local> local = coordinators.local();
+        follow(open, local, now);
+        return remote.ask(
+                        answerLocally(
+                                local, now, tracked -> tracked.wasSeenBy(begun) && tracked.needsAnswerSince(begun)),
+                        now,
+                        false)
+                .thenCompose(asked -> searchEvidence(open, now))
+                .thenApply(searched -> report(open, now, (int) seenBy(begun)
+                        .filter(tracked -> tracked.isSlow() || isUnanswered(tracked, begun))
+                        .count()));
+    }
+
+    boolean isTracking() {
+        return !transactions.isEmpty();
+    }
+
+    /** Whether another pass of the look would find out more. */
+    boolean hasMoreToLookAt(long begun) {
+        return seenBy(begun)
+                .anyMatch(tracked -> isUnanswered(tracked, begun) || (tracked.isHanging() && tracked.searchAt() == 0));
+    }
+
+    private static boolean isUnanswered(TrackedTransaction tracked, long begun) {
+        return tracked.needsAnswerSince(begun)
+                && (!tracked.isListed() || tracked.is(CoordinatorAnswer.Forgotten.class));
+    }
+
+    private Stream<TrackedTransaction> seenBy(long time) {
+        return transactions.values().stream().filter(tracked -> tracked.wasSeenBy(time));
+    }
+
+    /** After a command, which has changed the markers and the stored decision. */
+    public void onEnded(TxnID transaction) {
+        Optional.ofNullable(transactions.get(transaction)).ifPresent(TrackedTransaction::searchAgain);
+    }
+
+    private void follow(Map<TxnID, List<LoadedParticipant>> open, Map<Long, Coordinators.Local> local, long now) {
+        Set<TxnID> seen = new HashSet<>(open.keySet());
+        local.values().stream()
+                .flatMap(coordinator -> coordinator.unfinished().values().stream())
+                .filter(transaction -> inDoubt.contains(transaction.id())
+                        || !CoordinatorAnswer.Here.of(transaction).isRunning(now))
+                .forEach(transaction -> seen.add(transaction.id()));
+        // Healthy transactions must not use up the limit.
+        seen.removeIf(id -> !inDoubt.contains(id) && isRunningHere(id, local, now));
+        transactions.keySet().retainAll(seen);
+        incomplete = seen.size() > settings.maxTransactions();
+        if (incomplete) {
+            followInTurns(seen, now);
+        } else {
+            seen.forEach(id -> transactions.computeIfAbsent(id, first -> new TrackedTransaction(id, settings, now)));
+        }
+    }
+
+    /**
+     * Transactions that another broker's coordinator has give their places to those that are not followed. The turns go
+     * down the ids and then start over, so that new transactions cannot keep an old one waiting.
+     */
+    private void followInTurns(Set<TxnID> seen, long now) {
+        List<TxnID> waiting = seen.stream()
+                .filter(id -> !transactions.containsKey(id))
+                .sorted(Comparator.comparing((TxnID id) -> BY_ID.compare(id, lastTurn) >= 0)
+                        .thenComparing(BY_ID.reversed()))
+                .toList();
+        List<TrackedTransaction> displaced = transactions.values().stream()
+                .filter(TrackedTransaction::isKnownElsewhere)
+                .limit(seen.size() - settings.maxTransactions())
+                .toList();
+        displaced.forEach(tracked -> transactions.remove(tracked.id));
+        for (TxnID id : waiting.subList(0, settings.maxTransactions() - transactions.size())) {
+            transactions.put(id, new TrackedTransaction(id, settings, now));
+            lastTurn = id;
+        }
+    }
+
+    private static boolean isRunningHere(TxnID id, Map<Long, Coordinators.Local> local, long now) {
+        Coordinators.Local coordinator = local.get(id.getMostSigBits());
+        return coordinator != null
+                && coordinator.find(id) instanceof CoordinatorAnswer.Here here
+                && here.isRunning(now);
+    }
+
+    /** Returns the transactions about which another broker must be asked. */
+    private List<TrackedTransaction> answerLocally(
+            Map<Long, Coordinators.Local> local, long now, Predicate<TrackedTransaction> isDue) {
+        List<TrackedTransaction> others = new ArrayList<>();
+        for (TrackedTransaction tracked : transactions.values()) {
+            Coordinators.Local coordinator = local.get(tracked.id.getMostSigBits());
+            if (coordinator != null) {
+                tracked.onDoubt(inDoubt.contains(tracked.id));
+                CoordinatorAnswer answer = coordinator.find(tracked.id);
+                if (answer instanceof CoordinatorAnswer.Here || isDue.test(tracked)) {
+                    tracked.onAnswer(answer, now);
+                }
+            } else if (tracked.is(CoordinatorAnswer.Here.class)) {
+                tracked.onAnswer(new CoordinatorAnswer.NotKnown("the coordinator has left this broker"), now);
+            } else if (isDue.test(tracked) && !tracked.isSettled()) {
+                others.add(tracked);
+            }
+        }
+        return others;
+    }
+
+    private CompletableFuture<Void> searchEvidence(Map<TxnID, List<LoadedParticipant>> open, long now) {
+        List<TrackedTransaction> due = transactions.values().stream()
+                .filter(tracked -> tracked.isHanging() && tracked.searchAt() <= now)
+                .sorted(Comparator.comparingLong(TrackedTransaction::searchAt))
+                .limit(settings.maxQueries())
+                .toList();
+        return search(due.iterator(), open, clock.millis(), Participants.MAX_ASKED);
+    }
+
+    /** Leaves the rest to the next check after a failure or a long wait, which would hold up the report. */
+    private CompletableFuture<Void> search(
+            Iterator<TrackedTransaction> due,
+            Map<TxnID, List<LoadedParticipant>> open,
+            long now,
+            int participantsLeft) {
+        if (!due.hasNext()
+                || participantsLeft <= 0
+                || clock.millis() - now > settings.timeout().toMillis()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        TrackedTransaction tracked = due.next();
+        CoordinatorAnswer coordinatorAnswer = tracked.coordinatorAnswer().orElseThrow();
+        return tracked.searched()
+                .map(earlier -> evidence.withParticipants(earlier, coordinatorAnswer))
+                .orElseGet(() ->
+                        evidence.run(tracked.id, coordinatorAnswer, open.getOrDefault(tracked.id, List.of()), now))
+                .thenCompose(found -> {
+                    tracked.onEvidence(found, now);
+                    return search(
+                            due, open, now, participantsLeft - found.listed().size());
+                })
+                .exceptionally(failure -> {
+                    LOG.debug("Cannot search the decision of {}: {}", tracked.id, Causes.text(failure));
+                    tracked.onSearchFailed(now);
+                    return null;
+                });
+    }
+
+    private HangingReport report(Map<TxnID, List<LoadedParticipant>> open, long now, int pending) {
+        List<TrackedTransaction> hanging = transactions.values().stream()
+                .filter(tracked -> tracked.isHanging() && !tracked.isGivenUp(open.getOrDefault(tracked.id, List.of())))
+                .sorted(Comparator.comparingLong((TrackedTransaction tracked) -> -tracked.age(now))
+                        .thenComparing(tracked -> TxnIds.fromPulsar(tracked.id)))
+                .toList();
+        hanging.stream()
+                .filter(tracked -> !logged.contains(tracked))
+                .findFirst()
+                .ifPresent(found -> LOG.warn(
+                        "Transaction hangs, see pulsar-admin ack-recovery find-hanging: transaction={} kind={} total={}",
+                        found.id,
+                        found.kind(),
+                        hanging.size()));
+        logged = Set.copyOf(hanging);
+        warnIfLongUnknown(now);
+        return new HangingReport(
+                null,
+                Instant.ofEpochMilli(now).toString(),
+                hanging.size(),
+                hanging.stream()
+                        .limit(MAX_LISTED)
+                        .map(tracked -> tracked.describe(open.getOrDefault(tracked.id, List.of()), now))
+                        .toList(),
+                notKnown(),
+                incomplete,
+                pending,
+                List.of());
+    }
+
+    private void warnIfLongUnknown(long now) {
+        Optional<TrackedTransaction> unknown = transactions.values().stream()
+                .filter(tracked -> tracked.isLongUnknown(now))
+                .findAny();
+        if (unknown.isPresent() && !hadLongUnknown) {
+            LOG.warn(
+                    "No answer about an old transaction, see pulsar-admin ack-recovery find-hanging: transaction={}",
+                    unknown.get().id);
+        }
+        hadLongUnknown = unknown.isPresent();
+    }
+
+    private List<HangingReport.NotKnown> notKnown() {
+        Map<Long, HangingReport.NotKnown> byCoordinator = new TreeMap<>();
+        for (TrackedTransaction tracked : transactions.values()) {
+            if (tracked.isNotKnown()
+                    && tracked.coordinatorAnswer().orElse(null) instanceof CoordinatorAnswer.NotKnown answer) {
+                long id = tracked.id.getMostSigBits();
+                byCoordinator.merge(
+                        id,
+                        new HangingReport.NotKnown(id, 1, answer.reason()),
+                        (all, one) -> new HangingReport.NotKnown(id, all.transactions() + 1, all.reason()));
+            }
+        }
+        return byCoordinator.values().stream().limit(MAX_LISTED).toList();
+    }
+}

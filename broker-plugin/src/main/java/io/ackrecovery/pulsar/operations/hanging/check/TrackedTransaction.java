@@ -1,0 +1,256 @@
+package io.ackrecovery.pulsar.operations.hanging.check;
+
+import io.ackrecovery.admin.hanging.HangingReport;
+import io.ackrecovery.admin.hanging.Participant;
+import io.ackrecovery.pulsar.logs.TxnIds;
+import io.ackrecovery.pulsar.operations.hanging.access.CoordinatorAnswer;
+import io.ackrecovery.pulsar.operations.hanging.access.HangingSettings;
+import io.ackrecovery.pulsar.operations.hanging.access.LoadedParticipant;
+import io.ackrecovery.pulsar.operations.hanging.evidence.Evidence;
+import io.ackrecovery.store.hanging.Decision;
+import io.ackrecovery.store.hanging.Fact;
+import io.ackrecovery.store.hanging.HangingKind;
+import io.ackrecovery.store.hanging.Ruling;
+import io.ackrecovery.store.record.CoordinatorRecord.Status;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.common.naming.TopicName;
+
+/** What successive checks have seen of one transaction. Times are milliseconds since 1970. Not thread-safe. */
+final class TrackedTransaction {
+
+    /** The longest pause between two queries or searches: 8 minutes by default. */
+    static final int MAX_INTERVALS = 32;
+
+    private static final int MAX_LISTED = 100;
+
+    final TxnID id;
+    private final HangingSettings settings;
+    private final long firstSeen;
+    private Optional<CoordinatorAnswer> coordinatorAnswer = Optional.empty();
+    private Optional<HangingKind> kind = Optional.empty();
+    private long kindSince;
+    private boolean isHanging;
+    private boolean isSecondLook;
+    private boolean isListed;
+    private boolean isInDoubt;
+    private long answeredAt = Long.MIN_VALUE;
+    private Evidence evidence = Evidence.of(Set.of());
+    private boolean isSearched;
+    private long searchAt;
+    private long knownAt;
+    private long askAt;
+    private int intervals = 1;
+
+    TrackedTransaction(TxnID id, HangingSettings settings, long now) {
+        this.id = id;
+        this.settings = settings;
+        firstSeen = now;
+        knownAt = now;
+        askAt = now;
+    }
+
+    boolean isOld(long now) {
+        return now - firstSeen >= settings.minAge().toMillis();
+    }
+
+    /** Call this at most once per check, with an answer that is newer than the look at topics and subscriptions. */
+    void onAnswer(CoordinatorAnswer answer, long now) {
+        Optional<HangingKind> seen = classify(answer, now);
+        answeredAt = now;
+        isSecondLook = seen.isPresent() && seen.equals(kind);
+        if (!isSecondLook) {
+            kindSince = now;
+            // Until the search, nothing shows that it is not in doubt.
+            evidence = Evidence.of(answer.facts(true, now));
+            isSearched = false;
+            searchAt = 0;
+        }
+        if (!is(CoordinatorAnswer.NotKnown.class)) {
+            knownAt = now;
+        }
+        isHanging = isSecondLook
+                && (answer instanceof CoordinatorAnswer.Forgotten
+                        || (answer instanceof CoordinatorAnswer.Here here
+                                && here.status() == Status.OPEN
+                                && (isInDoubt
+                                        || !here.isRunning(
+                                                now - settings.minAge().toMillis())))
+                        || now - kindSince >= settings.minAge().toMillis());
+        kind = seen;
+        coordinatorAnswer = Optional.of(answer);
+    }
+
+    /** No timeout ends such a transaction, so the check does not wait for one. */
+    void onDoubt(boolean inDoubt) {
+        isInDoubt = inDoubt;
+    }
+
+    private Optional<HangingKind> classify(CoordinatorAnswer answer, long now) {
+        if (answer instanceof CoordinatorAnswer.Here here) {
+            return HangingKind.of(Optional.of(here.status()), isInDoubt || !here.isRunning(now));
+        }
+        return answer instanceof CoordinatorAnswer.Forgotten
+                ? HangingKind.of(Optional.empty(), true)
+                : Optional.empty();
+    }
+
+    /** The coordinator has not called the transaction forgotten, and would soon say the same again. */
+    void postponeQuery(CoordinatorAnswer answer, long now) {
+        long interval = settings.interval().toMillis();
+        if (answer instanceof CoordinatorAnswer.Elsewhere running && running.timesOutAt() > now) {
+            askAt = Math.min(running.timesOutAt(), now + longestPause());
+        } else {
+            askAt = now + intervals * interval;
+            intervals = Math.min(2 * intervals, MAX_INTERVALS);
+        }
+    }
+
+    /** Whether the coordinator lists the transaction among the {@link LongTransactions}. */
+    void onList(boolean listed) {
+        isListed = listed;
+    }
+
+    boolean isListed() {
+        return isListed;
+    }
+
+    /** Whether a coordinator in another broker has it, by its last answer or by a list that no answer contradicts. */
+    boolean isKnownElsewhere() {
+        return is(CoordinatorAnswer.Elsewhere.class) || (isListed && kind.isEmpty());
+    }
+
+    /** Pulsar gives no answer about a healthy transaction either, while one of its topics is not loaded. */
+    boolean isNotKnown() {
+        return is(CoordinatorAnswer.NotKnown.class) && !isListed;
+    }
+
+    boolean wasSeenBy(long time) {
+        return firstSeen <= time;
+    }
+
+    /** Whether a look that began at this time lacks an answer, or the confirmation of one. */
+    boolean needsAnswerSince(long time) {
+        return !isSettled() && (answeredAt < time || (is(CoordinatorAnswer.Forgotten.class) && !isHanging));
+    }
+
+    /** A coordinator never gets back a transaction that it has forgotten, but can assign an id later. */
+    boolean isSettled() {
+        return isHanging
+                && is(CoordinatorAnswer.Forgotten.class)
+                && !coordinatorAnswer.orElseThrow().isUnassigned();
+    }
+
+    /** Whether the transaction has been ending at two checks, but not for long enough to hang. */
+    boolean isSlow() {
+        return isSecondLook && !isHanging;
+    }
+
+    long askAt() {
+        return askAt;
+    }
+
+    Optional<CoordinatorAnswer> coordinatorAnswer() {
+        return coordinatorAnswer;
+    }
+
+    boolean is(Class<? extends CoordinatorAnswer> answer) {
+        return coordinatorAnswer.filter(answer::isInstance).isPresent();
+    }
+
+    boolean isHanging() {
+        return isHanging;
+    }
+
+    /** When the next search for evidence is due. */
+    long searchAt() {
+        return searchAt;
+    }
+
+    /** Empty until its logs were searched. The state of the participants changes more often than the markers. */
+    Optional<Evidence> searched() {
+        return isSearched && !is(CoordinatorAnswer.Forgotten.class) && !mayStillBeDecided()
+                ? Optional.of(evidence)
+                : Optional.empty();
+    }
+
+    void onEvidence(Evidence found, long now) {
+        evidence = found;
+        isSearched = true;
+        searchAt = is(CoordinatorAnswer.Forgotten.class)
+                        && !found.facts().contains(Fact.TERMINATED)
+                        && !mayStillBeDecided()
+                ? Long.MAX_VALUE
+                : now + Math.min(now - kindSince, longestPause());
+    }
+
+    private boolean mayStillBeDecided() {
+        return evidence.facts().contains(Fact.SCALABLE_OPEN);
+    }
+
+    void searchAgain() {
+        isSearched = false;
+        searchAt = 0;
+    }
+
+    boolean isGivenUp(List<LoadedParticipant> holders) {
+        return evidence.facts().contains(Fact.TERMINATED)
+                && evidence.andOpenIn(holders).ruling().isGivenUp();
+    }
+
+    void onSearchFailed(long now) {
+        searchAt = now + longestPause();
+    }
+
+    boolean isLongUnknown(long now) {
+        return isNotKnown() && now - knownAt >= longestPause();
+    }
+
+    private long longestPause() {
+        return MAX_INTERVALS * settings.interval().toMillis();
+    }
+
+    /** Only a coordinator knows when a transaction began, and not after it has lost the first record. */
+    long age(long now) {
+        long begun = coordinatorAnswer.orElse(null) instanceof CoordinatorAnswer.Here here
+                ? here.transaction().getOpenTimestamp()
+                : 0;
+        return now - (begun > 0 ? begun : firstSeen);
+    }
+
+    HangingKind kind() {
+        return kind.orElseThrow();
+    }
+
+    HangingReport.Hanging describe(List<LoadedParticipant> holders, long now) {
+        List<Participant> participants = evidence.participants(id, holders).stream()
+                .sorted(Comparator.comparing(participant -> !participant.cannotEnd()))
+                .limit(MAX_LISTED)
+                .toList();
+        List<String> topics = participants.stream()
+                .map(Participant::topic)
+                .filter(TopicName::isValid)
+                .toList();
+        boolean giveUp = participants.stream().anyMatch(Participant::deleted);
+        Evidence all = evidence.andOpenIn(holders);
+        Ruling ruling = all.ruling();
+        boolean isBeforeTimeout =
+                coordinatorAnswer.orElse(null) instanceof CoordinatorAnswer.Here here && here.isRunning(now);
+        return new HangingReport.Hanging(
+                id.toString(),
+                isBeforeTimeout ? Fact.IN_DOUBT.toString() : kind().toString(),
+                age(now),
+                ruling.decision().map(Decision::toString).orElse(null),
+                participants,
+                ruling.commands(TxnIds.fromPulsar(id), topics, giveUp),
+                Fact.names(all.facts()),
+                ruling.reason(),
+                ruling.outcome().toString(),
+                Stream.concat(ruling.unexamined().stream(), ruling.warning().stream())
+                        .toList());
+    }
+}

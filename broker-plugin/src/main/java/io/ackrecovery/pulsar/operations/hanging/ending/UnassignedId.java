@@ -1,0 +1,123 @@
+package io.ackrecovery.pulsar.operations.hanging.ending;
+
+import static org.apache.pulsar.transaction.coordinator.impl.MLTransactionSequenceIdGenerator.MAX_LOCAL_TXN_ID;
+
+import io.ackrecovery.admin.recoveries.Refusal;
+import io.ackrecovery.pulsar.logs.LogProperties;
+import io.ackrecovery.pulsar.operations.hanging.access.Calls;
+import io.ackrecovery.pulsar.operations.hanging.access.Coordinators;
+import io.ackrecovery.store.hanging.Fact;
+import io.ackrecovery.store.internal.TransactionCounter;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pulsar.broker.TransactionMetadataStoreService;
+import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.common.api.proto.TxnAction;
+import org.apache.pulsar.transaction.coordinator.TransactionCoordinatorID;
+import org.apache.pulsar.transaction.coordinator.impl.MLTransactionMetadataStore;
+
+/**
+ * An id that a client has brought from another Pulsar cluster. A transaction that gets the same id here would commit
+ * what is open under it, and a topic that has aborted the id would hide the new messages. Topics and subscriptions may
+ * know any id near this one, so the coordinator's counter jumps far beyond it.
+ *
+ * <p>Pulsar's low-water mark then aborts the other ids that the jump has passed. That loses nothing, because no client
+ * can commit them: the coordinator does not have them. The ids of a scalable coordinator are the exception, see
+ * {@link io.ackrecovery.store.hanging.Ruling#claimsId}.
+ */
+record UnassignedId(Coordinators coordinators, TxnID id) {
+
+    /**
+     * Makes sure that no future transaction gets this id, unless its coordinator does not exist. Durable on success.
+     * Call it on the thread of {@link Calls}, which keeps two jumps apart.
+     *
+     * @param now chooses the length of a jump
+     */
+    CompletableFuture<Void> retire(long now) {
+        return coordinators.exists(id.getMostSigBits()).thenCompose(exists -> {
+            if (!exists) {
+                return CompletableFuture.completedFuture(null);
+            }
+            return service().getStores().get(coordinator()) instanceof MLTransactionMetadataStore store
+                    ? jump(store, now)
+                    : requireJumpElsewhere();
+        });
+    }
+
+    private CompletableFuture<Void> requireJumpElsewhere() {
+        return coordinators.stats(id.getMostSigBits()).thenAccept(stats -> {
+            if (stats.isEmpty() || !new TransactionCounter(stats.get().leastSigBits).hasPassed(number())) {
+                throw new Refusal(
+                        409,
+                        "the coordinator has not assigned this number, and is on another broker; end it there first,"
+                                + " as end-transaction does with --topics and --yes");
+            }
+        });
+    }
+
+    private CompletableFuture<Void> jump(MLTransactionMetadataStore store, long now) {
+        TransactionCounter counter = new TransactionCounter(store.getCoordinatorStats().leastSigBits);
+        if (counter.whyAbsent(number()) != Fact.NEVER_ASSIGNED) {
+            throw assignedMeanwhile();
+        }
+        if (!counter.hasPassed(number())) {
+            TransactionCounter after = counter.beyond(number(), now)
+                    .orElseThrow(() -> new Refusal(
+                            409,
+                            "cannot end transaction " + id + ": the coordinator would run out of numbers if its counter"
+                                    + " passed this one; move the applications to a new topic or subscription"));
+            // Not atomic, but a client that begins meanwhile gets a number below the new counter.
+            store.getManagedLedger()
+                    .getManagedLedgerInterceptor()
+                    .onManagedLedgerPropertiesInitialize(Map.of(MAX_LOCAL_TXN_ID, String.valueOf(after.last())));
+        }
+        // Pulsar falls back on this property if the last ledger is lost. A counter that went back would lie below the
+        // low-water marks of the loaded topics, which would then abort healthy transactions.
+        String last = String.valueOf(store.getCoordinatorStats().leastSigBits);
+        return storeCounter(store)
+                .thenCombine(
+                        coordinators
+                                .calls()
+                                .make(() -> LogProperties.set(store.getManagedLedger(), MAX_LOCAL_TXN_ID, last)),
+                        (logged, stored) -> null);
+    }
+
+    /**
+     * Pulsar reads the counter from the last record of the log, so an empty transaction stores it, also after an
+     * earlier command has failed to. The write fails if another broker has taken over the coordinator.
+     */
+    private CompletableFuture<Void> storeCounter(MLTransactionMetadataStore store) {
+        Calls calls = coordinators.calls();
+        return calls.make(() -> service()
+                .newTransaction(coordinator(), calls.timeout().toMillis(), null)
+                .thenCompose(empty -> {
+                    // A client that got the id just before the jump has its record before this one.
+                    boolean isAssigned = store.getSlowTransactions(Long.MIN_VALUE).stream()
+                            .anyMatch(each -> each.id().equals(id));
+                    return service()
+                            .endTransaction(empty, TxnAction.ABORT_VALUE, false)
+                            .thenRun(() -> {
+                                if (isAssigned) {
+                                    throw assignedMeanwhile();
+                                }
+                            });
+                }));
+    }
+
+    private Refusal assignedMeanwhile() {
+        return new Refusal(
+                409, "the coordinator may just have assigned " + id + " to a client; run find-hanging again");
+    }
+
+    private TransactionMetadataStoreService service() {
+        return coordinators.broker().getTransactionMetadataStoreService();
+    }
+
+    private TransactionCoordinatorID coordinator() {
+        return TransactionCoordinatorID.get(id.getMostSigBits());
+    }
+
+    private long number() {
+        return id.getLeastSigBits();
+    }
+}

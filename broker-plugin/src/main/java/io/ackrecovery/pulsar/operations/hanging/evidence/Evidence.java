@@ -1,0 +1,63 @@
+package io.ackrecovery.pulsar.operations.hanging.evidence;
+
+import io.ackrecovery.admin.hanging.Participant;
+import io.ackrecovery.pulsar.operations.hanging.access.LoadedParticipant;
+import io.ackrecovery.store.hanging.Fact;
+import io.ackrecovery.store.hanging.Ruling;
+import io.ackrecovery.store.hanging.Trace;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.apache.commons.lang3.tuple.Pair;
+import org.apache.pulsar.client.api.transaction.TxnID;
+
+/**
+ * What is recorded about a transaction that does not end.
+ *
+ * @param facts of the coordinator, the stored decision and the logs
+ * @param listed the participants that its coordinator has, if that is in this broker
+ * @param searches one for each log that was to be searched
+ */
+public record Evidence(Set<Fact> facts, List<Participant> listed, List<MarkerSearch.Result> searches) {
+
+    public static Evidence of(Set<Fact> facts) {
+        return new Evidence(facts, List.of(), List.of());
+    }
+
+    public Ruling ruling() {
+        return Ruling.of(facts);
+    }
+
+    public Evidence and(Collection<Fact> more) {
+        return new Evidence(Fact.union(facts, more), listed, searches);
+    }
+
+    Evidence with(List<Participant> participants) {
+        return new Evidence(facts, participants, searches)
+                .and(participants.stream().anyMatch(Participant::terminated) ? Set.of(Fact.TERMINATED) : Set.of());
+    }
+
+    /** Adds the holders whose logs were not searched. */
+    public Evidence andOpenIn(List<LoadedParticipant> holders) {
+        return and(holders.stream()
+                .filter(holder -> logs(search -> true).noneMatch(holder.describe("holds it")::hasNameOf))
+                .flatMap(holder -> holder.facts(new Trace(true, Set.of())).stream())
+                .toList());
+    }
+
+    Stream<Participant> logs(Predicate<MarkerSearch.Result> condition) {
+        return searches.stream().filter(condition).map(MarkerSearch.Result::log);
+    }
+
+    /** Names each participant once. A holder in this broker can say exactly what they hold back. */
+    public List<Participant> participants(TxnID transaction, List<LoadedParticipant> holders) {
+        Map<Pair<String, String>, Participant> byName = new LinkedHashMap<>();
+        Stream.concat(listed.stream(), holders.stream().map(holder -> holder.describe(holder.heldBack(transaction))))
+                .forEach(each -> byName.put(Pair.of(each.topic(), each.subscription()), each));
+        return List.copyOf(byName.values());
+    }
+}

@@ -1,0 +1,160 @@
+package io.ackrecovery.pulsar.operations.hanging.evidence;
+
+import io.ackrecovery.admin.hanging.EndPreview;
+import io.ackrecovery.admin.hanging.Participant;
+import io.ackrecovery.admin.recoveries.Refusal;
+import io.ackrecovery.pulsar.operations.hanging.access.CoordinatorAnswer;
+import io.ackrecovery.pulsar.operations.hanging.access.Coordinators;
+import io.ackrecovery.pulsar.operations.hanging.access.LoadedBuffer;
+import io.ackrecovery.pulsar.operations.hanging.access.LoadedParticipant;
+import io.ackrecovery.pulsar.operations.hanging.access.LoadedSubscription;
+import io.ackrecovery.pulsar.operations.hanging.access.ParticipantLocks;
+import io.ackrecovery.store.hanging.Decision;
+import io.ackrecovery.store.hanging.Fact;
+import io.ackrecovery.store.hanging.Ruling;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.apache.pulsar.client.api.transaction.TxnID;
+
+/**
+ * A fresh look at one transaction for an operator's command. Does not depend on the periodic check.
+ *
+ * @param holders where the transaction is open in this broker
+ * @param stuck the holders whose lock is not released
+ */
+public record Examination(
+        TxnID transaction,
+        CoordinatorAnswer coordinatorAnswer,
+        NamedTopics topics,
+        List<LoadedParticipant> holders,
+        List<LoadedParticipant> stuck,
+        Evidence evidence) {
+
+    /** The search is limited, and most subscriptions of a topic have no part in the transaction. */
+    private static final Comparator<LoadedParticipant> TOPICS_FIRST =
+            Comparator.comparing(LoadedSubscription.class::isInstance);
+
+    /** Loads the named topics, but no coordinator. */
+    public static CompletableFuture<Examination> of(
+            TxnID transaction, List<String> names, Coordinators coordinators, EvidenceSearch search, long now) {
+        return NamedTopics.load(search.participants(), names)
+                .thenCompose(topics -> coordinators.find(transaction).thenCompose(coordinatorAnswer -> {
+                    // After the answer: a coordinator forgets a healthy transaction after its participants end it.
+                    List<LoadedParticipant> holders = LoadedParticipant.byTransaction(coordinators.broker())
+                            .getOrDefault(transaction, List.of());
+                    if (!topics.ready().stream().allMatch(LoadedParticipant::isReady)) {
+                        throw new Refusal(503, "a topic was unloaded meanwhile; repeat the command");
+                    }
+                    List<LoadedParticipant> logs = Stream.concat(
+                                    holders.stream(), topics.ready().stream().sorted(TOPICS_FIRST))
+                            .distinct()
+                            .toList();
+                    return search.run(transaction, coordinatorAnswer, logs, now)
+                            .thenApply(evidence -> evidence.and(
+                                    topics.notRecovered().isEmpty() ? Set.of() : Set.of(Fact.NOT_RECOVERED)))
+                            .thenCombine(
+                                    search.locks().stuck(holders),
+                                    (evidence, stuck) -> new Examination(
+                                            transaction, coordinatorAnswer, topics, holders, stuck, evidence));
+                }));
+    }
+
+    /** Without a look at the topics of this broker. */
+    public Examination(TxnID transaction, CoordinatorAnswer coordinatorAnswer, Evidence evidence) {
+        this(transaction, coordinatorAnswer, NamedTopics.NONE, List.of(), List.of(), evidence);
+    }
+
+    /** Adds what other brokers or a search have found. */
+    public Examination and(Set<Fact> facts) {
+        return new Examination(transaction, coordinatorAnswer, topics, holders, stuck, evidence.and(facts));
+    }
+
+    /** Why no end is possible now. */
+    public Stream<String> obstacles() {
+        return Stream.concat(
+                stuck.stream().map(holder -> holder.name() + " " + ParticipantLocks.STUCK),
+                holders.stream()
+                        // Some releases of Pulsar take the lock for the statistics that this reads.
+                        .filter(holder -> !stuck.contains(holder))
+                        .flatMap(holder -> holder
+                                .obstacle(transaction)
+                                .map(reason -> "in " + holder.topic().getName() + ", " + reason)
+                                .stream()));
+    }
+
+    public EndPreview preview(String broker, boolean ownsCoordinator) {
+        Ruling ruling = evidence.ruling();
+        List<Participant> participants = evidence.participants(transaction, holders);
+        List<String> notes = new ArrayList<>();
+        if (!(coordinatorAnswer instanceof CoordinatorAnswer.Elsewhere)
+                && (!participants.isEmpty() || ruling.decision().isPresent())) {
+            notes.add(ruling.reason());
+        }
+        // Earlier versions of pulsar-admin print only the notes.
+        Ruling.End commit = ruling.end(Decision.COMMIT);
+        if (commit.refusal().isEmpty()
+                && commit.acknowledgements() == Decision.ABORT
+                && holders.stream().anyMatch(LoadedSubscription.class::isInstance)) {
+            notes.add(commit.effect());
+        }
+        ruling.unexamined().ifPresent(notes::add);
+        ruling.warning()
+                .filter(warning -> notes.stream().noneMatch(note -> note.contains(warning)))
+                .ifPresent(notes::add);
+        if (coordinatorAnswer instanceof CoordinatorAnswer.NotKnown answer) {
+            notes.add("no answer from its coordinator: " + answer.reason());
+        }
+
+        return new EndPreview(
+                broker,
+                transaction.toString(),
+                coordinator(),
+                decision().map(Decision::toString).orElse(null),
+                participants,
+                topics.examined().stream().sorted().toList(),
+                topics.missing(),
+                topics.notRecovered(),
+                mayHaveCommitted(),
+                evidence.logs(search -> search.facts().contains(Fact.MESSAGES_ABORTED)
+                                || search.facts().contains(Fact.ACKS_ABORTED))
+                        .toList(),
+                obstacles().toList(),
+                notes,
+                Fact.names(evidence.facts()),
+                ownsCoordinator,
+                coordinatorAnswer.equals(Coordinators.notLoaded()));
+    }
+
+    /** Without the coordinator, what the logs say: earlier versions of pulsar-admin compare this field between brokers. */
+    private Optional<Decision> decision() {
+        return (coordinatorAnswer.isUnassigned() ? evidence : evidence.and(Set.of(Fact.FORGOTTEN)))
+                .ruling()
+                .decision();
+    }
+
+    private List<String> mayHaveCommitted() {
+        List<String> open = holders.stream()
+                .filter(LoadedBuffer.class::isInstance)
+                .map(holder -> holder.topic().getName())
+                .toList();
+        return evidence.logs(MarkerSearch.Result::isPartial)
+                .filter(log -> log.subscription() == null && !open.contains(log.topic()))
+                .map(Participant::topic)
+                .toList();
+    }
+
+    private String coordinator() {
+        if (coordinatorAnswer instanceof CoordinatorAnswer.Here) {
+            return "here";
+        }
+        if (coordinatorAnswer instanceof CoordinatorAnswer.Elsewhere) {
+            return "elsewhere";
+        }
+        return coordinatorAnswer instanceof CoordinatorAnswer.Forgotten ? "forgotten" : "not_known";
+    }
+}

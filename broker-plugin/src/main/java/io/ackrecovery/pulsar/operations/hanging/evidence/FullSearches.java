@@ -1,0 +1,82 @@
+package io.ackrecovery.pulsar.operations.hanging.evidence;
+
+import io.ackrecovery.admin.hanging.SearchProgress;
+import io.ackrecovery.admin.recoveries.Refusal;
+import io.ackrecovery.pulsar.operations.hanging.access.Calls;
+import io.ackrecovery.pulsar.operations.hanging.access.UnloadedLogs;
+import io.ackrecovery.store.record.TxnId;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** The searches that continue between the requests for their progress. Used on the thread of {@link Calls}. */
+public final class FullSearches {
+
+    private static final int MAX_SEARCHES = 8;
+
+    /** Long enough to paste the commands of an incident. */
+    private static final Duration KEPT_FOR = Duration.ofMinutes(30);
+
+    private record Running(FullSearch search, Set<TxnId> incident) {}
+
+    private final UnloadedLogs unloaded;
+    private final InstantSource clock;
+    private final Map<TxnId, Running> running = new HashMap<>();
+
+    /** The last complete search for an incident. */
+    private @Nullable Running kept;
+
+    private Instant keptUntil = Instant.MIN;
+
+    public FullSearches(UnloadedLogs unloaded, InstantSource clock) {
+        this.unloaded = unloaded;
+        this.clock = clock;
+    }
+
+    /**
+     * Starts the search if there is none. A result is reported once, because the logs change, except to the
+     * transactions of an incident.
+     *
+     * @param incident transactions that their coordinators no longer have, so that no client can still commit them. A
+     *     caller that passes any must examine the logs of the result again
+     */
+    public CompletableFuture<SearchProgress> progress(TxnId transaction, Set<TxnId> incident, Duration wait) {
+        running.values().removeIf(each -> each.search().isAbandoned());
+        if (clock.instant().isAfter(keptUntil)) {
+            kept = null;
+        }
+        if (!running.containsKey(transaction)) {
+            if (kept != null
+                    && incident.contains(transaction)
+                    && kept.incident().contains(transaction)) {
+                return CompletableFuture.completedFuture(kept.search().earlierResult(transaction));
+            }
+            if (running.size() >= MAX_SEARCHES) {
+                throw new Refusal(503, "this broker runs " + MAX_SEARCHES + " searches; repeat the command later");
+            }
+        }
+        Running own = running.computeIfAbsent(transaction, first -> start(transaction, incident));
+        return own.search().progress(transaction, wait).thenApply(progress -> {
+            if (progress.done()
+                    && running.remove(transaction, own)
+                    && own.search().isComplete()
+                    && !own.incident().isEmpty()) {
+                kept = own;
+                keptUntil = clock.instant().plus(KEPT_FOR);
+            }
+            return progress;
+        });
+    }
+
+    private Running start(TxnId transaction, Set<TxnId> incident) {
+        Set<TxnId> all = new HashSet<>(incident);
+        all.add(transaction);
+        return new Running(new FullSearch(unloaded, clock, all).start(), incident);
+    }
+}

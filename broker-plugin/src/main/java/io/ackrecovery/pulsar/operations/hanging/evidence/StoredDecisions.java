@@ -1,0 +1,119 @@
+package io.ackrecovery.pulsar.operations.hanging.evidence;
+
+import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.pulsar.logs.TxnIds;
+import io.ackrecovery.pulsar.operations.hanging.access.Calls;
+import io.ackrecovery.store.hanging.Decision;
+import io.ackrecovery.store.record.TxnId;
+import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.stream.Collectors;
+import org.apache.pulsar.broker.PulsarService;
+import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.metadata.api.GetResult;
+import org.apache.pulsar.metadata.api.MetadataStore;
+import org.apache.pulsar.metadata.api.Stat;
+
+/**
+ * What operators have decided, in the metadata store. It keeps a command that was interrupted, or one on another
+ * broker, from ending the rest of a transaction the other way.
+ *
+ * @param max beyond this number, the older half of each coordinator is deleted
+ */
+public record StoredDecisions(MetadataStore store, int max) {
+
+    private static final String ROOT = Decision.ROOT;
+    private static final Optional<Long> ONLY_IF_ABSENT = Optional.of(-1L);
+
+    private static final int MAX_DECISIONS = 10_000;
+
+    /** etcd has no timestamps. The paths of one coordinator differ only in their number. */
+    private static final Comparator<Stat> OLDEST_FIRST = Comparator.comparingLong(Stat::getCreationTimestamp)
+            .thenComparingInt(stat -> stat.getPath().length())
+            .thenComparing(Stat::getPath);
+
+    /** The store of a loaded coordinator, which has read the earlier decisions during its replay. */
+    public interface Listener {
+        void onStored(TxnID transaction, Decision decision);
+    }
+
+    public static StoredDecisions of(PulsarService broker) {
+        return new StoredDecisions(broker.getLocalMetadataStore(), MAX_DECISIONS);
+    }
+
+    public CompletableFuture<Optional<Decision>> get(TxnID transaction) {
+        return store.get(path(transaction)).thenApply(found -> found.map(stored -> Decision.valueOf(text(stored))));
+    }
+
+    /** Returns those of the transactions whose commit is stored. Takes one request unless some have a decision. */
+    public CompletableFuture<List<TxnId>> committed(List<TxnId> transactions) {
+        if (transactions.isEmpty()) {
+            return CompletableFuture.completedFuture(transactions);
+        }
+        return store.getChildrenFromStore(ROOT)
+                .thenApply(
+                        names -> names.stream().map(name -> ROOT + "/" + name).collect(Collectors.toSet()))
+                .thenCompose(paths -> Stages.forEach(
+                        transactions.stream()
+                                .filter(id -> paths.contains(Decision.pathOf(id)))
+                                .toList(),
+                        Calls.AT_ONCE,
+                        id -> store.get(Decision.pathOf(id))
+                                .thenApply(found -> found.filter(
+                                                stored -> text(stored).equals(Decision.COMMIT.name()))
+                                        .map(commit -> id))))
+                .thenApply(all -> all.stream().flatMap(Optional::stream).toList());
+    }
+
+    private static String text(GetResult stored) {
+        return new String(stored.getValue(), StandardCharsets.UTF_8);
+    }
+
+    /** Returns the decision that was stored first. */
+    public CompletableFuture<Decision> putIfAbsent(TxnID transaction, Decision decision) {
+        return makeRoom()
+                .thenCompose(room ->
+                        store.put(path(transaction), decision.name().getBytes(StandardCharsets.UTF_8), ONLY_IF_ABSENT))
+                .thenApply(stored -> decision)
+                .exceptionallyCompose(failure ->
+                        get(transaction).thenApply(first -> first.orElseThrow(() -> new CompletionException(failure))));
+    }
+
+    /** For a decision that a marker or the coordinator has proved wrong. */
+    public CompletableFuture<Void> replace(TxnID transaction, Decision decision) {
+        return store.put(path(transaction), decision.name().getBytes(StandardCharsets.UTF_8), Optional.empty())
+                .thenApply(stored -> null);
+    }
+
+    private CompletableFuture<?> makeRoom() {
+        return store.getChildren(ROOT)
+                .thenCompose(names -> Stages.forEach(
+                        names.size() < max ? List.<String>of() : names,
+                        Calls.AT_ONCE,
+                        name -> store.get(ROOT + "/" + name)))
+                .thenApply(all -> olderHalf(all.stream()
+                        .flatMap(Optional::stream)
+                        .map(GetResult::getStat)
+                        .toList()))
+                .thenCompose(oldest -> Stages.forEach(
+                        oldest, Calls.AT_ONCE, old -> store.deleteIfExists(old.getPath(), Optional.empty())));
+    }
+
+    static List<Stat> olderHalf(List<Stat> all) {
+        return all.stream()
+                .collect(Collectors.groupingBy(stat -> stat.getPath().replaceFirst("\\d+$", "")))
+                .values()
+                .stream()
+                .flatMap(ofCoordinator ->
+                        ofCoordinator.stream().sorted(OLDEST_FIRST).limit(ofCoordinator.size() / 2))
+                .toList();
+    }
+
+    private static String path(TxnID transaction) {
+        return Decision.pathOf(TxnIds.fromPulsar(transaction));
+    }
+}

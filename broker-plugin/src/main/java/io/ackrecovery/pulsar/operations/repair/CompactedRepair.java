@@ -1,0 +1,251 @@
+package io.ackrecovery.pulsar.operations.repair;
+
+import com.google.common.collect.Iterators;
+import io.ackrecovery.log.LogEntry;
+import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.bookkeeper.Positions;
+import io.ackrecovery.log.bookkeeper.StoredMetadata;
+import io.ackrecovery.log.internal.loss.Losses;
+import io.ackrecovery.log.internal.loss.StoredLosses;
+import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Ledger;
+import io.ackrecovery.log.survey.FoundLog;
+import io.ackrecovery.store.record.TxnId;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.function.Predicate;
+import java.util.stream.LongStream;
+import org.apache.bookkeeper.client.api.DigestType;
+import org.apache.bookkeeper.client.api.WriteHandle;
+import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
+import org.apache.bookkeeper.mledger.impl.LedgerMetadataUtils;
+import org.apache.pulsar.broker.ServiceConfiguration;
+import org.apache.pulsar.common.api.proto.MessageIdData;
+import org.apache.pulsar.common.api.proto.MessageMetadata;
+import org.apache.pulsar.common.protocol.Commands;
+import org.apache.pulsar.common.protocol.Markers;
+import org.apache.pulsar.compaction.Compactor;
+
+/**
+ * Gives a topic a new compacted ledger with all that is still readable up to its {@link Damage#newHorizon}. The ledger
+ * has Pulsar's format, and may repeat keys until the next compaction. One write of the compactor's cursor puts it in
+ * use, and no ledger with data is deleted, so this can end anywhere and be repeated.
+ */
+record CompactedRepair(Survey survey, AllBrokers brokers, Account account) {
+
+    /** The password and digest of every compacted ledger. */
+    private static final ManagedLedgerConfig COMPACTOR =
+            new ManagedLedgerConfig().setPassword("").setDigestType(DigestType.CRC32);
+
+    /** Examines the topic again first. */
+    void replace(FoundLog log) {
+        brokers.unload(log.asTopic());
+        Damage damage = survey.of(log);
+        if (!damage.needsCompactedLedger() || Unrepaired.of(damage).isPresent()) {
+            return;
+        }
+        List<Ledger> listed = survey.ledgers(damage.managedLedger());
+        LogPosition horizon = damage.newHorizon(listed.get(0).id());
+        Iterator<LogEntry> compacted = damage.compacted()
+                .map(each -> readable(examine(each.ledger().ledger()), COMPACTOR, entry -> true))
+                .orElseGet(Collections::emptyIterator);
+        LogPosition after = damage.hasLostCompacted() ? LogPosition.EARLIEST : damage.horizon();
+        Iterator<LogEntry> own = own(damage, listed, after, horizon);
+        if (damage.needsMerge()) {
+            own = Iterators.filter(own, deliverable(damage, listed)::test);
+        }
+        long copy = write(damage.topic(), horizon, merge(own, Iterators.transform(compacted, CompactedRepair::unwrap)));
+        survey.named().requireNoneReturned();
+        if (!damage.kind().isSystemTopic()
+                && survey.ledgers(damage.managedLedger()).get(0).id()
+                        != listed.get(0).id()) {
+            Work.await(survey.client().newDeleteLedgerOp().withLedgerId(copy).execute());
+            throw new CompletionException(new IOException("the topic was trimmed meanwhile"));
+        }
+        damage.compacted()
+                .ifPresent(old -> new LedgerRepair(survey, brokers, account)
+                        .save(old.ledger().ledger()));
+        link(damage, copy, horizon);
+        account.replaced(damage);
+    }
+
+    /** Points the compactor's cursor to a ledger. Fails if a broker that has loaded the topic meanwhile undoes that. */
+    void link(Damage damage, long ledger, LogPosition horizon) {
+        StoredMetadata stored = survey.stored();
+        Work.await(stored.format()
+                .replaceCursor(
+                        stored.metaStore(),
+                        damage.managedLedger(),
+                        Compactor.COMPACTION_SUBSCRIPTION,
+                        Positions.toManagedLedger(horizon),
+                        Compactor.COMPACTED_TOPIC_LEDGER_PROPERTY,
+                        ledger));
+        brokers.unload(damage.topic());
+        if (Work.await(stored.compactedLedger(damage.managedLedger())).orElse(-1L) < ledger) {
+            throw new CompletionException(new IOException("a broker has overwritten the cursor of the compaction"));
+        }
+        account.did(damage, "put compacted ledger " + ledger + " in use up to " + horizon);
+    }
+
+    /** A deleted ledger has no entries. */
+    private LedgerLoss examine(long ledger) {
+        return Work.await(survey.stored().ledgerMetadata(ledger))
+                .map(survey::ofLedger)
+                .orElseGet(() -> LedgerLoss.none(ledger));
+    }
+
+    /** The readable entries of the topic's own ledgers after one position, up to and including another. */
+    private Iterator<LogEntry> own(Damage damage, List<Ledger> listed, LogPosition after, LogPosition last) {
+        Losses recorded = Work.await(new StoredLosses(survey.store()).latest(damage.managedLedger()));
+        return Iterators.concat(listed.stream()
+                .filter(ledger -> ledger.id() >= after.ledgerId() && !new LogPosition(ledger.id(), 0).isAfter(last))
+                .map(ledger -> readable(
+                        Work.await(survey.stored().ledgerMetadata(ledger.id()))
+                                .map(metadata -> survey.ofListed(damage, metadata, ledger.entries(), recorded))
+                                .orElseGet(() -> LedgerLoss.none(ledger.id())),
+                        survey.stored().config(),
+                        entry -> entry.isAfter(after) && !entry.isAfter(last) && !recorded.isGone(entry)))
+                .iterator());
+    }
+
+    /**
+     * Reads the whole topic, and returns a test for what a compaction may keep: no marker, and no message of a
+     * transaction without a readable commit. Pulsar forgets an abort when it trims the marker.
+     */
+    private Predicate<LogEntry> deliverable(Damage damage, List<Ledger> listed) {
+        Set<TxnId> uncommitted = new HashSet<>();
+        Set<TxnId> aborted = new HashSet<>();
+        own(damage, listed, LogPosition.EARLIEST, new LogPosition(Long.MAX_VALUE, 0))
+                .forEachRemaining(entry -> {
+                    survey.work().proceed();
+                    MessageMetadata message = metadataOf(entry);
+                    transactionOf(message)
+                            .ifPresent(Markers.isTxnCommitMarker(message) ? uncommitted::remove : uncommitted::add);
+                    transactionOf(message)
+                            .filter(any -> Markers.isTxnAbortMarker(message))
+                            .ifPresent(aborted::add);
+                });
+        // A topic hides an aborted transaction, even if a commit follows.
+        uncommitted.addAll(aborted);
+        return entry -> {
+            MessageMetadata message = metadataOf(entry);
+            return !message.hasMarkerType()
+                    && transactionOf(message).filter(uncommitted::contains).isEmpty();
+        };
+    }
+
+    private static MessageMetadata metadataOf(LogEntry entry) {
+        MessageMetadata message = new MessageMetadata();
+        Commands.parseMessageMetadata(Unpooled.wrappedBuffer(entry.payload()), message);
+        return message;
+    }
+
+    private static Optional<TxnId> transactionOf(MessageMetadata message) {
+        return message.hasTxnidMostBits() && message.hasTxnidLeastBits()
+                ? Optional.of(new TxnId(message.getTxnidMostBits(), message.getTxnidLeastBits()))
+                : Optional.empty();
+    }
+
+    /** Of two copies of an entry, the topic's own comes first, because a compaction takes deletions out of a batch. */
+    private static Iterator<LogEntry> merge(Iterator<LogEntry> own, Iterator<LogEntry> compacted) {
+        Iterator<Map.Entry<LogEntry, Integer>> ranked = Iterators.mergeSorted(
+                List.of(
+                        Iterators.transform(own, entry -> Map.entry(entry, 0)),
+                        Iterators.transform(compacted, entry -> Map.entry(entry, 1))),
+                Map.Entry.<LogEntry, Integer>comparingByKey(Comparator.comparing(LogEntry::position))
+                        .thenComparing(Map.Entry::getValue));
+        return Iterators.transform(ranked, Map.Entry::getKey);
+    }
+
+    /** Reads one entry at a time, when the iterator needs it. */
+    private Iterator<LogEntry> readable(LedgerLoss loss, ManagedLedgerConfig config, Predicate<LogPosition> isWanted) {
+        StoredMetadata reader = new StoredMetadata(survey.stored().metaStore(), survey.client(), config);
+        return LongStream.rangeClosed(0, loss.lastEntry())
+                .filter(entry -> !loss.gone().get(Math.toIntExact(entry)))
+                .mapToObj(entry -> new LogPosition(loss.ledger(), entry))
+                .filter(isWanted)
+                .map(entry -> Work.await(reader.entry(entry)))
+                .iterator();
+    }
+
+    private long write(String topic, LogPosition horizon, Iterator<LogEntry> messages) {
+        WriteHandle ledger =
+                create(survey, COMPACTOR, LedgerMetadataUtils.buildMetadataForCompactedLedger(topic, idOf(horizon)));
+        try {
+            LogPosition last = LogPosition.EARLIEST;
+            while (messages.hasNext() && horizon.isAfter(last)) {
+                survey.work().proceed();
+                LogEntry message = messages.next();
+                if (message.position().isAfter(last) && !message.position().isAfter(horizon)) {
+                    Work.await(ledger.appendAsync(wrap(message)));
+                }
+                last = message.position();
+            }
+            Work.await(ledger.closeAsync());
+            return ledger.getId();
+        } catch (RuntimeException failed) {
+            // Once it is closed, a later repair could take it for complete.
+            Work.await(survey.client()
+                    .newDeleteLedgerOp()
+                    .withLedgerId(ledger.getId())
+                    .execute());
+            throw failed;
+        }
+    }
+
+    /** Creates a ledger with the broker's default quorums, as the compactor does. */
+    static WriteHandle create(Survey survey, ManagedLedgerConfig config, Map<String, byte[]> owner) {
+        ServiceConfiguration conf = survey.broker().getConfiguration();
+        return Work.await(survey.client()
+                .newCreateLedgerOp()
+                .withEnsembleSize(conf.getManagedLedgerDefaultEnsembleSize())
+                .withWriteQuorumSize(conf.getManagedLedgerDefaultWriteQuorum())
+                .withAckQuorumSize(conf.getManagedLedgerDefaultAckQuorum())
+                .withDigestType(config.getDigestType())
+                .withPassword(config.getPassword())
+                .withCustomMetadata(owner)
+                .execute());
+    }
+
+    /** An entry of a compacted ledger: the length of the message's id, this id, the length of the message and the message. */
+    private static byte[] wrap(LogEntry message) {
+        byte[] id = idOf(message.position());
+        return ByteBuffer.allocate(2 * Integer.BYTES + id.length + message.payload().length)
+                .putInt(id.length)
+                .put(id)
+                .putInt(message.payload().length)
+                .put(message.payload())
+                .array();
+    }
+
+    static LogEntry unwrap(LogEntry compacted) {
+        byte[] bytes = compacted.payload();
+        int afterId = Integer.BYTES + ByteBuffer.wrap(bytes).getInt();
+        return new LogEntry(
+                positionOf(Arrays.copyOfRange(bytes, Integer.BYTES, afterId)),
+                Arrays.copyOfRange(bytes, afterId + Integer.BYTES, bytes.length));
+    }
+
+    private static byte[] idOf(LogPosition position) {
+        return new MessageIdData()
+                .setLedgerId(position.ledgerId())
+                .setEntryId(position.entryId())
+                .toByteArray();
+    }
+
+    static LogPosition positionOf(byte[] messageId) {
+        MessageIdData id = new MessageIdData();
+        id.parseFrom(messageId);
+        return new LogPosition(id.getLedgerId(), id.getEntryId());
+    }
+}

@@ -1,0 +1,241 @@
+package io.ackrecovery.pulsar.operations.repair;
+
+import io.ackrecovery.log.bookkeeper.StoredMetadata;
+import io.ackrecovery.log.internal.bookie.Striping;
+import io.ackrecovery.log.internal.loss.Copy;
+import io.ackrecovery.log.internal.loss.LedgerEnd;
+import io.ackrecovery.log.internal.loss.Losses;
+import io.ackrecovery.log.internal.loss.SchemaLedgers;
+import io.ackrecovery.log.internal.loss.StoredLosses;
+import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Ledger;
+import io.ackrecovery.log.survey.FoundLog;
+import io.ackrecovery.pulsar.operations.repair.Damage.Compacted;
+import io.ackrecovery.pulsar.operations.repair.Damage.Trait;
+import io.ackrecovery.pulsar.operations.repair.LedgerLoss.End;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.bookkeeper.client.api.LedgerMetadata;
+import org.apache.bookkeeper.client.api.WriteHandle;
+import org.apache.bookkeeper.meta.LedgerMetadataSerDe;
+import org.apache.bookkeeper.net.BookieId;
+import org.apache.bookkeeper.proto.BookieProtocol;
+import org.apache.bookkeeper.versioning.Versioned;
+import org.apache.pulsar.compaction.Compactor;
+
+/**
+ * Gives up the lost entries of a managed ledger, so that it opens again. It deletes no ledger with data. One that BookKeeper
+ * cannot recover is fenced and closed after the last entry that any bookie has. Each write is conditional, and the loss
+ * is recorded before the ledger is closed, so the repair can end anywhere and be repeated.
+ */
+record LedgerRepair(Survey survey, AllBrokers brokers, Account account) {
+
+    static final String SAVED = "/ack-recovery/saved-ledgers/";
+
+    /** The property in which Pulsar's interceptor stores the index of a topic's last message. */
+    private static final String INDEX = "index";
+
+    /** More messages than a ledger can have. */
+    private static final long INDEXES_OF_A_LEDGER = 1L << 32;
+
+    /** Examines the log again first. Its topic should be unloaded, because a writer knows the end of its ledgers. */
+    void giveUp(FoundLog log) {
+        Damage damage = survey.of(log);
+        survey.named().requireNoneReturned();
+        // The cursors come first, because a broker can open the log as soon as its last ledger is closed.
+        Optional<Compacted> unlinked = damage.compacted().filter(Compacted::isUnlinked);
+        unlinked.ifPresent(compacted -> new CompactedRepair(survey, brokers, account)
+                .link(damage, compacted.ledger().ledger(), compacted.horizon()));
+        damage.cursors().forEach((cursor, loss) -> {
+            if (unlinked.isEmpty() || !cursor.equals(Compactor.COMPACTION_SUBSCRIPTION)) {
+                rewindCursor(damage, cursor, loss.ledger());
+            }
+            account.gaveUp(
+                    Damage.none(log).withCursor(cursor, loss),
+                    "returned cursor " + cursor + " to its last state with a copy");
+        });
+        // Lost snapshots must stay visible until their topics are marked, and lost policies until no message can
+        // expire.
+        if (!damage.hasLostSnapshots() && !Unrepaired.of(damage).equals(Optional.of(Unrepaired.POLICIES))) {
+            giveUpEntries(damage);
+        }
+    }
+
+    void giveUpEntries(Damage damage) {
+        List<Ledger> listed = survey.ledgers(damage.managedLedger());
+        for (LedgerLoss loss : damage.entries()) {
+            listed.stream()
+                    .filter(ledger -> ledger.id() == loss.ledger())
+                    .forEach(ledger -> giveUpLedger(
+                            damage, loss, ledger.entries(), listed.get(0).id()));
+        }
+        if (damage.is(Trait.NEEDS_LAST_ENTRY)) {
+            rollOver(damage, listed.get(listed.size() - 1));
+        }
+    }
+
+    private void giveUpLedger(Damage damage, LedgerLoss seen, long counted, long firstLedger) {
+        if (!seen.needsClosing()) {
+            record(damage, seen, firstLedger);
+            return;
+        }
+        Versioned<LedgerMetadata> fenced = fence(seen.ledger());
+        LedgerLoss loss = examine(damage, fenced.getValue(), counted);
+        // BookKeeper may have closed it, on the word of an empty bookie.
+        record(
+                damage,
+                seen.end() == End.LOST && loss.lastEntry() <= seen.lastEntry() ? loss.withEnd(End.LOST) : loss,
+                firstLedger);
+        if (loss.needsClosing() && !fenced.getValue().isClosed()) {
+            close(damage, fenced, loss.lastEntry());
+        }
+    }
+
+    private LedgerLoss examine(Damage damage, LedgerMetadata ledger, long counted) {
+        return survey.ofListed(damage, ledger, counted, Work.await(losses().latest(damage.managedLedger())));
+    }
+
+    /** Appends an empty ledger, of which the interceptor reads nothing, and leaves out the indexes of the lost entries. */
+    private void rollOver(Damage damage, Ledger last) {
+        Versioned<LedgerMetadata> fenced = fence(last.id());
+        LedgerMetadata closed = fenced.getValue().isClosed()
+                ? fenced.getValue()
+                : close(
+                        damage,
+                        fenced,
+                        examine(damage, fenced.getValue(), last.entries()).lastEntry());
+        StoredMetadata stored = survey.stored();
+        WriteHandle empty = CompactedRepair.create(survey, stored.config(), closed.getCustomMetadata());
+        Work.await(empty.closeAsync());
+        Map<String, String> properties = new HashMap<>(Work.await(stored.properties(damage.managedLedger())));
+        properties.computeIfPresent(INDEX, (key, index) -> String.valueOf(Long.parseLong(index) + INDEXES_OF_A_LEDGER));
+        Ledger counted = new Ledger(
+                last.id(),
+                closed.getLastEntryId() + 1,
+                closed.getLength(),
+                stored.config().getClock().millis(),
+                Optional.empty());
+        Work.await(stored.format()
+                .rollOver(stored.metaStore(), damage.managedLedger(), counted, empty.getId(), properties));
+        account.did(damage, "appended the empty ledger " + empty.getId());
+    }
+
+    /** Returns a cursor to its last state that has a copy, in its ledger or else in the metadata store. */
+    private void rewindCursor(Damage damage, String cursor, long ledger) {
+        Versioned<LedgerMetadata> fenced = fence(ledger);
+        LedgerLoss loss = survey.ofLedger(fenced.getValue());
+        if (loss.lastReadable() < 0) {
+            StoredMetadata stored = survey.stored();
+            Work.await(stored.format().forgetLedger(stored.metaStore(), damage.managedLedger(), cursor, ledger));
+        } else if (loss.breaksCursor()) {
+            close(damage, fenced, loss.lastReadable());
+        }
+    }
+
+    /** Examines the topic again, and drops those versions of its schema that are gone. */
+    void dropSchemas(FoundLog log) {
+        Damage damage = survey.of(log);
+        Damage lost = Damage.none(log)
+                .withSchemas(damage.schemas())
+                .with(Trait.SEVERAL_SCHEMAS, damage.is(Trait.SEVERAL_SCHEMAS) && damage.isUserTopic());
+        if (lost.isAny()) {
+            survey.named().requireNoneReturned();
+            lost.schemas().forEach(this::save);
+            Work.await(SchemaLedgers.drop(survey.store(), lost.managedLedger(), lost.schemas()));
+            account.gaveUp(lost, "dropped the versions of the schema in the ledgers " + lost.schemas());
+            lost.schemas()
+                    .forEach(ledger -> Work.await(survey.client()
+                            .newDeleteLedgerOp()
+                            .withLedgerId(ledger)
+                            .execute()));
+        }
+    }
+
+    private StoredLosses losses() {
+        return new StoredLosses(survey.store());
+    }
+
+    private void record(Damage damage, LedgerLoss loss, long firstLedger) {
+        if (damage.kind().isSystemTopic()) {
+            // Its entries stay missing until a new compacted ledger replaces them.
+            account.gaveUp(damage.log(), new LedgerLoss(loss.ledger(), new BitSet(), loss.lastEntry(), loss.end()));
+            return;
+        }
+        if (!loss.losesEntries()) {
+            return;
+        }
+        Work.await(losses().update(damage.managedLedger(), before -> {
+            Losses after = before.from(firstLedger).withGone(loss.ledger(), loss.gone());
+            return loss.end() == End.LOST ? after.withEnd(loss.ledger(), loss.lastEntry() + 1) : after;
+        }));
+        account.gaveUp(damage.log(), loss);
+    }
+
+    /** Afterwards a writer can neither change the ensemble nor add to a running bookie. */
+    private Versioned<LedgerMetadata> fence(long id) {
+        save(id);
+        Versioned<LedgerMetadata> found = Work.await(LedgerEnd.beginRecovery(survey.client(), id));
+        LedgerMetadata ledger = found.getValue();
+        if (ledger.isClosed()) {
+            return found;
+        }
+
+        for (BookieId bookie : ledger.getAllEnsembles().lastEntry().getValue()) {
+            survey.named()
+                    .ask(
+                            bookie,
+                            id,
+                            List.of(BookieProtocol.LAST_ADD_CONFIRMED),
+                            last -> survey.copies(ledger).fence(bookie));
+        }
+        return found;
+    }
+
+    private LedgerMetadata close(Damage damage, Versioned<LedgerMetadata> fenced, long lastEntry) {
+        LedgerMetadata ledger = fenced.getValue();
+        Versioned<LedgerMetadata> closed =
+                Work.await(LedgerEnd.close(survey.client(), fenced, lastEntry, lengthUpTo(ledger, lastEntry)));
+        account.did(damage, "closed ledger " + ledger.getLedgerId() + " with " + (lastEntry + 1) + " entries");
+        return closed.getValue();
+    }
+
+    /** In bytes; 0 if that entry is gone. */
+    private long lengthUpTo(LedgerMetadata ledger, long entry) {
+        return entry < 0
+                ? 0
+                : Striping.bookiesOf(ledger, entry).stream()
+                        .flatMap(bookie -> survey
+                                .named()
+                                .ask(
+                                        bookie,
+                                        ledger.getLedgerId(),
+                                        List.of(entry),
+                                        same -> survey.copies(ledger).of(bookie, entry))
+                                .stream())
+                        .filter(Copy::exists)
+                        .mapToLong(Copy::length)
+                        .findFirst()
+                        .orElse(0);
+    }
+
+    /** Keeps the metadata of a ledger as the first repair has found it, in BookKeeper's own format. */
+    void save(long id) {
+        if (Work.await(survey.store().get(SAVED + id)).isEmpty()) {
+            Work.await(survey.stored().ledgerMetadata(id))
+                    .ifPresent(
+                            ledger -> Work.await(survey.store().put(SAVED + id, serialize(ledger), Optional.empty())));
+        }
+    }
+
+    private static byte[] serialize(LedgerMetadata ledger) {
+        try {
+            return new LedgerMetadataSerDe().serialize(ledger);
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+    }
+}

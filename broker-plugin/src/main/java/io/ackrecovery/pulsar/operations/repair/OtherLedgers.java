@@ -1,0 +1,103 @@
+package io.ackrecovery.pulsar.operations.repair;
+
+import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.internal.loss.LedgerOwner;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BinaryOperator;
+import org.apache.bookkeeper.client.api.LedgerMetadata;
+import org.apache.bookkeeper.meta.LedgerManager.LedgerRangeIterator;
+import org.apache.bookkeeper.util.collections.ConcurrentLongHashSet;
+import org.apache.pulsar.common.naming.TopicName;
+
+/**
+ * The ledgers in BookKeeper to which no examined log points. Their metadata names their owner, so this finds
+ * compacted ledgers without a pointer, and data of any kind that the repair does not know. Thread-safe.
+ */
+final class OtherLedgers {
+
+    private final ConcurrentLongHashSet known =
+            ConcurrentLongHashSet.newBuilder().build();
+    private final Map<String, LedgerMetadata> compacted = new ConcurrentHashMap<>();
+
+    void onKnown(long ledger) {
+        known.add(ledger);
+    }
+
+    /** The newest complete compacted ledger that the search has found for this topic. */
+    Optional<LedgerMetadata> compactedOf(String topic) {
+        return Optional.ofNullable(compacted.get(topic));
+    }
+
+    /** The last message in a compacted ledger. Up to the real horizon, only deletions of keys follow it. */
+    static LogPosition horizonOf(LedgerMetadata compacted) {
+        return CompactedRepair.positionOf(
+                compacted.getCustomMetadata().getOrDefault("pulsar/compactedTo", new byte[0]));
+    }
+
+    /**
+     * Reads the metadata of all other ledgers. Returns those of an unknown kind that have lost entries, as sentences.
+     *
+     * @param namespace empty for all
+     */
+    List<String> search(Survey survey, String namespace) throws IOException {
+        List<String> damaged = new ArrayList<>();
+        LedgerRangeIterator ranges = survey.client().getLedgerManager().getLedgerRanges(Work.TIMEOUT.toMillis());
+        while (ranges.hasNext()) {
+            List<Long> others = ranges.next().getLedgers().stream()
+                    .filter(id -> !known.contains(id))
+                    .toList();
+            survey.work()
+                    .map(
+                            "Examining other ledgers",
+                            others,
+                            id -> Work.await(survey.stored().ledgerMetadata(id))
+                                    .flatMap(ledger -> examine(survey, ledger, namespace)))
+                    .forEach(found -> found.ifPresent(damaged::add));
+        }
+        return damaged;
+    }
+
+    private Optional<String> examine(Survey survey, LedgerMetadata ledger, String namespace) {
+        LedgerOwner recorded = new LedgerOwner(ledger);
+        recorded.compactedTopic()
+                .filter(topic -> ledger.isClosed())
+                .ifPresent(topic -> compacted.merge(
+                        TopicName.get(topic).toString(),
+                        ledger,
+                        BinaryOperator.maxBy(Comparator.comparing(LedgerMetadata::getLedgerId))));
+        return unknownOwner(ledger, namespace)
+                .filter(owner -> survey.named().areIn(ledger))
+                .filter(owner -> recorded.schema().isEmpty()
+                        || Work.await(recorded.needsLedger(survey.stored(), survey.store())))
+                .filter(owner -> survey.ofLedger(ledger).isAny())
+                .map(owner -> "Ledger " + ledger.getLedgerId() + " stays damaged. The repair does not know its kind: "
+                        + owner + ".");
+    }
+
+    /** Empty if the ledger belongs to another namespace, or is a leftover of a kind that the survey has examined. */
+    static Optional<String> unknownOwner(LedgerMetadata ledger, String namespace) {
+        LedgerOwner recorded = new LedgerOwner(ledger);
+        String log = recorded.log().orElse("");
+        String name = log
+                + recorded.schema().orElse("")
+                + recorded.property("pulsar/delayedIndexTopic").orElse("").replaceFirst("^\\w+://", "");
+        if (log.contains("/persistent/")
+                || recorded.compactedTopic().isPresent()
+                || !(namespace.isEmpty() || name.startsWith(namespace + "/"))) {
+            return Optional.empty();
+        }
+        String owner = String.join(
+                        " ",
+                        recorded.property("application").orElse(""),
+                        recorded.property("component").orElse(""),
+                        name)
+                .strip();
+        return Optional.of(owner.isEmpty() ? "its metadata names no owner" : owner);
+    }
+}

@@ -1,0 +1,214 @@
+package io.ackrecovery.pulsar.operations.repair;
+
+import io.ackrecovery.admin.TermNames;
+import io.ackrecovery.admin.diagnose.Diagnosis;
+import io.ackrecovery.log.TopicNames;
+import io.ackrecovery.log.bookkeeper.StoredMetadata;
+import io.ackrecovery.log.internal.loss.RegisteredBookies;
+import io.ackrecovery.log.survey.FoundLog;
+import io.ackrecovery.pulsar.operations.diagnose.BookieFacts;
+import io.ackrecovery.pulsar.operations.hanging.access.Calls;
+import io.ackrecovery.pulsar.operations.hanging.access.UnloadedLogs;
+import io.ackrecovery.pulsar.operations.repair.Damage.Trait;
+import io.ackrecovery.pulsar.operations.repair.RepairReport.State;
+import io.ackrecovery.store.internal.Advice;
+import io.ackrecovery.store.internal.RepairAdvice;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.LongFunction;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.apache.bookkeeper.client.BookKeeper;
+import org.apache.pulsar.broker.PulsarServerException;
+import org.apache.pulsar.broker.PulsarService;
+import org.apache.pulsar.compaction.Compactor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One preview or repair: examines, refuses or acts, and checks the result. Used once, on a thread of its own. */
+final class Repair {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Repair.class);
+
+    private final PulsarService broker;
+    private final RepairRequest request;
+    private final AllBrokers brokers;
+    private final LongFunction<CompletionStage<Void>> coordinatorLoader;
+    private final Work work;
+    private final List<String> problems = new ArrayList<>();
+    private List<FoundLog> scope = List.of();
+    private Plan plan = new Plan(List.of());
+    private final Account account;
+
+    /** The damage at the latest survey. */
+    private Plan rest = plan;
+
+    /** The damaged ledgers of other kinds, as sentences. */
+    private List<String> unknown = List.of();
+
+    /** See {@link ReaderCheck#heldBack}. */
+    private final Set<String> heldBack = new ConcurrentSkipListSet<>();
+
+    private Optional<NamedBookies> named = Optional.empty();
+
+    /** The result if the repair ended now. */
+    private State state = State.REFUSED;
+
+    Repair(
+            PulsarService broker,
+            RepairRequest request,
+            AllBrokers brokers,
+            LongFunction<CompletionStage<Void>> coordinatorLoader,
+            Work work) {
+        this.broker = broker;
+        this.request = request;
+        this.brokers = brokers;
+        this.coordinatorLoader = coordinatorLoader;
+        this.work = work;
+        account = new Account(brokers.operator());
+    }
+
+    RepairReport run(String id) {
+        try (work) {
+            Survey survey = examine();
+            if (!request.isConfirmed()) {
+                state = State.PREVIEWED;
+            } else if (problems.isEmpty()) {
+                state = State.INCOMPLETE;
+                RepairSteps steps =
+                        new RepairSteps(survey, brokers, broker.getAdminClient(), coordinatorLoader, account);
+                problems.addAll(steps.run(plan, scope));
+                check(survey, steps.loaded());
+                state = problems.isEmpty() ? State.REPAIRED : State.INCOMPLETE;
+            }
+        } catch (RepairStopped stopped) {
+            problems.add(stopped.getMessage());
+        } catch (PulsarServerException | RuntimeException failed) {
+            LOG.warn("Repair failed: bookies={}", request.bookies(), failed);
+            problems.add(Work.reason(failed));
+        }
+        brokers.operator()
+                .did(request.bookies(), TermNames.of(state) + (problems.isEmpty() ? "" : ": " + problems.get(0)));
+        return report(id);
+    }
+
+    /** The plan until the first change, and from then on the account. */
+    private RepairReport report(String id) {
+        boolean hasBegun = state == State.INCOMPLETE || state == State.REPAIRED;
+        Plan lost = hasBegun ? new Plan(account.losses()) : plan;
+        List<String> consequences = new ArrayList<>(lost.consequences());
+        named.filter(bookies -> !bookies.running().isEmpty())
+                .ifPresent(emptied -> consequences.add(0, RepairAdvice.MAY_BE_CUT));
+        List<Advice.Step> next = new ArrayList<>(rest.decisions());
+        next.addAll(plan.checks());
+        new Plan(account.losses())
+                .topicsThatAre(Trait.SEVERAL_SCHEMAS)
+                .forEach(topic -> next.add(RepairAdvice.forSchema(TopicNames.withoutPartition(topic))));
+        heldBack.forEach(topic -> next.add(RepairAdvice.forHeldBack(topic)));
+        named.filter(NamedBookies::areInAnyLedger)
+                .ifPresent(any -> next.add(RepairAdvice.toCopyTheRest(request.bookies())));
+        return new RepairReport(
+                id,
+                TermNames.of(state),
+                "",
+                scope.size(),
+                RepairReport.byKind(lost),
+                RepairReport.byTopic(lost),
+                plan.topicsThatAre(Trait.MAY_BE_CUT),
+                plan.topicsThatAre(Trait.REPAIRED),
+                consequences,
+                (hasBegun ? account.steps() : plan.steps())
+                        .stream().map(step -> step + ".").toList(),
+                unrepaired(),
+                problems,
+                next.stream()
+                        .map(step -> new Diagnosis.Step(step.text(), step.command()))
+                        .toList());
+    }
+
+    private List<String> unrepaired() {
+        return Stream.concat(rest.unrepaired().stream(), unknown.stream()).toList();
+    }
+
+    private Survey examine() {
+        brokers.facts();
+        Survey survey = newSurvey();
+        survey.named().requireOthersRunning();
+        named = Optional.of(survey.named());
+        scope = Work.await(survey.logs().inUse(request.filter()));
+        if (scope.isEmpty() && !request.namespace().isEmpty()) {
+            throw new RepairStopped("Namespace " + request.namespace() + " has no topics. Check its name.");
+        }
+        List<Damage> damaged = withOtherLedgers(survey, survey.of(scope));
+        survey.named().requirePlausible();
+        plan = new Plan(damaged);
+        rest = plan;
+        problems.addAll(plan.obstacles(brokers.facts().values()));
+        BookieFacts bookies = Work.await(BookieFacts.of(broker));
+        if (!plan.steps().isEmpty() && bookies.writable() < bookies.needed()) {
+            problems.add("Add bookies with new ids: a ledger needs " + bookies.needed() + ", and " + bookies.writable()
+                    + " can write.");
+        }
+        return survey;
+    }
+
+    /** Searches the ledgers to which no log points, and examines the topics again that may need one of them. */
+    private List<Damage> withOtherLedgers(Survey survey, List<Damage> damaged) {
+        try {
+            unknown = survey.others().search(survey, request.namespace());
+        } catch (IOException failed) {
+            unknown = List.of(
+                    "Other data may be damaged, because BookKeeper cannot list its ledgers: " + Work.reason(failed));
+            if (damaged.stream().anyMatch(each -> each.cursors().containsKey(Compactor.COMPACTION_SUBSCRIPTION))) {
+                throw new RepairStopped("The repair could miss a compacted ledger. " + unknown.get(0));
+            }
+        }
+        Predicate<FoundLog> hasMore =
+                log -> survey.others().compactedOf(log.asTopic()).isPresent();
+        return Stream.concat(
+                        damaged.stream().filter(each -> !hasMore.test(each.log())),
+                        survey.of(scope.stream().filter(hasMore).toList()).stream())
+                .toList();
+    }
+
+    private Survey newSurvey() {
+        UnloadedLogs unloaded = new UnloadedLogs(broker, new Calls(work.reader(), Work.TIMEOUT));
+        unloaded.blindSpot().ifPresent(reason -> {
+            throw new RepairStopped("The repair cannot examine every ledger: " + reason + ".");
+        });
+        StoredMetadata stored = Work.await(unloaded.open()).metadata();
+        BookKeeper client = (BookKeeper) stored.client();
+        NamedBookies bookies = new NamedBookies(
+                request.bookies(),
+                Work.await(RegisteredBookies.registry(client).getAllBookies()).getValue(),
+                () -> Work.await(RegisteredBookies.running(client)));
+        return new Survey(broker, stored, bookies, new OtherLedgers(), work);
+    }
+
+    /** Observes the result: no damage is left, every log would load, and readers pass the losses of these topics. */
+    private void check(Survey survey, List<Damage> loaded) throws PulsarServerException {
+        List<FoundLog> logs = Work.await(survey.logs().inUse(request.filter()));
+        rest = new Plan(survey.of(logs));
+        // A reader of a topic that has not loaded would only wait for its timeout.
+        Set<FoundLog> readable = problems.isEmpty() ? new HashSet<>(logs) : new HashSet<>();
+        problems.addAll(unrepaired());
+        rest.damaged().stream().filter(Damage::isAny).forEach(each -> {
+            readable.remove(each.log());
+            if (Unrepaired.of(each).isEmpty()) {
+                problems.add(each + " is still damaged.");
+            }
+        });
+        problems.addAll(new RestartCheck(survey).problems(logs));
+        problems.addAll(work.failures(
+                "Reading past the losses",
+                loaded.stream().filter(each -> readable.contains(each.log())).toList(),
+                new ReaderCheck(survey, broker.getClient(), broker.getAdminClient(), heldBack)::run,
+                each -> "A reader of " + each + " cannot pass the loss"));
+    }
+}

@@ -1,0 +1,191 @@
+package io.ackrecovery.pulsar.operations.repair;
+
+import io.ackrecovery.log.survey.FoundLog;
+import io.ackrecovery.supervisor.policy.Causes;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.apache.pulsar.broker.PulsarService;
+
+/**
+ * The threads of one repair, and its progress. A repair is a long sequence of steps, so it is written as one, and these
+ * threads wait. No other thread may call a method that waits.
+ */
+final class Work implements AutoCloseable {
+
+    /** Above Pulsar's timeout for loading a topic. */
+    static final Duration TIMEOUT = Duration.ofSeconds(90);
+
+    private static final Duration ABANDONED_AFTER = Duration.ofSeconds(30);
+    private static final Duration PAUSE = Duration.ofSeconds(1);
+    private static final int AT_ONCE = 16;
+    private static final int ATTEMPTS = 4;
+
+    private final InstantSource clock;
+    private final ExecutorService workers = Executors.newFixedThreadPool(AT_ONCE, Work::newThread);
+    private final ExecutorService reader = Executors.newSingleThreadExecutor(Work::newThread);
+    private volatile Supplier<String> progress = () -> "Starting";
+    private volatile long askedAt;
+
+    Work(InstantSource clock) {
+        this.clock = clock;
+        askedAt = clock.millis();
+    }
+
+    static Thread newThread(Runnable task) {
+        Thread thread = new Thread(task, "ack-recovery-repair");
+        thread.setDaemon(true);
+        // The broker creates its admin client on first use, with the class loader of that thread.
+        thread.setContextClassLoader(PulsarService.class.getClassLoader());
+        return thread;
+    }
+
+    /** One thread that never waits, for the entries of logs. */
+    Executor reader() {
+        return reader;
+    }
+
+    /** Keeps the repair going. Does not wait. */
+    String progress() {
+        askedAt = clock.millis();
+        return progress.get();
+    }
+
+    void report(String text) {
+        progress = () -> text;
+    }
+
+    /** Stops the repair if its command was interrupted, or the broker is closing. Does not wait. */
+    void proceed() {
+        if (workers.isShutdown() || clock.millis() - askedAt > ABANDONED_AFTER.toMillis()) {
+            throw new RepairStopped("The repair was interrupted.");
+        }
+    }
+
+    /** @throws CompletionException with the failure of the stage, or a timeout */
+    static <T> T await(CompletionStage<T> stage) {
+        return await(stage, () -> 0);
+    }
+
+    /** Waits for as long as the counter keeps changing. */
+    static <T> T await(CompletionStage<T> stage, LongSupplier counter) {
+        CompletableFuture<T> result = stage.toCompletableFuture();
+        long before;
+        do {
+            before = counter.getAsLong();
+            result.handle((value, failure) -> true)
+                    .completeOnTimeout(false, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                    .join();
+        } while (!result.isDone() && counter.getAsLong() != before);
+        if (!result.isDone()) {
+            throw new CompletionException(new TimeoutException("no answer within " + TIMEOUT.toSeconds() + " s"));
+        }
+        return result.join();
+    }
+
+    /** Applies the step to several items at once. After a failure, it begins no further item, and waits for the others. */
+    <T, R> List<R> map(String what, Collection<T> items, Function<T, R> step) {
+        AtomicInteger done = new AtomicInteger();
+        AtomicReference<RuntimeException> failure = new AtomicReference<>();
+        progress = () -> what + ": " + done + " of " + items.size();
+        List<CompletableFuture<Optional<R>>> results = items.stream()
+                .map(item -> CompletableFuture.supplyAsync(
+                        () -> {
+                            try {
+                                proceed();
+                                return failure.get() == null ? Optional.of(step.apply(item)) : Optional.<R>empty();
+                            } catch (RuntimeException failed) {
+                                failure.compareAndSet(
+                                        null,
+                                        failed instanceof RepairStopped
+                                                ? failed
+                                                : new RepairStopped(what + " has failed at "
+                                                        + (item instanceof FoundLog log ? log.asTopic() : item) + ": "
+                                                        + reason(failed) + "."));
+                                return Optional.<R>empty();
+                            } finally {
+                                done.incrementAndGet();
+                            }
+                        },
+                        workers))
+                .toList();
+        List<R> all = results.stream().flatMap(result -> result.join().stream()).toList();
+        RuntimeException first = failure.get();
+        if (first != null) {
+            throw first;
+        }
+        return all;
+    }
+
+    <T> void forEach(String what, Collection<T> items, Consumer<T> step) {
+        map(what, items, item -> {
+            step.accept(item);
+            return item;
+        });
+    }
+
+    /** Tries the step on every item, and returns a sentence for each at which it keeps failing. */
+    <T> List<String> failures(String what, Collection<T> items, Consumer<T> step, Function<T, String> conclusion) {
+        return map(what, items, item -> {
+                    try {
+                        withRetries(() -> step.accept(item));
+                        return Optional.<String>empty();
+                    } catch (CompletionException failed) {
+                        return Optional.of(conclusion.apply(item) + ": " + reason(failed));
+                    }
+                })
+                .stream()
+                .flatMap(Optional::stream)
+                .toList();
+    }
+
+    /** For a step that can collide with a broker which loads or closes the same log. */
+    void withRetries(Runnable step) {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                step.run();
+                return;
+            } catch (CompletionException failed) {
+                if (attempt == ATTEMPTS || failed.getCause() instanceof TimeoutException) {
+                    throw failed;
+                }
+                pause();
+            }
+        }
+    }
+
+    void pause() {
+        await(new CompletableFuture<Boolean>().completeOnTimeout(true, PAUSE.toMillis(), TimeUnit.MILLISECONDS));
+        proceed();
+    }
+
+    /** Pulsar's admin API sends its stack trace after the reason. */
+    static String reason(Throwable failure) {
+        return Causes.text(Causes.unwrap(failure))
+                .split("Stacktrace:", 2)[0]
+                .replaceAll("\\s+", " ")
+                .strip();
+    }
+
+    @Override
+    public void close() {
+        workers.shutdown();
+        reader.shutdown();
+    }
+}

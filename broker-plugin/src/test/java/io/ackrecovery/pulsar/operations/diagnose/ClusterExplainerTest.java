@@ -1,0 +1,231 @@
+package io.ackrecovery.pulsar.operations.diagnose;
+
+import static io.ackrecovery.pulsar.operations.diagnose.FakeSources.NOW;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ackrecovery.admin.brokers.Gathered;
+import io.ackrecovery.admin.diagnose.Diagnosis.Finding;
+import io.ackrecovery.admin.diagnose.Diagnosis.Step;
+import io.ackrecovery.admin.hanging.HangingReport.NotKnown;
+import io.ackrecovery.admin.internal.ClusterDiagnosis;
+import io.ackrecovery.admin.recoveries.Json;
+import io.ackrecovery.log.LogKind;
+import io.ackrecovery.log.internal.loss.EmptiedBookies;
+import io.ackrecovery.pulsar.operations.diagnose.BrokerFacts.Held;
+import io.ackrecovery.pulsar.operations.diagnose.BrokerFacts.Sample;
+import io.ackrecovery.pulsar.operations.diagnose.BrokerFacts.Transactions;
+import io.ackrecovery.store.internal.Advice;
+import io.ackrecovery.store.internal.BookieAdvice;
+import io.ackrecovery.store.internal.Problem;
+import io.ackrecovery.supervisor.status.RecoveryPhase;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** What the scripted answers of brokers explain. They pass through JSON, as between brokers. */
+class ClusterExplainerTest {
+
+    private static final Transactions QUIET = new Transactions(1, true, Sample.NONE, Sample.NONE, List.of());
+
+    private final Gathered gathered = new Gathered(new TreeMap<>(), new TreeMap<>());
+    private Optional<BookieFacts> bookies = Optional.of(new BookieFacts(3, List.of(), List.of(), 2));
+    private Optional<Integer> coordinators = Optional.of(2);
+
+    @Test
+    void aHealthyClusterGetsAFewLines() {
+        add(QUIET, Stream.of());
+        add(QUIET, Stream.of());
+
+        assertThat(explain().findings()).isEmpty();
+        assertThat(explain().incomplete()).isEmpty();
+        assertThat(explain().checked())
+                .hasSize(4)
+                .contains("Examined 2 brokers with 2000 recoveries.")
+                .anyMatch(line -> line.contains("2 of 2 are loaded"));
+    }
+
+    @Test
+    void healthyBrokersAndRecoveriesChangeOnlyTheNumbers() {
+        add(QUIET, Stream.of(recovery(0, RecoveryPhase.BACKING_OFF, Problem.UNAVAILABLE)));
+        add(QUIET, Stream.of());
+        String few = Json.tree(explain()).toString().replaceAll("[0-9]+", "N");
+
+        IntStream.range(2, 100).forEach(broker -> add(QUIET, Stream.of()));
+
+        assertThat(explain().checked()).contains("Examined 100 brokers with 100000 recoveries.");
+        assertThat(Json.tree(explain()).toString().replaceAll("[0-9]+", "N")).isEqualTo(few);
+    }
+
+    @Test
+    void logsBehindOneBookieAreOneFinding() {
+        bookies = Optional.of(new BookieFacts(2, List.of(), List.of("down:1"), 2));
+        for (int broker = 0; broker < 5; broker++) {
+            add(
+                    QUIET,
+                    IntStream.range(100 * broker, 100 * broker + 100)
+                            .mapToObj(number -> recovery(number, RecoveryPhase.BACKING_OFF, Problem.UNAVAILABLE)));
+        }
+
+        assertThat(explain().findings())
+                .extracting(Finding::cause)
+                .containsExactly("bookies_down", "storage_unavailable");
+        Finding found = explain().findings().get(1);
+        assertThat(found.count()).isEqualTo(500);
+        assertThat(found.topics()).hasSize(3);
+        assertThat(found.details()).contains("And 497 more.").anyMatch(line -> line.contains("data: down:1 (down), "));
+        assertThat(Json.bytes(explain()).length).isLessThan(3000);
+    }
+
+    @Test
+    void theWorstComesFirst() {
+        gathered.missing().put("b:9", "broker b:9 did not answer");
+        bookies = Optional.of(new BookieFacts(1, List.of("full:1"), List.of("down:1"), 2));
+        Sample hanging = new Sample(List.of(new Held("(0,1)", "persistent://t/n/a", NOW - 60_000)), false);
+        Sample old = new Sample(List.of(new Held("(0,2)", "persistent://t/n/b", NOW - 600_000)), true);
+        add(
+                new Transactions(0, true, hanging, old, List.of(new NotKnown(1, 4, "it is not loaded"))),
+                Stream.of(
+                        recovery(1, RecoveryPhase.RECOVERING, null),
+                        recovery(2, RecoveryPhase.OPENING, Problem.UNAVAILABLE),
+                        recovery(3, RecoveryPhase.STOPPED, Problem.LOST),
+                        coordinator(0, RecoveryPhase.BACKING_OFF, Problem.UNAVAILABLE),
+                        coordinator(1, RecoveryPhase.STOPPED, Problem.LOST)));
+        add(new Transactions(0, true, hanging, Sample.NONE, List.of()), Stream.of());
+
+        assertThat(explain().findings())
+                .allMatch(found -> !found.steps().isEmpty() && found.scope().equals("cluster"))
+                .extracting(found -> found.cause() + ": " + found.summary())
+                .containsExactly(
+                        "brokers_missing: 1 of 3 brokers cannot be examined.",
+                        "bookies_down: 1 of 3 bookies is down.",
+                        "too_few_bookies: A new ledger needs 2 writable bookies, but 1 is left.",
+                        "coordinator_stopped: 1 transaction coordinator has stopped: data is lost.",
+                        "coordinator_recovering: 1 transaction coordinator keeps retrying: the storage is unavailable.",
+                        "recovery_stopped: 1 recovery has stopped: data is lost.",
+                        "storage_unavailable: 1 recovery keeps retrying: the storage is unavailable.",
+                        "recovering: 1 recovery takes long to replay its log.",
+                        "transaction_hanging: 1 transaction hangs.",
+                        "coordinator_unavailable: 1 coordinator gives no answer about old open transactions.",
+                        "transaction_running: At least 1 long transaction holds back its topics.");
+        assertThat(explain().incomplete()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @EnumSource(Problem.class)
+    void theStepsComeFromTheTable(Problem problem) {
+        RecoveryFacts stopped = coordinator(0, RecoveryPhase.STOPPED, problem);
+        add(QUIET, Stream.of(stopped));
+
+        assertThat(explain().findings().get(0).steps())
+                .extracting(Step::text)
+                .isEqualTo(Advice.of(
+                                problem,
+                                Advice.Log.of(stopped.log(), null, null),
+                                new Advice.Known(false, true, 7L, BookieAdvice.Disks.KNOWN))
+                        .steps()
+                        .stream()
+                        .map(Advice.Step::text)
+                        .toList());
+    }
+
+    @Test
+    void whatIsNotKnownDoesNotLookHealthy() {
+        gathered.answers().put("b:1", Json.tree(Map.of("other", "format")));
+        add(Transactions.NONE, Stream.of());
+        bookies = Optional.empty();
+        coordinators = Optional.empty();
+
+        assertThat(explain().findings()).extracting(Finding::cause).containsExactly("brokers_missing");
+        assertThat(explain().incomplete()).hasSize(3);
+        assertThat(explain().checked())
+                .anyMatch(line -> line.startsWith("Not checked: hanging transactions on 1 broker"));
+    }
+
+    @Test
+    void anEmptiedBookieIsStoppedOnlyIfItDoesNotRefillItself() {
+        List<String> one = List.of("a;b");
+        Finding refilling = explain(new EmptiedBookies(one, List.of(), 3, 0, List.of(), List.of(), null))
+                .findings()
+                .get(0);
+        Finding formatted = explain(new EmptiedBookies(one, one, 3, 0, List.of(), List.of("orders"), null))
+                .findings()
+                .get(0);
+
+        assertThat(refilling.toString())
+                .contains("bookies_emptied", "copies the entries back", "If such a bookie has restarted")
+                .doesNotContain("Stop a;b", "may have been cut", "repair");
+        assertThat(formatted.toString())
+                .contains("Stop a;b", "may have been cut", "orders", "recover --force 'a;b'")
+                .doesNotContain("repair");
+    }
+
+    @Test
+    void anUnfinishedSearchForEmptiedBookiesIsNoAllClear() {
+        assertThat(explain(EmptiedBookies.notExamined("slow")).incomplete())
+                .containsExactly("Not examined: whether bookies have come back empty: slow.");
+    }
+
+    private ClusterDiagnosis explain() {
+        return explain(EmptiedBookies.NONE);
+    }
+
+    private ClusterDiagnosis explain(EmptiedBookies emptied) {
+        return new ClusterExplainer(
+                        ClusterFacts.of(gathered, bookies, coordinators).with(emptied), NOW)
+                .explain();
+    }
+
+    private void add(Transactions transactions, Stream<RecoveryFacts> recoveries) {
+        List<RecoveryFacts> all = recoveries.toList();
+        List<RecoveryFacts> ofCoordinators =
+                all.stream().filter(each -> each.subscription() == null).toList();
+        List<RecoveryGroup> groups = RecoveryGroup.merge(
+                all.stream().filter(each -> !ofCoordinators.contains(each)).map(RecoveryGroup::of));
+        gathered.answers()
+                .put(
+                        "a:" + gathered.answers().size(),
+                        Json.tree(new BrokerFacts(ofCoordinators, groups, 1000, transactions, null, null)));
+    }
+
+    private static RecoveryFacts recovery(int number, RecoveryPhase phase, Problem problem) {
+        return new RecoveryFacts(
+                "t/n/persistent/o" + number + "-s__transaction_pending_ack",
+                "persistent://t/n/o" + number,
+                "s",
+                phase,
+                NOW,
+                null,
+                1,
+                2,
+                null,
+                null,
+                failure(problem, "other:" + number % 20));
+    }
+
+    private static RecoveryFacts coordinator(int id, RecoveryPhase phase, Problem problem) {
+        return new RecoveryFacts(
+                LogKind.logOfCoordinator(id),
+                Investigation.COORDINATORS + "-partition-" + id,
+                null,
+                phase,
+                NOW,
+                null,
+                1,
+                2,
+                null,
+                null,
+                failure(problem, "other:0"));
+    }
+
+    private static RecoveryFacts.Failure failure(Problem problem, String secondBookie) {
+        return problem == null
+                ? null
+                : new RecoveryFacts.Failure(problem, "cannot read ledger 7", 7L, List.of("down:1", secondBookie), true);
+    }
+}

@@ -1,0 +1,45 @@
+package io.ackrecovery.pulsar.operations.diagnose;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ackrecovery.pulsar.logs.OpenTransactions;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.apache.commons.collections4.map.LinkedMap;
+import org.apache.pulsar.client.api.transaction.TxnID;
+import org.junit.jupiter.api.Test;
+
+class HoldTimesTest {
+
+    @Test
+    void countsEachTransactionFromItsFirstSample() {
+        HoldTimes times = new HoldTimes();
+        TxnID first = new TxnID(0, 1);
+        TxnID second = new TxnID(0, 2);
+        assertThat(times.longest(Set.of(first), 100)).isZero();
+        assertThat(times.longest(Set.of(first, second), 130)).isEqualTo(30);
+        assertThat(times.longest(Set.of(second), 150)).isEqualTo(20);
+        assertThat(times.longest(Set.of(), 160)).isZero();
+    }
+
+    /** A sample without the oldest transaction would reset its time. */
+    @Test
+    void aSampleHasTheOldestTransactionWhileOthersBeginAndEnd() {
+        Map<Integer, Integer> open = new LinkedMap<>();
+        open.put(0, 0);
+        CompletableFuture<Void> traffic = CompletableFuture.runAsync(() -> {
+            for (int id = 10; id < 3_000_000; id++) {
+                open.put(id, id);
+                open.remove(id - 9);
+            }
+        });
+        do {
+            assertThat(OpenTransactions.oldest(open, 5))
+                    .containsEntry(0, 0)
+                    .hasSizeLessThanOrEqualTo(5)
+                    .doesNotContainValue(null);
+        } while (!traffic.isDone());
+        assertThat(traffic).isCompleted();
+    }
+}

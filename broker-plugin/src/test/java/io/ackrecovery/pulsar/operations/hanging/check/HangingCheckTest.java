@@ -1,0 +1,295 @@
+package io.ackrecovery.pulsar.operations.hanging.check;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.anyLong;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.never;
+import static org.mockito.Mockito.times;
+import static org.mockito.Mockito.verify;
+import static org.mockito.Mockito.when;
+
+import io.ackrecovery.admin.hanging.HangingReport;
+import io.ackrecovery.pulsar.operations.hanging.access.Calls;
+import io.ackrecovery.pulsar.operations.hanging.access.CoordinatorAnswer;
+import io.ackrecovery.pulsar.operations.hanging.access.Coordinators;
+import io.ackrecovery.pulsar.operations.hanging.access.HangingSettings;
+import io.ackrecovery.pulsar.operations.hanging.access.LoadedParticipant;
+import io.ackrecovery.pulsar.operations.hanging.evidence.Evidence;
+import io.ackrecovery.pulsar.operations.hanging.evidence.EvidenceSearch;
+import io.ackrecovery.store.hanging.Fact;
+import io.ackrecovery.store.internal.TransactionCounter;
+import io.ackrecovery.store.record.CoordinatorRecord.Status;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.LongStream;
+import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.common.policies.data.TransactionCoordinatorStats;
+import org.apache.pulsar.metadata.api.MetadataStore;
+import org.apache.pulsar.metadata.api.MetadataStoreConfig;
+import org.apache.pulsar.metadata.api.MetadataStoreException;
+import org.apache.pulsar.metadata.api.MetadataStoreFactory;
+import org.apache.pulsar.transaction.coordinator.TxnMeta;
+import org.apache.pulsar.transaction.coordinator.proto.TxnStatus;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class HangingCheckTest {
+
+    private static final Duration INTERVAL = Duration.ofSeconds(15);
+    private static final HangingSettings SETTINGS =
+            new HangingSettings(true, INTERVAL, Duration.ofSeconds(30), 50, 2, 100, Duration.ofSeconds(10));
+    private static final TxnID ID = new TxnID(0, 5);
+    private static final CoordinatorAnswer FORGOTTEN =
+            new CoordinatorAnswer.Forgotten(Fact.FORGOTTEN, new TransactionCounter(1_000_000));
+    private static final Evidence UNDECIDED = Evidence.of(Set.of(Fact.FORGOTTEN));
+
+    private final Coordinators coordinators = mock(Coordinators.class);
+    private final EvidenceSearch evidence = mock(EvidenceSearch.class);
+    private final TransactionCoordinatorStats stats = new TransactionCoordinatorStats();
+    private final Map<TxnID, List<LoadedParticipant>> open = new HashMap<>(Map.of(ID, List.of()));
+    private Instant now = Instant.parse("2026-01-01T00:00:00Z");
+    private final MetadataStore store = MetadataStoreFactory.create(
+            "memory:local", MetadataStoreConfig.builder().build());
+    private final LongTransactions lists = new LongTransactions(store, new Calls(Runnable::run, Duration.ofMinutes(1)));
+    private final HangingCheck check = new HangingCheck(SETTINGS, () -> now, coordinators, evidence, lists);
+
+    HangingCheckTest() throws MetadataStoreException {}
+
+    @AfterEach
+    void closeStore() throws Exception {
+        store.close();
+    }
+
+    @BeforeEach
+    void coordinatorIsOnAnotherBroker() {
+        stats.state = "Ready";
+        stats.leastSigBits = 1000;
+        stats.ongoingTxnSize = 1;
+
+        when(evidence.withParticipants(any(), any())).thenReturn(completedFuture(UNDECIDED));
+        when(coordinators.exists(0)).thenReturn(completedFuture(true));
+        when(coordinators.stats(0)).thenReturn(completedFuture(Optional.of(stats)));
+        when(coordinators.load(0)).thenReturn(CompletableFuture.failedFuture(new TimeoutException()));
+        when(evidence.run(any(), any(), any(), anyLong())).thenReturn(completedFuture(UNDECIDED));
+        answers(FORGOTTEN);
+    }
+
+    @Test
+    void asksOnlyAboutAnOldTransactionAndReportsItAfterASecondLook() {
+        checks(2);
+        verify(coordinators, never()).stats(anyLong());
+        assertThat(checks(1).count()).isZero();
+        assertThat(checks(1).transactions()).singleElement().satisfies(found -> {
+            assertThat(found.ageInMillis()).isEqualTo(45_000);
+            assertThat(found.commands()).hasSize(2);
+        });
+
+        assertThat(checks(100).count()).isOne();
+        verify(coordinators, times(2)).ask(ID);
+        verify(evidence).run(any(), any(), any(), anyLong());
+        open.clear();
+        assertThat(checks(1).count()).isZero();
+    }
+
+    @Test
+    void aCoordinatorWithoutAnAnswerConfirmsNothing() {
+        checks(3);
+        when(coordinators.stats(0)).thenReturn(CompletableFuture.failedFuture(new TimeoutException()));
+
+        HangingReport report = checks(100);
+
+        assertThat(report.count()).isZero();
+        assertThat(report.notKnown()).containsExactly(new HangingReport.NotKnown(0, 1, "TimeoutException"));
+        verify(coordinators, never()).load(anyLong());
+    }
+
+    @Test
+    void asksAgainAboutARunningTransactionWhenTheLowWaterMarkHasPassedIt() {
+        answers(new CoordinatorAnswer.Elsewhere(Long.MAX_VALUE, 1, Status.OPEN));
+        assertThat(checks(20).count()).isZero();
+        verify(coordinators).ask(ID);
+
+        stats.lowWaterMark = ID.getLeastSigBits();
+        answers(FORGOTTEN);
+        assertThat(checks(2).count()).isOne();
+    }
+
+    @Test
+    void limitsQueriesAndSaysThatSomeTransactionsAreNotFollowed() {
+        answers(new CoordinatorAnswer.Elsewhere(Long.MAX_VALUE, 1, Status.OPEN));
+        LongStream.range(10, 100).forEach(number -> open.put(new TxnID(0, number), List.of()));
+
+        assertThat(checks(3).incomplete()).isTrue();
+        verify(coordinators, times(2)).ask(any());
+        checks(30);
+        verify(coordinators, times(62)).ask(any());
+    }
+
+    @Test
+    void hangingTransactionsKeepTheirPlacesUpToTheLimit() {
+        LongStream.range(10, 100).forEach(number -> open.put(new TxnID(0, number), List.of()));
+
+        assertThat(checks(40).count()).isEqualTo(SETTINGS.maxTransactions());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 1, 20", "true, 100, 20", "true, 200, 20", "false, 1, 130", "false, 200, 130"})
+    void healthyTransactionsBeyondTheLimitDoNotHideAHangingOne(boolean areListed, long number, int withinChecks) {
+        TxnID hanging = new TxnID(0, number);
+        Map<TxnID, TxnMeta> running = new HashMap<>();
+        LongStream.rangeClosed(1, 200).filter(other -> other != number).forEach(other -> {
+            TxnID id = new TxnID(0, other);
+            TxnMeta transaction = mock(TxnMeta.class);
+            when(transaction.id()).thenReturn(id);
+            running.put(id, transaction);
+            open.put(id, List.of());
+        });
+        if (areListed) {
+            lists.publish(Map.of(0L, new Coordinators.Local(running, stats)), 0).join();
+        }
+        answers(new CoordinatorAnswer.Elsewhere(Long.MAX_VALUE, 1, Status.OPEN));
+        when(coordinators.ask(hanging)).thenReturn(completedFuture(FORGOTTEN));
+        checks(3);
+        open.put(hanging, List.of());
+
+        assertThat(checks(withinChecks).transactions())
+                .extracting(HangingReport.Hanging::transaction)
+                .containsExactly(hanging.toString());
+        assertThat(checks(7).count()).isOne();
+    }
+
+    @Test
+    void countsTheParticipantsThatAQueryInvolves() {
+        answers(new CoordinatorAnswer.Elsewhere(Long.MAX_VALUE, 500, Status.OPEN));
+        open.put(new TxnID(0, 6), List.of());
+
+        checks(3);
+
+        verify(coordinators).ask(any());
+    }
+
+    @Test
+    void newTransactionsDoNotKeepAnOlderOneFromBeingAskedAgain() {
+        answers(new CoordinatorAnswer.Elsewhere(0, 1, Status.OPEN));
+        checks(2);
+        when(coordinators.ask(ID))
+                .thenReturn(completedFuture(
+                        new CoordinatorAnswer.Elsewhere(now.plusSeconds(90).toEpochMilli(), 1, Status.OPEN)))
+                .thenReturn(completedFuture(FORGOTTEN));
+
+        for (long number = 10; number < 50; number += 2) {
+            open.put(new TxnID(0, number), List.of());
+            open.put(new TxnID(0, number + 1), List.of());
+            checks(1);
+        }
+
+        assertThat(checks(1).count()).isOne();
+    }
+
+    @Test
+    void loadsACoordinatorWithGrowingPauses() {
+        when(coordinators.stats(0)).thenReturn(completedFuture(Optional.empty()));
+
+        assertThat(checks(2 + 16).count()).isZero();
+
+        verify(coordinators, times(5)).load(0);
+    }
+
+    @Test
+    void countsATransactionWhoseCoordinatorDoesNotExist() {
+        when(coordinators.stats(0)).thenReturn(completedFuture(Optional.empty()));
+        when(coordinators.exists(0)).thenReturn(completedFuture(false));
+
+        assertThat(checks(5).count()).isOne();
+
+        verify(coordinators, never()).load(anyLong());
+    }
+
+    @Test
+    void eachStatusInALocalCoordinatorGetsItsOwnTime() {
+        TxnMeta transaction = mock(TxnMeta.class);
+        when(transaction.id()).thenReturn(ID);
+        when(transaction.status()).thenReturn(TxnStatus.OPEN);
+        when(transaction.getOpenTimestamp()).thenReturn(now.toEpochMilli());
+        when(transaction.getTimeoutAt()).thenReturn(10 * INTERVAL.toMillis());
+        when(coordinators.local()).thenReturn(Map.of(0L, new Coordinators.Local(Map.of(ID, transaction), stats)));
+        open.clear();
+        assertThat(checks(12).count()).isZero();
+        assertThat(checks(1).transactions().get(0).kind()).isEqualTo("overdue");
+        checks(100);
+        verify(evidence).run(any(), any(), any(), anyLong());
+        verify(evidence, times(6)).withParticipants(any(), any());
+
+        when(transaction.status()).thenReturn(TxnStatus.COMMITTING);
+        when(evidence.run(any(), any(), any(), anyLong()))
+                .thenReturn(CompletableFuture.failedFuture(new TimeoutException()));
+        assertThat(checks(2).count()).isZero();
+        HangingReport.Hanging stuck = checks(1).transactions().get(0);
+        assertThat(stuck.kind()).isEqualTo("stuck_committing");
+        assertThat(stuck.commands()).singleElement().asString().contains("--commit");
+    }
+
+    @Test
+    void longTransactionsThatTheirCoordinatorListsDoNotDelayAFinding() {
+        Map<TxnID, TxnMeta> running = new HashMap<>();
+        for (long number = 1; number < 49; number++) {
+            TxnID id = new TxnID(0, number);
+            TxnMeta transaction = mock(TxnMeta.class);
+            when(transaction.id()).thenReturn(id);
+            running.put(id, transaction);
+            open.put(id, List.of());
+        }
+        lists.publish(Map.of(0L, new Coordinators.Local(running, stats)), 0).join();
+        answers(new CoordinatorAnswer.NotKnown("a participant is not loaded"));
+        TxnID hanging = new TxnID(0, 49);
+        open.put(hanging, List.of());
+        when(coordinators.ask(hanging)).thenReturn(completedFuture(FORGOTTEN));
+
+        HangingReport report = checks(4);
+
+        assertThat(report.count()).isOne();
+        assertThat(report.notKnown()).isEmpty();
+    }
+
+    @Test
+    void aLookDoesNotWaitForTheAgeAndCountsWhatIsUnconfirmed() {
+        long begun = check.beginLook(open);
+
+        assertThat(check.look(open, begun).join().pending()).isOne();
+        assertThat(check.look(open, begun).join().count()).isOne();
+        assertThat(check.hasMoreToLookAt(begun)).isFalse();
+    }
+
+    @Test
+    void aLookLoadsNoCoordinator() {
+        when(coordinators.stats(0)).thenReturn(completedFuture(Optional.empty()));
+
+        assertThat(check.look(open, check.beginLook(open)).join().notKnown()).hasSize(1);
+        verify(coordinators, never()).load(anyLong());
+    }
+
+    private void answers(CoordinatorAnswer coordinatorAnswer) {
+        when(coordinators.ask(any())).thenReturn(completedFuture(coordinatorAnswer));
+    }
+
+    private HangingReport checks(int count) {
+        HangingReport report = HangingReport.EMPTY;
+        for (int i = 0; i < count; i++) {
+            now = now.plus(INTERVAL);
+            report = check.run(open).join();
+        }
+        return report;
+    }
+}
