@@ -308,7 +308,7 @@
               <outputDirectory>${nested.directory}</outputDirectory>
               <includes>
                 <include>io/ackrecovery/pulsar/*/*</include>
-                <include>io/ackrecovery/pulsar/*/*/*</include>
+                <include>io/ackrecovery/pulsar/*/*/**/*</include>
                 <include>reference.conf</include>
               </includes>
               <excludes>
