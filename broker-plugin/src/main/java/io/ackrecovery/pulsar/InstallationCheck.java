@@ -46,7 +46,7 @@ final class InstallationCheck {
     private final PrintStream out;
 
     /** Keeps the plug-in's classes, which would otherwise be unpacked for each check. */
-    private final ClassLoader plugin = PluginClasses.loader();
+    private final PluginLoader plugin = PluginClasses.loader();
 
     private InstallationCheck(ServiceConfiguration conf, FolderCheck folders, PrintStream out) {
         this.conf = conf;
@@ -113,6 +113,7 @@ final class InstallationCheck {
             print(out, "error", "No provider is the plug-in's: set at least one");
         }
         UnsupportedPulsar.warning(PulsarVersion.getVersion()).ifPresent(untested -> print(out, "warning", untested));
+        checkTools();
         checkSettings();
         checkServlet();
         if (new File(CLIENT_CONF).isFile()) {
@@ -162,6 +163,14 @@ final class InstallationCheck {
             print(out, "error", ExceptionUtils.getMessage(refused.getCause()));
         } catch (ReflectiveOperationException | LinkageError missing) {
             print(out, "error", "Cannot load " + name + " (" + missing + "): " + remedy);
+        }
+    }
+
+    private void checkTools() {
+        try {
+            plugin.links().unsupportedTools().forEach(tool -> print(out, "warning", "No " + tool));
+        } catch (ReflectiveOperationException | LinkageError broken) {
+            print(out, "error", "Cannot check the tools: " + ExceptionUtils.getRootCauseMessage(broken));
         }
     }
 

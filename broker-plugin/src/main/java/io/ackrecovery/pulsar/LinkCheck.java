@@ -41,6 +41,9 @@ final class LinkCheck {
     private final ClassLoader broker;
     private final Map<String, Optional<ClassFile>> files = new HashMap<>();
 
+    /** The classes of earlier checks that have found nothing missing. */
+    private final Set<String> linked = new HashSet<>();
+
     /**
      * @param plugin finds the plug-in's classes and libraries
      * @param broker finds the classes that the plug-in shares with the broker
@@ -56,16 +59,34 @@ final class LinkCheck {
      * @return names of classes and members
      */
     SortedSet<String> missing(String... roots) {
+        return missing(Set.of(roots), Set.of());
+    }
+
+    /** @param optional classes that are not followed. What refers to them counts as linked in later checks too */
+    SortedSet<String> missing(Set<String> roots, Set<String> optional) {
+        List<String> skipped =
+                optional.stream().map(name -> name.replace('.', '/')).toList();
         Set<String> checked = new HashSet<>(ADAPTERS);
+        checked.addAll(linked);
+        checked.addAll(skipped);
         SortedSet<String> missing = new TreeSet<>();
         for (String root : roots) {
             missing.addAll(missing(root.replace('.', '/'), checked));
         }
         ADAPTERS.stream()
-                .map(adapter -> missing(adapter, new HashSet<>()))
+                .map(adapter -> missing(adapter, new HashSet<>(linked)))
                 .min(Comparator.comparing(Set::size))
                 .ifPresent(missing::addAll);
+        if (missing.isEmpty()) {
+            checked.removeAll(skipped);
+            linked.addAll(checked);
+        }
         return missing;
+    }
+
+    /** Frees the class files that were read, which take several megabytes. */
+    void releaseFiles() {
+        files.clear();
     }
 
     private SortedSet<String> missing(String root, Set<String> checked) {

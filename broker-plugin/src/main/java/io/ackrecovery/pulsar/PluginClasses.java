@@ -41,6 +41,7 @@ final class PluginClasses {
         UnsupportedPulsar.refuse(type, ALL_LINK.get() ? Set.of() : missing(name));
         Compatibility.ofBroker().require(recovery, type);
         try {
+            loader.links().connectTools();
             return loader.loadClass(name).asSubclass(type).getConstructor(type).newInstance(stock);
         } catch (InvocationTargetException thrown) {
             throw new IllegalStateException("Ack Recovery cannot start", thrown.getCause());
@@ -59,12 +60,13 @@ final class PluginClasses {
         PluginLoader loader = loader();
         if (ALL_LINK.get()) {
             loader.loadClass(REHEARSAL).getMethod("begin").invoke(null);
+            loader.links().connectTools();
         }
         return loader;
     }
 
     private static Set<String> missing(String... providers) {
-        return new LinkCheck(loader(), PluginLoader.class.getClassLoader()).missing(providers);
+        return loader().links().missing(Set.of(providers), Set.of());
     }
 
     /** A static exception of the class has the stack trace of its initialization, which must not contain classes of the plug-in. */

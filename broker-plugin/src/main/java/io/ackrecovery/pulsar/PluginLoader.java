@@ -35,12 +35,18 @@ final class PluginLoader extends ClassLoader {
     private final NestedJars jars;
     private final ClassLoader broker;
     private final ProtectionDomain domain;
+    private final PluginLinks links;
 
     private PluginLoader(NestedJars jars, ClassLoader broker, ProtectionDomain domain) {
         super("ack-recovery", ClassLoader.getPlatformClassLoader());
         this.jars = jars;
         this.broker = broker;
         this.domain = domain;
+        links = new PluginLinks(this, broker);
+    }
+
+    PluginLinks links() {
+        return links;
     }
 
     /** Creates a loader for the jar that this class was loaded from. */

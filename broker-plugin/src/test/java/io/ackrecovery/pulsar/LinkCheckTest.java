@@ -2,8 +2,12 @@ package io.ackrecovery.pulsar;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ackrecovery.pulsar.operations.Wiring;
 import io.ackrecovery.pulsar.pendingack.PluginProvider;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.net.MalformedURLException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -15,7 +19,11 @@ import org.apache.bookkeeper.mledger.proto.ManagedLedgerInfo;
 import org.apache.pulsar.broker.transaction.pendingack.impl.MLPendingAckStore;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.objectweb.asm.ClassReader;
+import org.objectweb.asm.ClassWriter;
+import org.objectweb.asm.tree.ClassNode;
 
 /**
  * Every class, method and field that the plug-in needs exists in every supported version of Pulsar. The build copies the jars of the versions
@@ -66,10 +74,51 @@ class LinkCheckTest {
                                     ActorTransactionMetadataStoreProvider.class.getName(),
                                     ActorTransactionBufferProvider.class.getName(),
                                     PluginProvider.class.getName(),
+                                    Wiring.class.getName(),
                                     "io.ackrecovery.pulsar.coordinator.CoordinatorProvider",
                                     "io.ackrecovery.pulsar.buffer.BufferProvider"))
                     .isEmpty();
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            broker/service/persistent/PersistentTopic | getShadowSourceTopic      | diagnose
+            broker/service/BrokerService              | addTopicEventListener     | watch diagnose
+            broker/TransactionMetadataStoreService    | addProducedPartitionToTxn | check diagnose repair
+            common/naming/SystemTopicNames            | isTransactionCoordinatorAssign | repair
+            broker/authorization/AuthorizationService | isProxyRole               | admin
+            """)
+    void aMemberThatOnlyToolsUseTurnsOffOnlyThose(String owner, String member, String off) {
+        LinkCheck check = new LinkCheck(TESTS, without("org/apache/pulsar/" + owner + ".class", member));
+
+        assertThat(check.missing(PluginClasses.PENDING_ACKS, PluginClasses.COORDINATORS, PluginClasses.BUFFERS))
+                .isEmpty();
+        assertThat(Wiring.unsupported(check::missing))
+                .allMatch(reason -> reason.endsWith("." + member))
+                .map(reason -> reason.split("\\W", 2)[0])
+                .containsExactly(off.split(" "));
+    }
+
+    private static ClassLoader without(String file, String method) {
+        return new ClassLoader(TESTS) {
+            @Override
+            public InputStream getResourceAsStream(String name) {
+                if (!name.equals(file)) {
+                    return super.getResourceAsStream(name);
+                }
+                try (InputStream original = super.getResourceAsStream(name)) {
+                    ClassNode changed = new ClassNode();
+                    new ClassReader(original).accept(changed, ClassReader.SKIP_CODE);
+                    changed.methods.removeIf(each -> each.name.equals(method));
+                    ClassWriter writer = new ClassWriter(0);
+                    changed.accept(writer);
+                    return new ByteArrayInputStream(writer.toByteArray());
+                } catch (IOException unreadable) {
+                    throw new UncheckedIOException(unreadable);
+                }
+            }
+        };
     }
 
     static final class UsesAClassOfLaterVersions {

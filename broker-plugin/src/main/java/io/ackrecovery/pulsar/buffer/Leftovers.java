@@ -1,14 +1,16 @@
 package io.ackrecovery.pulsar.buffer;
 
 import io.ackrecovery.log.bookkeeper.Stages;
-import io.ackrecovery.pulsar.operations.hanging.access.LoadedBuffer;
-import io.ackrecovery.pulsar.operations.hanging.access.LoadedParticipant;
-import io.ackrecovery.pulsar.operations.hanging.evidence.StoredDecisions;
+import io.ackrecovery.pulsar.compat.StockInternals;
+import io.ackrecovery.pulsar.logs.OpenTransactions;
+import io.ackrecovery.pulsar.logs.StoredDecisions;
 import io.ackrecovery.store.hanging.Decision;
 import io.ackrecovery.supervisor.policy.Backoff;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -68,10 +70,10 @@ record Leftovers(PersistentTopic topic, TopicTransactionBuffer buffer) {
     /** Pulsar continues with the next leftover only after an abort. */
     private CompletableFuture<Void> endNext(TxnID ended) {
         Map<Long, Long> marks = buffer.getStats(true).lowWaterMarks;
-        return new LoadedBuffer(topic, buffer)
-                .abortedAfter(ended, marks)
-                .map(next ->
-                        buffer.abortTxn(next, marks.getOrDefault(next.getMostSigBits(), LoadedParticipant.KEEP_OTHERS)))
+        Set<TxnID> open = OpenTransactions.all(StockInternals.ongoingTransactions(buffer), buffer)
+                .keySet();
+        return OpenTransactions.abortedAfter(ended, open, marks)
+                .map(next -> buffer.abortTxn(next, Objects.requireNonNull(marks.get(next.getMostSigBits()))))
                 .orElseGet(() -> CompletableFuture.completedFuture(null));
     }
 

@@ -4,7 +4,7 @@ import io.ackrecovery.log.ForwardingLog;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.bookkeeper.FailureContext;
 import io.ackrecovery.log.bookkeeper.Stages;
-import io.ackrecovery.pulsar.operations.hanging.evidence.StoredDecisions;
+import io.ackrecovery.pulsar.logs.StoredDecisions;
 import io.ackrecovery.store.CoordinatorTransactions;
 import io.ackrecovery.store.hanging.Decision;
 import io.ackrecovery.store.record.TxnId;

@@ -1,7 +1,7 @@
 package io.ackrecovery.pulsar.coordinator;
 
+import io.ackrecovery.pulsar.logs.StoredDecisions;
 import io.ackrecovery.pulsar.logs.TxnIds;
-import io.ackrecovery.pulsar.operations.hanging.evidence.StoredDecisions;
 import io.ackrecovery.store.hanging.Decision;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,12 +1,14 @@
 package io.ackrecovery.pulsar.logs;
 
 import io.ackrecovery.pulsar.compat.StockInternals;
+import java.util.Collection;
 import java.util.ConcurrentModificationException;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Objects;
+import java.util.Optional;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
 import org.apache.pulsar.broker.transaction.buffer.impl.TopicTransactionBuffer;
@@ -31,6 +33,19 @@ public final class OpenTransactions {
                         && StockInternals.showsOpenTransactions()
                 ? oldest(StockInternals.ongoingTransactions(buffer), max)
                 : Map.of();
+    }
+
+    /**
+     * After each end, Pulsar aborts the first open transaction if a low-water mark has passed it earlier.
+     *
+     * @param open the oldest first, with or without the ended transaction
+     * @param lowWaterMarks by coordinator
+     */
+    public static Optional<TxnID> abortedAfter(TxnID ended, Collection<TxnID> open, Map<Long, Long> lowWaterMarks) {
+        return open.stream()
+                .filter(other -> !other.equals(ended))
+                .findFirst()
+                .filter(next -> next.getLeastSigBits() <= lowWaterMarks.getOrDefault(next.getMostSigBits(), -1L));
     }
 
     public static <K, V> Map<K, V> oldest(Map<K, V> changing, int max) {

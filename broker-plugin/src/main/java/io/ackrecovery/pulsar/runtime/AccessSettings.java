@@ -9,12 +9,12 @@ import org.apache.pulsar.broker.ServiceConfiguration;
 
 /** Who may read the admin API, explained in {@code reference.conf}. */
 @Section("ack-recovery.access")
-record AccessSettings(String reads, List<String> monitoringRoles) {
+public record AccessSettings(String reads, List<String> monitoringRoles) {
 
     private static final String AUTHORIZED = "authorized";
     private static final String ANY_ROLE = "any-role";
 
-    AccessSettings {
+    public AccessSettings {
         SettingsBinder.check(AccessSettings.class, reads, monitoringRoles);
         reads = reads.toLowerCase(Locale.ROOT);
         if (!List.of("", AUTHORIZED, ANY_ROLE).contains(reads)) {
@@ -24,7 +24,7 @@ record AccessSettings(String reads, List<String> monitoringRoles) {
     }
 
     /** Like Pulsar's own API, a broker authorizes only if it also authenticates. */
-    boolean authorizesReads(ServiceConfiguration conf) {
+    public boolean authorizesReads(ServiceConfiguration conf) {
         return reads.equals(AUTHORIZED) && authorizes(conf);
     }
 

@@ -11,8 +11,6 @@ import io.ackrecovery.pulsar.compat.Compatibility;
 import io.ackrecovery.pulsar.compat.Feature;
 import io.ackrecovery.pulsar.guard.Guard;
 import io.ackrecovery.pulsar.guard.GuardSettings;
-import io.ackrecovery.pulsar.operations.diagnose.DiagnoseSettings;
-import io.ackrecovery.pulsar.operations.hanging.access.HangingSettings;
 import io.ackrecovery.store.RecoverySettings;
 import io.ackrecovery.store.preview.PreviewSettings;
 import io.ackrecovery.supervisor.cluster.ClusterSettings;

@@ -2,8 +2,8 @@ package io.ackrecovery.pulsar.runtime;
 
 import io.ackrecovery.admin.BuildInfo;
 import io.ackrecovery.admin.PrometheusText;
+import io.ackrecovery.admin.RecoveryHistory;
 import io.ackrecovery.admin.RecoveryMetrics;
-import io.ackrecovery.admin.http.AdminServlet;
 import io.ackrecovery.log.bookkeeper.BatchReads;
 import io.ackrecovery.pulsar.checkpoint.CheckpointSchedule;
 import io.ackrecovery.pulsar.cluster.BrokerPeers;
@@ -30,6 +30,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import javax.servlet.Servlet;
 import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -49,23 +51,28 @@ public final class BrokerSupervision {
     private final ActorRef<BrokerLogs.Command> logs;
     private final CheckpointSchedule checkpoints;
     private final Optional<BrokerPeers> peers;
-    private final AdminServlet api;
+    private final Servlet api;
     private final LogUsers users = new LogUsers();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final FoundLogs<AwaitingStore> found = new FoundLogs<>();
     private final Map<LoadRequest, String> unanswered = new ConcurrentHashMap<>();
 
     /** Starts the actors. */
-    BrokerSupervision(BrokerSettings settings, PulsarService broker) {
+    BrokerSupervision(BrokerSettings settings, PulsarService broker, Function<InstantSource, Operations> tools) {
         this.settings = settings;
         clock = InstantSource.system();
-        BrokerAdmin admin = new BrokerAdmin(settings.admin(), clock);
+        Operations operations = tools.apply(clock);
+        RecoveryHistory history = new RecoveryHistory(settings.admin().maxHistory(), clock);
         RecoveryMetrics telemetry =
                 RecoveryMetrics.create(broker.getOpenTelemetry().getMeter(), LogOwners::kind);
         PrometheusText prometheus = new PrometheusText();
         StorageWatch storage = new StorageWatch(broker);
         RecoveryObserver observer = RecoveryObserver.all(
-                telemetry, RecoveryMetrics.create(prometheus.meter(), LogOwners::kind), admin.observer(), storage);
+                telemetry,
+                RecoveryMetrics.create(prometheus.meter(), LogOwners::kind),
+                operations.observer(),
+                history,
+                storage);
         BrokerActors actors = BrokerActors.start(settings, broker, observer);
         system = actors.system();
         logs = actors.logs();
@@ -77,13 +84,14 @@ public final class BrokerSupervision {
                 properties -> newClient(broker, properties));
         List<Meter> meters = List.of(broker.getOpenTelemetry().getMeter(), prometheus.meter());
         BrokerReads reads = new BrokerReads(broker, meters);
-        api = admin.servlet(settings, broker, users, batches, system, logs, peers, clock, meters);
+        api = operations.start(
+                new Operations.Replay(broker, settings, system, logs, peers, users, batches, history, meters));
         checkpoints = new CheckpointSchedule(
                 settings.checkpoints(),
                 (delay, task) -> system.scheduler().scheduleOnce(delay, task, system.executionContext()),
                 system.executionContext()::execute,
                 Ticker.system(),
-                admin.history(),
+                history,
                 meters);
         watch(settings.checkpoints().interval(), checkpoints::check);
         storage.start(system);
@@ -123,7 +131,7 @@ public final class BrokerSupervision {
                         properties);
     }
 
-    public AdminServlet api() {
+    public Servlet api() {
         return api;
     }
 

@@ -8,6 +8,7 @@ import io.ackrecovery.pulsar.guard.Guard;
 import io.ackrecovery.pulsar.logs.AwaitingStore;
 import io.ackrecovery.supervisor.policy.Causes;
 import io.opentelemetry.api.metrics.Meter;
+import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,7 @@ import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.ServiceConfiguration;
 import org.slf4j.Logger;
@@ -43,7 +45,14 @@ public final class BrokerSupervisions {
     private static final Set<PulsarService> MEASURED =
             Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
+    private static volatile Function<InstantSource, Operations> operations;
+
     private BrokerSupervisions() {}
+
+    /** Sets what each supervision offers to operators. Must precede the first start. */
+    public static void offer(Function<InstantSource, Operations> tools) {
+        operations = tools;
+    }
 
     /** @throws IllegalArgumentException naming the key, if a setting is invalid */
     public static BrokerSupervision of(PulsarService broker) {
@@ -88,7 +97,7 @@ public final class BrokerSupervisions {
         ServiceConfiguration conf = broker.getConfiguration();
         BrokerSettings settings = BrokerSettings.read(conf, warning -> LOG.warn("Check this setting: {}", warning));
         GUARDS.putIfAbsent(broker, settings.guards().active());
-        BrokerSupervision supervision = new BrokerSupervision(settings, broker);
+        BrokerSupervision supervision = new BrokerSupervision(settings, broker, operations);
         supervision.watch(settings.watchInterval(), () -> {
             PulsarService.State state = broker.getState();
             if (state == PulsarService.State.Closing) {

@@ -12,7 +12,7 @@ import java.util.Optional;
 import org.apache.pulsar.broker.service.BrokerService;
 
 /** Names the subscription, coordinator or topic to which a log of this broker belongs. */
-final class LogOwners {
+public final class LogOwners {
 
     private LogOwners() {}
 
@@ -24,7 +24,7 @@ final class LogOwners {
         };
     }
 
-    static Optional<Name> name(BrokerService broker, LogUsers users, String log) {
+    public static Optional<Name> name(BrokerService broker, LogUsers users, String log) {
         Kind kind = kind(log);
         return switch (kind) {
             case SUBSCRIPTION ->

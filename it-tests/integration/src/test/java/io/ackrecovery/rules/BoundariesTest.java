@@ -59,6 +59,7 @@ class BoundariesTest {
     private static final String SIMULATION = "io.ackrecovery.simulation..";
     private static final String ADMIN = "io.ackrecovery.admin..";
     private static final String PLUGIN = "io.ackrecovery.pulsar..";
+    private static final String OPERATIONS = "io.ackrecovery.pulsar.operations..";
     private static final String CLI = "io.ackrecovery.cli..";
 
     /** Starts and stops bookies for demos and tests. It blocks, and no actor uses it. */
@@ -112,6 +113,27 @@ class BoundariesTest {
     @ArchTest
     static final ArchRule packagesOfThePluginHaveNoCycles =
             slices().matching("io.ackrecovery.pulsar.(*)..").should().beFreeOfCycles();
+
+    @ArchTest
+    static final ArchRule toolsHaveNoCycles =
+            slices().matching("io.ackrecovery.pulsar.operations.(*)..").should().beFreeOfCycles();
+
+    @ArchTest
+    static final ArchRule toolsDoNotDependOnTheirWiring = noClasses()
+            .that()
+            .resideInAPackage("io.ackrecovery.pulsar.operations.*..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("io.ackrecovery.pulsar.operations");
+
+    /** Otherwise a change of Pulsar that concerns only a tool would keep the broker from starting. */
+    @ArchTest
+    static final ArchRule replayDoesNotDependOnTools = noClasses()
+            .that()
+            .resideOutsideOfPackages(OPERATIONS, "io.ackrecovery.pulsar.brokers")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage(OPERATIONS, "io.ackrecovery.pulsar.brokers");
 
     @ArchTest
     static final ArchRule supervisorDoesNotDependOnLogs = noClasses()

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.pulsar.broker.ServiceConfiguration;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.transaction.Transaction;
+import org.apache.pulsar.common.naming.TopicName;
 
 /** A log of each kind with a ledger that its next replay needs, and whose skip leaves no transaction in doubt. */
 enum LostLedger {
@@ -41,6 +42,25 @@ enum LostLedger {
 
     String topic() {
         return "persistent://public/default/damaged-" + name();
+    }
+
+    /** The id in the admin API. */
+    String recovery() {
+        String log = TopicName.get(topic()).getPersistenceNamingEncoding();
+        return switch (this) {
+            case SUBSCRIPTION -> log + "-" + TransactionClient.SUBSCRIPTION + "__transaction_pending_ack";
+            case COORDINATOR -> Coordinators.log(0);
+            case TOPIC -> log + "__transaction_buffer";
+        };
+    }
+
+    /** Like {@link #load}, without a client that would ask again. Does not wait for the recovery. */
+    void loadOnce(RunningBroker broker) throws Exception {
+        if (this == COORDINATOR) {
+            load(broker);
+        } else {
+            broker.broker().getAdminClient().topics().getStats(topic());
+        }
     }
 
     /** Writes and unloads the log, and deletes the ledger. Returns its id. Damage the coordinator last. */

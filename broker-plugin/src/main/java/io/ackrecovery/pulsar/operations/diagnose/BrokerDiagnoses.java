@@ -4,7 +4,6 @@ import io.ackrecovery.admin.AdminContext;
 import io.ackrecovery.admin.brokers.Brokers;
 import io.ackrecovery.admin.diagnose.Diagnoses;
 import io.ackrecovery.admin.diagnose.Diagnosis;
-import io.ackrecovery.admin.diagnose.HeldBackMetric;
 import io.ackrecovery.admin.hanging.HangingReport;
 import io.ackrecovery.admin.internal.ClusterDiagnosis;
 import io.ackrecovery.admin.internal.OnBehalfOf;
@@ -12,17 +11,15 @@ import io.ackrecovery.admin.recoveries.Caller;
 import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.log.TopicNames;
 import io.ackrecovery.pulsar.logs.SnapshotScans;
-import io.ackrecovery.pulsar.operations.hanging.access.HangingSettings;
 import io.ackrecovery.pulsar.operations.hanging.check.RecentSkips;
 import io.ackrecovery.pulsar.operations.hanging.evidence.TransactionLookup;
+import io.ackrecovery.pulsar.runtime.DiagnoseSettings;
+import io.ackrecovery.pulsar.runtime.HangingSettings;
 import io.ackrecovery.store.record.TxnId;
 import io.ackrecovery.supervisor.policy.Causes;
-import io.opentelemetry.api.metrics.Meter;
-import io.opentelemetry.api.metrics.ObservableDoubleGauge;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -30,6 +27,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pulsar.broker.PulsarService;
@@ -46,8 +44,6 @@ public final class BrokerDiagnoses implements Diagnoses, AutoCloseable {
     private final InstantSource clock;
     private final LocalFacts local;
     private final LocalSummary summary;
-    private final List<ObservableDoubleGauge> gauges;
-    private final FailedLoads loads;
     private final LocalStorage storage;
     private final SnapshotScans scans = new SnapshotScans();
     private final Semaphore running = new Semaphore(MAX_RUNNING);
@@ -62,7 +58,7 @@ public final class BrokerDiagnoses implements Diagnoses, AutoCloseable {
             BrokerDiagnoses::newThread,
             new ThreadPoolExecutor.DiscardPolicy());
 
-    /** Registers the metric of held-back topics, which samples the open transactions whenever it is read. */
+    /** @param skippedAt when this broker has last skipped data, in milliseconds since 1970 */
     public BrokerDiagnoses(
             PulsarService broker,
             HangingSettings settings,
@@ -70,24 +66,19 @@ public final class BrokerDiagnoses implements Diagnoses, AutoCloseable {
             AdminContext node,
             UnfinishedRecoveries unfinished,
             Supplier<HangingReport> lastCheck,
-            RecentSkips skips,
+            LongSupplier skippedAt,
             InstantSource clock,
-            List<Meter> meters) {
+            TopicWatch watch) {
         this.broker = broker;
         this.clock = clock;
         timeout = settings.timeout();
-        loads = new FailedLoads(clock);
+        FailedLoads loads = new FailedLoads(watch.loads(), clock);
+        RecentSkips skips = new RecentSkips(clock, skippedAt);
         local = new LocalFacts(
                 broker, node, unfinished, new TransactionLookup(broker, settings, node.previews(), thread), loads);
         summary =
                 new LocalSummary(broker, node, unfinished, lastCheck, ready -> skips.any(settings, ready), own, thread);
-        HoldTimes times = new HoldTimes();
         storage = new LocalStorage(local.checks(), loads, thread);
-        Optional.ofNullable(broker.getBrokerService()).ifPresent(topics -> topics.addTopicEventListener(loads));
-        gauges = meters.stream()
-                .map(meter ->
-                        HeldBackMetric.register(meter, () -> times.longest(HoldTimes.sample(broker), clock.millis())))
-                .toList();
     }
 
     private static Thread newThread(Runnable task) {
@@ -187,7 +178,5 @@ public final class BrokerDiagnoses implements Diagnoses, AutoCloseable {
     @Override
     public void close() {
         thread.shutdownNow();
-        Optional.ofNullable(broker.getBrokerService()).ifPresent(topics -> topics.removeTopicEventListener(loads));
-        gauges.forEach(ObservableDoubleGauge::close);
     }
 }

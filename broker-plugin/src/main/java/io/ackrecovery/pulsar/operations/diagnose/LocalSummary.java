@@ -11,6 +11,7 @@ import io.ackrecovery.pulsar.operations.diagnose.BrokerFacts.Held;
 import io.ackrecovery.pulsar.operations.diagnose.BrokerFacts.Sample;
 import io.ackrecovery.pulsar.operations.hanging.access.CoordinatorAnswer;
 import io.ackrecovery.pulsar.operations.hanging.access.Coordinators;
+import io.ackrecovery.pulsar.runtime.DiagnoseSettings;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;

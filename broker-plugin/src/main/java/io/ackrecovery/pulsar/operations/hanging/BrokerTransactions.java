@@ -13,11 +13,11 @@ import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.pulsar.brokers.BrokerDirectory;
 import io.ackrecovery.pulsar.brokers.WebLink;
 import io.ackrecovery.pulsar.compat.StockInternals;
+import io.ackrecovery.pulsar.logs.StoredDecisions;
 import io.ackrecovery.pulsar.logs.TxnIds;
 import io.ackrecovery.pulsar.operations.hanging.access.Calls;
 import io.ackrecovery.pulsar.operations.hanging.access.CoordinatorLoader;
 import io.ackrecovery.pulsar.operations.hanging.access.Coordinators;
-import io.ackrecovery.pulsar.operations.hanging.access.HangingSettings;
 import io.ackrecovery.pulsar.operations.hanging.access.LoadedParticipant;
 import io.ackrecovery.pulsar.operations.hanging.access.ParticipantLocks;
 import io.ackrecovery.pulsar.operations.hanging.access.Participants;
@@ -32,8 +32,8 @@ import io.ackrecovery.pulsar.operations.hanging.evidence.Evidence;
 import io.ackrecovery.pulsar.operations.hanging.evidence.EvidenceSearch;
 import io.ackrecovery.pulsar.operations.hanging.evidence.Examination;
 import io.ackrecovery.pulsar.operations.hanging.evidence.FullSearches;
-import io.ackrecovery.pulsar.operations.hanging.evidence.StoredDecisions;
 import io.ackrecovery.pulsar.operations.hanging.evidence.TransactionLookup;
+import io.ackrecovery.pulsar.runtime.HangingSettings;
 import io.ackrecovery.store.hanging.Decision;
 import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.hanging.Ruling;
@@ -71,9 +71,6 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
 
     private static final String UNSUPPORTED = "this version of Pulsar does not show its open transactions";
     private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(2);
-
-    /** A command waits for the coordinator, the topics, their logs and the participants in turn. */
-    private static final int WAITS_OF_A_COMMAND = 5;
 
     /** How long the result of a look is reported, unless a periodic check replaces it earlier. */
     private static final Duration LOOK_COUNTS_FOR = Duration.ofMinutes(1);
@@ -405,7 +402,7 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
 
     @Override
     public Duration timeout() {
-        return settings.timeout().multipliedBy(WAITS_OF_A_COMMAND);
+        return settings.commandTimeout();
     }
 
     @Override

@@ -93,7 +93,7 @@ public record LoadedBuffer(PersistentTopic topic, TopicTransactionBuffer buffer)
 
     @Override
     public Optional<String> obstacle(TxnID transaction) {
-        return abortedAfter(transaction, buffer.getStats(true).lowWaterMarks)
+        return OpenTransactions.abortedAfter(transaction, open(), buffer.getStats(true).lowWaterMarks)
                 .filter(other -> !isInDoubt(other))
                 .map(LoadedParticipant::wouldAbort);
     }

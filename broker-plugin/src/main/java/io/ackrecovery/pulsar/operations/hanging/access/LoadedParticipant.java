@@ -118,15 +118,6 @@ public sealed interface LoadedParticipant permits LoadedBuffer, LoadedSubscripti
     /** The last entry of the log that can have an earlier end of the transaction. */
     Position searchFrom(TxnID transaction, ManagedLedger log);
 
-    /** After each end, Pulsar aborts the first open transaction if a low-water mark has passed it earlier. */
-    default Optional<TxnID> abortedAfter(TxnID transaction, Map<Long, Long> lowWaterMarks) {
-        return open().stream()
-                .filter(other -> !other.equals(transaction))
-                .findFirst()
-                .filter(next ->
-                        next.getLeastSigBits() <= lowWaterMarks.getOrDefault(next.getMostSigBits(), KEEP_OTHERS));
-    }
-
     static String wouldAbort(TxnID other) {
         return "Pulsar would also abort transaction " + other
                 + "; unload the topic first, which resets its low-water marks";

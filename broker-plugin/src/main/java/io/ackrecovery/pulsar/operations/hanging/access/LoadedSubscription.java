@@ -86,7 +86,8 @@ public record LoadedSubscription(
         return holder.isPresent()
                 ? holder.filter(other -> !other.equals(transaction))
                         .map(other -> "transaction " + other + " has acknowledged cumulatively and must end first")
-                : abortedAfter(transaction, handle.getStats(true).lowWaterMarks).map(LoadedParticipant::wouldAbort);
+                : OpenTransactions.abortedAfter(transaction, open(), handle.getStats(true).lowWaterMarks)
+                        .map(LoadedParticipant::wouldAbort);
     }
 
     @Override

@@ -1,8 +1,6 @@
-package io.ackrecovery.pulsar.operations.hanging.evidence;
+package io.ackrecovery.pulsar.logs;
 
 import io.ackrecovery.log.bookkeeper.Stages;
-import io.ackrecovery.pulsar.logs.TxnIds;
-import io.ackrecovery.pulsar.operations.hanging.access.Calls;
 import io.ackrecovery.store.hanging.Decision;
 import io.ackrecovery.store.record.TxnId;
 import java.nio.charset.StandardCharsets;
@@ -30,6 +28,7 @@ public record StoredDecisions(MetadataStore store, int max) {
     private static final Optional<Long> ONLY_IF_ABSENT = Optional.of(-1L);
 
     private static final int MAX_DECISIONS = 10_000;
+    private static final int REQUESTS_AT_ONCE = 16;
 
     /** etcd has no timestamps. The paths of one coordinator differ only in their number. */
     private static final Comparator<Stat> OLDEST_FIRST = Comparator.comparingLong(Stat::getCreationTimestamp)
@@ -61,7 +60,7 @@ public record StoredDecisions(MetadataStore store, int max) {
                         transactions.stream()
                                 .filter(id -> paths.contains(Decision.pathOf(id)))
                                 .toList(),
-                        Calls.AT_ONCE,
+                        REQUESTS_AT_ONCE,
                         id -> store.get(Decision.pathOf(id))
                                 .thenApply(found -> found.filter(
                                                 stored -> text(stored).equals(Decision.COMMIT.name()))
@@ -93,14 +92,14 @@ public record StoredDecisions(MetadataStore store, int max) {
         return store.getChildren(ROOT)
                 .thenCompose(names -> Stages.forEach(
                         names.size() < max ? List.<String>of() : names,
-                        Calls.AT_ONCE,
+                        REQUESTS_AT_ONCE,
                         name -> store.get(ROOT + "/" + name)))
                 .thenApply(all -> olderHalf(all.stream()
                         .flatMap(Optional::stream)
                         .map(GetResult::getStat)
                         .toList()))
                 .thenCompose(oldest -> Stages.forEach(
-                        oldest, Calls.AT_ONCE, old -> store.deleteIfExists(old.getPath(), Optional.empty())));
+                        oldest, REQUESTS_AT_ONCE, old -> store.deleteIfExists(old.getPath(), Optional.empty())));
     }
 
     static List<Stat> olderHalf(List<Stat> all) {

@@ -1,4 +1,4 @@
-package io.ackrecovery.pulsar.operations.hanging.evidence;
+package io.ackrecovery.pulsar.logs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.ackrecovery.pulsar.operations.diagnose;
+package io.ackrecovery.pulsar.runtime;
 
 import io.ackrecovery.supervisor.settings.SettingsBinder;
 import io.ackrecovery.supervisor.settings.SettingsBinder.Bounds;

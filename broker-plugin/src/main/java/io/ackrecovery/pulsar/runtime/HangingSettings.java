@@ -1,4 +1,4 @@
-package io.ackrecovery.pulsar.operations.hanging.access;
+package io.ackrecovery.pulsar.runtime;
 
 import io.ackrecovery.supervisor.settings.SettingsBinder;
 import io.ackrecovery.supervisor.settings.SettingsBinder.Bounds;
@@ -16,6 +16,9 @@ public record HangingSettings(
         @Bounds(min = "1", max = "10000000") int maxSearchEntries,
         @Bounds(min = "1s", max = "10m") Duration timeout) {
 
+    /** A command waits for the coordinator, the topics, their logs and the participants in turn. */
+    private static final int WAITS_OF_A_COMMAND = 5;
+
     public HangingSettings {
         SettingsBinder.check(
                 HangingSettings.class,
@@ -26,5 +29,9 @@ public record HangingSettings(
                 maxQueries,
                 maxSearchEntries,
                 timeout);
+    }
+
+    public Duration commandTimeout() {
+        return timeout.multipliedBy(WAITS_OF_A_COMMAND);
     }
 }

@@ -1,10 +1,11 @@
-package io.ackrecovery.pulsar.runtime;
+package io.ackrecovery.pulsar.operations;
 
 import io.ackrecovery.admin.recoveries.Caller;
 import io.ackrecovery.admin.recoveries.Caller.Need;
 import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.log.TopicNames;
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.pulsar.runtime.AccessSettings;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;

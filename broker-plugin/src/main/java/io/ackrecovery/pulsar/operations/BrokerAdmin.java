@@ -1,0 +1,194 @@
+package io.ackrecovery.pulsar.operations;
+
+import io.ackrecovery.admin.AdminContext;
+import io.ackrecovery.admin.ClusterPeers;
+import io.ackrecovery.admin.RecoveryFeed;
+import io.ackrecovery.admin.diagnose.Diagnoses;
+import io.ackrecovery.admin.hanging.HangingReport;
+import io.ackrecovery.admin.hanging.HangingTransactions;
+import io.ackrecovery.admin.http.AdminServlet;
+import io.ackrecovery.admin.internal.Repairs;
+import io.ackrecovery.admin.recoveries.Refusal;
+import io.ackrecovery.pulsar.brokers.BrokerDirectory;
+import io.ackrecovery.pulsar.brokers.WebLink;
+import io.ackrecovery.pulsar.logs.ReloadingRecoveries;
+import io.ackrecovery.pulsar.logs.TopicLog;
+import io.ackrecovery.pulsar.logs.TransactionDoubts;
+import io.ackrecovery.pulsar.operations.diagnose.BrokerDiagnoses;
+import io.ackrecovery.pulsar.operations.diagnose.TopicWatch;
+import io.ackrecovery.pulsar.operations.diagnose.UnfinishedRecoveries;
+import io.ackrecovery.pulsar.operations.hanging.BrokerTransactions;
+import io.ackrecovery.pulsar.operations.repair.BrokerRepairs;
+import io.ackrecovery.pulsar.runtime.BrokerSettings;
+import io.ackrecovery.pulsar.runtime.LogOwners;
+import io.ackrecovery.pulsar.runtime.Operations.Replay;
+import io.ackrecovery.store.preview.GapPreviews;
+import io.ackrecovery.store.preview.LossBook;
+import io.ackrecovery.supervisor.Recoveries;
+import io.ackrecovery.supervisor.status.LossPreviews;
+import io.ackrecovery.supervisor.status.RecoveryObserver;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
+import javax.servlet.Servlet;
+import org.apache.pulsar.broker.PulsarService;
+
+/**
+ * Builds the admin API of a broker from the tools that are on. Uses the main class of a {@link Tool} only after
+ * {@link Tools#start} has allowed it. A method reference to such a class is a use.
+ */
+final class BrokerAdmin {
+
+    /** Where {@code AckRecoveryServlet} serves the API. */
+    static final String API_BASE = "/admin/v3/ack-recovery";
+
+    private static final String RELOADS = "The topic is closed and loaded again. Its clients reconnect automatically.";
+
+    /** What the API and the other tools need of {@link Tool#HANGING}, or the replacements while it is off. */
+    private record Hanging(
+            HangingTransactions routes,
+            LossPreviews previews,
+            Supplier<HangingReport> latestReport,
+            LongFunction<CompletionStage<Void>> coordinatorLoader) {}
+
+    private final Tools tools;
+    private final InstantSource clock;
+    private final RecoveryFeed feed = new RecoveryFeed();
+    private final LossBook losses = new LossBook();
+    private final UnfinishedRecoveries unfinished;
+    private final LastSkip lastSkip;
+
+    BrokerAdmin(Tools tools, InstantSource clock) {
+        this.tools = tools;
+        this.clock = clock;
+        unfinished = new UnfinishedRecoveries(clock);
+        lastSkip = new LastSkip(clock);
+    }
+
+    RecoveryObserver observer() {
+        return RecoveryObserver.all(lastSkip, losses, unfinished, feed);
+    }
+
+    /** Also answers the other nodes of the cluster, and checks for hanging transactions until the system ends. */
+    Servlet start(Replay replay) {
+        PulsarService broker = replay.broker();
+        BrokerSettings settings = replay.settings();
+        WebLink link = new WebLink(
+                broker,
+                settings.gather(),
+                API_BASE,
+                () -> settings.access().authorizesReads(broker.getConfiguration()));
+        atEnd(replay, link::close);
+        Hanging hanging =
+                tools.start(Tool.HANGING, () -> startHanging(replay, link)).orElseGet(() -> withoutHanging(replay));
+        AdminContext node = node(replay, hanging.previews());
+        Optional<TopicWatch> watch = tools.start(Tool.TOPIC_WATCH, () -> startWatch(replay));
+        return new AdminServlet(
+                settings.admin(),
+                node,
+                Optional.of(hanging.routes()),
+                Optional.of(link),
+                Optional.of(new LazyDiagnoses(
+                        new LazyTool<>(tools, Tool.DIAGNOSE, () -> startDiagnoses(replay, node, hanging, watch)))),
+                Optional.of(
+                        new LazyRepairs(new LazyTool<>(tools, Tool.REPAIR, () -> startRepairs(replay, node, hanging)))),
+                API_BASE,
+                request -> BrokerCaller.of(broker, settings.access(), request));
+    }
+
+    private AdminContext node(Replay replay, LossPreviews previews) {
+        Duration answerTimeout = replay.settings().admin().answerTimeout();
+        Recoveries supervised = Recoveries.of(replay.system(), replay.system().scheduler(), answerTimeout);
+        return new AdminContext(
+                replay.broker().getBrokerId(),
+                new ReloadingRecoveries(supervised, replay.logs(), answerTimeout),
+                feed,
+                replay.history(),
+                log -> LogOwners.name(replay.broker().getBrokerService(), replay.users(), log),
+                previews,
+                Optional.empty(),
+                replay.peers().map(ClusterPeers.class::cast));
+    }
+
+    private LossPreviews doubts(Replay replay) {
+        return new TransactionDoubts(
+                new GapPreviews(
+                        losses,
+                        TopicLog.readOnly(replay.broker().getBrokerService(), replay.batches()),
+                        replay.settings().previews(),
+                        RELOADS,
+                        replay.system().executionContext()),
+                losses::mayHeal,
+                replay.logs(),
+                replay.settings().admin().answerTimeout());
+    }
+
+    private Hanging startHanging(Replay replay, WebLink link) {
+        BrokerSettings settings = replay.settings();
+        BrokerTransactions hanging = new BrokerTransactions(
+                replay.broker(),
+                settings.hanging(),
+                clock,
+                doubts(replay),
+                link,
+                API_BASE,
+                caller -> ((BrokerCaller) caller).usesTls());
+        atEnd(replay, hanging::close);
+        LossPreviews commands = hanging.inDoubtCommands(losses, settings.admin().answerTimeout());
+        hanging.start(settings.replayOnly(), replay.meters());
+        return new Hanging(hanging, commands, hanging::latestReport, hanging::requireLoaded);
+    }
+
+    private Hanging withoutHanging(Replay replay) {
+        Refusal refusal = tools.refusal(Tool.HANGING);
+        HangingTransactions routes = new RefusingTransactions(
+                replay.broker().getBrokerId(),
+                new BrokerDirectory(replay.broker().getLocalMetadataStore()),
+                replay.settings().hanging().commandTimeout(),
+                refusal);
+        return new Hanging(
+                routes,
+                new PreviewsOnly(doubts(replay), losses, refusal),
+                routes::report,
+                coordinator -> CompletableFuture.failedFuture(refusal));
+    }
+
+    private TopicWatch startWatch(Replay replay) {
+        TopicWatch watch = new TopicWatch(replay.broker(), clock, replay.meters());
+        atEnd(replay, watch::close);
+        return watch;
+    }
+
+    private Diagnoses startDiagnoses(Replay replay, AdminContext node, Hanging hanging, Optional<TopicWatch> watch) {
+        BrokerDiagnoses diagnoses = new BrokerDiagnoses(
+                replay.broker(),
+                replay.settings().hanging(),
+                replay.settings().diagnose(),
+                node,
+                unfinished,
+                hanging.latestReport(),
+                lastSkip::at,
+                clock,
+                watch.orElseThrow(() -> tools.refusal(Tool.TOPIC_WATCH)));
+        atEnd(replay, diagnoses::close);
+        return diagnoses;
+    }
+
+    private Repairs startRepairs(Replay replay, AdminContext node, Hanging hanging) {
+        if (tools.whyOff(Tool.HANGING).isPresent()) {
+            throw tools.refusal(Tool.HANGING);
+        }
+        BrokerRepairs repairs =
+                new BrokerRepairs(replay.broker(), node.recoveries(), unfinished, hanging.coordinatorLoader(), clock);
+        atEnd(replay, repairs::close);
+        return repairs;
+    }
+
+    private static void atEnd(Replay replay, Runnable close) {
+        replay.system().getWhenTerminated().thenRun(close);
+    }
+}

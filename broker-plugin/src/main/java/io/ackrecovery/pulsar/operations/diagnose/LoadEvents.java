@@ -1,0 +1,81 @@
+package io.ackrecovery.pulsar.operations.diagnose;
+
+import io.ackrecovery.supervisor.policy.Causes;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.bookkeeper.mledger.ManagedLedgerException.ManagedLedgerNotFoundException;
+import org.apache.pulsar.broker.service.BrokerServiceException.PersistenceException;
+import org.apache.pulsar.broker.service.BrokerServiceException.ServiceUnitNotReadyException;
+import org.apache.pulsar.broker.service.BrokerServiceException.TopicMigratedException;
+import org.apache.pulsar.broker.service.TopicEventsListener;
+import org.jspecify.annotations.Nullable;
+
+/** Remembers the topics whose last load has failed, because Pulsar keeps no trace of them. Thread-safe. */
+final class LoadEvents implements TopicEventsListener {
+    private static final int MAX_TOPICS = 1_000;
+
+    private static final Duration KEPT = Duration.ofHours(1);
+
+    /** @param isOver whether a check has found no reason why it would happen again */
+    record Failed(String topic, String error, boolean inStorage, int times, long at, boolean isOver) {}
+
+    private final InstantSource clock;
+
+    /** The latest failure last. Guarded by this object. */
+    private final Map<String, Failed> failed = new LinkedHashMap<>();
+
+    LoadEvents(InstantSource clock) {
+        this.clock = clock;
+    }
+
+    @Override
+    public synchronized void handleEvent(
+            String topic, TopicEvent event, EventStage stage, @Nullable Throwable failure) {
+        if (stage == EventStage.SUCCESS && (event == TopicEvent.LOAD || event == TopicEvent.DELETE)) {
+            failed.remove(topic);
+        } else if (event == TopicEvent.LOAD && failure != null && topic.startsWith("persistent://")) {
+            onFailed(topic, Causes.unwrap(failure));
+        }
+    }
+
+    private void onFailed(String topic, Throwable cause) {
+        Failed earlier = failed.remove(topic);
+        if (cause instanceof ManagedLedgerNotFoundException
+                || cause instanceof ServiceUnitNotReadyException
+                || cause instanceof TopicMigratedException) {
+            return;
+        }
+        failed.put(
+                topic,
+                new Failed(
+                        topic,
+                        Causes.text(cause),
+                        cause instanceof PersistenceException,
+                        earlier == null ? 1 : earlier.times() + 1,
+                        clock.millis(),
+                        false));
+        if (failed.size() > MAX_TOPICS) {
+            failed.remove(failed.keySet().iterator().next());
+        }
+    }
+
+    synchronized List<Failed> latest(int max) {
+        long now = clock.millis();
+        failed.values().removeIf(each -> now - each.at() > KEPT.toMillis());
+        List<Failed> open =
+                failed.values().stream().filter(each -> !each.isOver()).toList();
+        return open.subList(Math.max(0, open.size() - max), open.size());
+    }
+
+    synchronized @Nullable Failed find(String topic) {
+        return failed.get(topic);
+    }
+
+    synchronized void setOver(Failed load) {
+        failed.replace(
+                load.topic(), load, new Failed(load.topic(), load.error(), load.inStorage(), 0, load.at(), true));
+    }
+}
