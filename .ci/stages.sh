@@ -9,6 +9,9 @@ releases=(89fa5b84 f582c965 efd829a0 d5b4ac4c f1e48707)
 short_set=AcknowledgementsIT,AutoSkipIT,CompatibilityTableIT,FixturesLinkIT,LostLedgerIT,OutageIT,ParityIT,WebPortIT
 slow_set=RepairIT,RepairReadersIT,RepairRestartIT,StandaloneIT,TakeoverIT,TenantsIT,UnloadIT
 
+# These do not depend on the version of Pulsar, so .ci/long runs them only on 4.2.
+one_line_set=MissingMemberIT
+
 maven() {
   mvn -B --no-transfer-progress "$@"
 }
