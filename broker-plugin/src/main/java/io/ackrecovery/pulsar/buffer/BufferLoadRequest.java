@@ -8,6 +8,7 @@ import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.bookkeeper.LogParts;
 import io.ackrecovery.log.bookkeeper.ManagedLedgerLog;
 import io.ackrecovery.log.bookkeeper.Positions;
+import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.buffer.BufferStart.Source;
 import io.ackrecovery.pulsar.logs.BrokerLog;
 import io.ackrecovery.pulsar.logs.BrokerLogs;
@@ -265,13 +266,31 @@ final class BufferLoadRequest implements LoadRequest {
         recovery.load(snapshot().map(CompletableFuture::completedFuture), supervision);
     }
 
+    /** An actor does nothing for a recovered buffer without transactions in doubt. Any other needs a new topic. */
+    @Override
+    public boolean reloadAfterCrash() {
+        CompletableFuture<Void> ready = buffer.getTransactionBufferFuture();
+        boolean hasRecovered = ready.isDone() && !ready.isCompletedExceptionally();
+        if (isReplaced()
+                || topic.isTransferring()
+                || (hasRecovered && (buffer.inDoubt().isEmpty() || buffer.checkIfClosed()))) {
+            return false;
+        }
+        // Joins the close with which Pulsar answers a failed recovery.
+        Stages.call(() -> topic.close(!hasRecovered))
+                .thenCompose(closed -> topic.getBrokerService().getTopic(topic.getName(), false))
+                .exceptionally(failure -> {
+                    LOG.warn("Failed to reload topic {}: {}", topic.getName(), Causes.text(failure));
+                    return Optional.empty();
+                });
+        return true;
+    }
+
     void close() {
         // After a stop nothing else completes it, and the supervision keeps the topic until then.
         buffer.getTransactionBufferFuture()
                 .completeExceptionally(new ServiceUnitNotReadyException("Topic " + topic.getName() + " is closed"));
-        if (!supervision.hasEnded()) {
-            tell(new BrokerLog.Unload(this, new CompletableFuture<>()));
-        }
+        supervision.unload(log, this);
     }
 
     private final class OpenTopic implements OpenLog {

@@ -37,7 +37,6 @@ import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
 import org.apache.bookkeeper.mledger.ManagedLedgerFactory;
 import org.apache.bookkeeper.mledger.impl.ManagedLedgerFactoryImpl;
 import org.apache.pulsar.broker.PulsarService;
-import org.apache.pulsar.broker.TransactionMetadataStoreService;
 import org.apache.pulsar.broker.service.BrokerServiceException.ServiceUnitNotReadyException;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.api.proto.TxnAction;
@@ -71,6 +70,11 @@ final class CoordinatorLoadRequest implements LoadRequest {
     private final AtomicReference<Object> opening = new AtomicReference<>();
 
     private volatile Exception notOwned;
+
+    /** The log that the store has got. */
+    private volatile OpenCoordinatorLog opened;
+
+    private volatile CompletableFuture<Void> closing = CompletableFuture.completedFuture(null);
 
     /** The ledgers that count as lost if they are missing: those that were skipped, or that an attempt has seen. */
     private final Set<Long> used = ConcurrentHashMap.newKeySet();
@@ -263,30 +267,52 @@ final class CoordinatorLoadRequest implements LoadRequest {
     /** Unloads the coordinator if it is loaded, and loads it without waiting for a client. */
     @Override
     public void reload() {
-        TransactionMetadataStoreService coordinators = broker.getTransactionMetadataStoreService();
-        Stages.call(() -> coordinators.removeTransactionMetadataStore(id))
-                .thenCompose(removed -> coordinators.handleTcClientConnect(id))
+        loadAfter(this::remove);
+    }
+
+    /** Leaves alone a coordinator that a client has loaded since. */
+    @Override
+    public boolean reloadAfterCrash() {
+        TransactionMetadataStore loaded =
+                broker.getTransactionMetadataStoreService().getStores().get(id);
+        if (loaded == null && answer.isCompletedExceptionally()) {
+            loadAfter(() -> closing);
+        } else if (store.belongsTo(loaded)) {
+            // The removal does not wait for the close, and the new actor knows nothing of it.
+            loadAfter(() -> remove().thenCompose(removed -> closing));
+        } else {
+            return false;
+        }
+        return true;
+    }
+
+    private CompletableFuture<Void> remove() {
+        return broker.getTransactionMetadataStoreService().removeTransactionMetadataStore(id);
+    }
+
+    private void loadAfter(Supplier<CompletableFuture<Void>> unload) {
+        Stages.call(unload)
+                .thenCompose(
+                        unloaded -> broker.getTransactionMetadataStoreService().handleTcClientConnect(id))
                 .exceptionally(failure -> {
                     LOG.warn("Failed to reload transaction coordinator {}: {}", id.getId(), Causes.text(failure));
                     return null;
                 });
     }
 
-    /** Ends the load and closes the log. Never fails. */
+    /** Ends the load and closes the log, even if the log's actor has ended. Never fails. */
     CompletableFuture<Void> closeAsync() {
-        CompletableFuture<Void> unloaded = new CompletableFuture<>();
-        if (supervision.hasEnded()) {
-            return store.release();
-        }
-        tell(new BrokerLog.Unload(this, unloaded));
-        return unloaded;
+        CompletableFuture<Void> closed = supervision
+                .unload(log, this)
+                .thenCompose(unloaded -> opened == null ? CompletableFuture.completedFuture(null) : opened.close());
+        closing = closed;
+        return closed;
     }
 
     private final class OpenCoordinatorLog implements OpenLog {
         private final LogParts parts;
         private final CompletableFuture<LogPosition> firstBatch = new CompletableFuture<>();
         private final AtomicReference<CompletableFuture<Void>> closed = new AtomicReference<>();
-        private volatile boolean hasStore;
 
         OpenCoordinatorLog(LogParts parts) {
             this.parts = parts;
@@ -294,7 +320,7 @@ final class CoordinatorLoadRequest implements LoadRequest {
 
         @Override
         public void provideStore() {
-            hasStore = true;
+            opened = this;
             store.open(parts, CoordinatorLoadRequest.this).whenComplete((ready, failure) -> {
                 if (failure == null) {
                     answer.complete(ready);
@@ -339,7 +365,7 @@ final class CoordinatorLoadRequest implements LoadRequest {
         /** A log that was opened too late has no store that would close it. */
         private CompletableFuture<Void> release() {
             Duration timeout = supervision.settings().store().closeTimeout();
-            return hasStore
+            return opened == this
                     ? Stages.withTimeout(timeout, Stages.call(store::release), TimeoutException::new)
                     : new LogCloser(parts, timeout).close(() -> CompletableFuture.completedFuture(null));
         }

@@ -107,6 +107,10 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
         topics = guards.contains(Guard.SKIPPED_TOPIC) ? Optional.of(new SkippedTopic(broker, store)) : Optional.empty();
     }
 
+    boolean belongsTo(TransactionMetadataStore loaded) {
+        return loaded == store;
+    }
+
     TransactionNumbers numbers() {
         return ids;
     }

@@ -191,7 +191,7 @@ public abstract class BrokerLog extends ExtensibleBehavior<BrokerLog.Command> {
         return true;
     }
 
-    /** Called when this actor stops or restarts. Must answer all waiting callers. */
+    /** Called when this actor stops or restarts. Must answer all waiting callers, and leave its loads to {@link Orphans}. */
     void onStopped() {}
 
     @Override
@@ -213,6 +213,15 @@ public abstract class BrokerLog extends ExtensibleBehavior<BrokerLog.Command> {
             super(setup);
             this.load = load;
             this.log = log;
+        }
+
+        /** For {@link #onStopped}. The reload must not find the log open. */
+        void closeThenReload() {
+            if (log == null) {
+                setup.orphans().addBlocked(load);
+            } else {
+                log.close().thenRun(() -> setup.orphans().addBlocked(load));
+            }
         }
 
         Unloading unload() {

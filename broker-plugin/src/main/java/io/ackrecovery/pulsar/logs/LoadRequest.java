@@ -88,6 +88,19 @@ public interface LoadRequest {
     /** Loads the owner again: closes the topic first, so that its subscriptions get new handles, or unloads the coordinator. */
     void reload();
 
+    /**
+     * Gets the log a new actor after its own has ended. The owner may have been unloaded or replaced since.
+     *
+     * @return false if there was nothing to do
+     */
+    default boolean reloadAfterCrash() {
+        boolean isInUse = closedReason().isEmpty();
+        if (isInUse) {
+            reload();
+        }
+        return isInUse;
+    }
+
     /** Opens the log for this broker, which fences an earlier owner. */
     @FunctionalInterface
     interface LogOpener {

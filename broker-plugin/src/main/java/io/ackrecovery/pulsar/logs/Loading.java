@@ -197,11 +197,10 @@ final class Loading extends BrokerLog.WithRecovery {
                 handleCanRetry
                         ? HandleExceptions.supervisionEnded(setup.log())
                         : HandleExceptions.closedUnderReplay(setup.log()));
-        if (log != null) {
+        if (!handleCanRetry) {
+            closeThenReload();
+        } else if (log != null) {
             log.close();
-        }
-        if (!handleCanRetry && load.closedReason().isEmpty()) {
-            load.reload();
         }
     }
 }

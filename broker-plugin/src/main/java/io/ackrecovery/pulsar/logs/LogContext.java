@@ -43,7 +43,8 @@ public final class LogContext {
             Backoff reloads,
             Duration watchInterval,
             Ticker ticker,
-            RandomGenerator random) {}
+            RandomGenerator random,
+            Orphans orphans) {}
 
     private final String log;
     private final Shared shared;
@@ -155,6 +156,10 @@ public final class LogContext {
         if (LogKind.of(log) == LogKind.PENDING_ACKS) {
             shared.parent().tell(new BrokerLogs.UnknownStorageFound(log));
         }
+    }
+
+    Orphans orphans() {
+        return shared.orphans();
     }
 
     void reportIdle() {

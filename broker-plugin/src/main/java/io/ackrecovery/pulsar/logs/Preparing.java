@@ -66,6 +66,6 @@ final class Preparing extends BrokerLog {
 
     @Override
     void onStopped() {
-        load.failed(HandleExceptions.supervisionEnded(setup.log()));
+        setup.orphans().interrupt(setup.log(), load);
     }
 }

@@ -109,4 +109,10 @@ final class Stopped extends BrokerLog.WithRecovery {
                         rejection == null ? new Accepted(setup.log()) : new Rejected(setup.log(), rejection)));
         return this;
     }
+
+    @Override
+    void onStopped() {
+        super.onStopped();
+        closeThenReload();
+    }
 }

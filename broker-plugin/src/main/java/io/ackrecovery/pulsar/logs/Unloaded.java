@@ -5,7 +5,8 @@ import org.apache.pekko.actor.typed.Behavior;
 /** The first and the last phase: nothing is open. Waits for a load; next is {@link Preparing}. An idle actor ends. */
 final class Unloaded extends BrokerLog {
 
-    private final LoadRequest toReload;
+    /** Null unless a reload is pending. */
+    private LoadRequest toReload;
 
     private Unloaded(LogContext setup, LoadRequest toReload) {
         super(setup);
@@ -37,11 +38,19 @@ final class Unloaded extends BrokerLog {
             if (toReload.closedReason().isEmpty()) {
                 toReload.reload();
             }
+            toReload = null;
         } else if (message instanceof TimerExpired expired && expired.key() == TimerKey.IDLE) {
             setup.reportIdle();
         } else {
             return super.onMessage(message);
         }
         return this;
+    }
+
+    @Override
+    void onStopped() {
+        if (toReload != null) {
+            setup.orphans().addBlocked(toReload);
+        }
     }
 }

@@ -161,9 +161,11 @@ final class Unloading extends BrokerLog.WithRecovery {
     @Override
     void onStopped() {
         if (next != null) {
-            next.failed(HandleExceptions.supervisionEnded(setup.log()));
+            setup.orphans().interrupt(setup.log(), next);
         }
-        if (log != null) {
+        if (reload) {
+            closeThenReload();
+        } else if (log != null) {
             log.close();
         }
         callers.forEach(unloaded -> unloaded.complete(null));

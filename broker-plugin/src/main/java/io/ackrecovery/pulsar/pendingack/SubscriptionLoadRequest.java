@@ -242,12 +242,7 @@ final class SubscriptionLoadRequest implements LoadRequest {
             // answers its clients.
             handle.pendingAckHandleFuture().completeExceptionally(HandleExceptions.closedUnderReplay(log()));
         }
-        CompletableFuture<Void> unloaded = new CompletableFuture<>();
-        if (recovery.hasEnded()) {
-            unloaded.complete(null);
-        } else {
-            tell(new BrokerLog.Unload(this, unloaded));
-        }
+        CompletableFuture<Void> unloaded = recovery.unload(log(), this);
         return Stages.withTimeout(closeTimeout().multipliedBy(UNLOAD_STEPS), unloaded, TimeoutException::new)
                 .exceptionally(late -> null)
                 .thenCompose(none -> opened == null ? CompletableFuture.completedFuture(null) : opened.close());

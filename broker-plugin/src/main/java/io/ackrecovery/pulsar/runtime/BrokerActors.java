@@ -3,6 +3,7 @@ package io.ackrecovery.pulsar.runtime;
 import io.ackrecovery.pulsar.cluster.BrokerPeers;
 import io.ackrecovery.pulsar.logs.BrokerLogs;
 import io.ackrecovery.pulsar.logs.LogContext;
+import io.ackrecovery.pulsar.logs.Orphans;
 import io.ackrecovery.store.PendingAckFailurePolicy;
 import io.ackrecovery.store.RecoveryService;
 import io.ackrecovery.store.RecoverySettings;
@@ -32,7 +33,8 @@ import org.apache.pulsar.broker.PulsarService;
  */
 record BrokerActors(ActorSystem<Command> system, ActorRef<BrokerLogs.Command> logs, Optional<BrokerPeers> peers) {
 
-    static BrokerActors start(BrokerSettings settings, PulsarService broker, RecoveryObserver observer) {
+    static BrokerActors start(
+            BrokerSettings settings, PulsarService broker, RecoveryObserver observer, Orphans orphans) {
         AtomicReference<ActorRef<BrokerLogs.Command>> logs = new AtomicReference<>();
         ActorSystem<Command> system;
         Optional<BrokerPeers> peers = Optional.empty();
@@ -47,7 +49,7 @@ record BrokerActors(ActorSystem<Command> system, ActorRef<BrokerLogs.Command> lo
             system = system(settings, logs, observer, PermitShare.UNLIMITED);
         }
         ActorRef<BrokerLogs.Command> parent =
-                system.systemActorOf(logsBehavior(system, settings), "logs", Props.empty());
+                system.systemActorOf(logsBehavior(system, settings, orphans), "logs", Props.empty());
         logs.set(parent);
         return new BrokerActors(system, parent, peers);
     }
@@ -65,7 +67,8 @@ record BrokerActors(ActorSystem<Command> system, ActorRef<BrokerLogs.Command> lo
                 .system();
     }
 
-    private static Behavior<BrokerLogs.Command> logsBehavior(ActorSystem<Command> system, BrokerSettings settings) {
+    private static Behavior<BrokerLogs.Command> logsBehavior(
+            ActorSystem<Command> system, BrokerSettings settings, Orphans orphans) {
         RecoverySettings recovery = settings.recovery();
         return Behaviors.supervise(BrokerLogs.create(
                         (outcomes, closes, parent) -> new LogContext.Shared(
@@ -78,7 +81,8 @@ record BrokerActors(ActorSystem<Command> system, ActorRef<BrokerLogs.Command> lo
                                 recovery.supervisor().pacing().backoff(),
                                 settings.watchInterval(),
                                 Ticker.system(),
-                                new SplittableRandom()),
+                                new SplittableRandom(),
+                                orphans),
                         recovery.supervisor().housekeepingInterval()))
                 .onFailure(SupervisorStrategy.restart());
     }

@@ -9,11 +9,12 @@ import io.ackrecovery.pulsar.checkpoint.CheckpointSchedule;
 import io.ackrecovery.pulsar.cluster.BrokerPeers;
 import io.ackrecovery.pulsar.compat.UnsupportedPulsar;
 import io.ackrecovery.pulsar.logs.AwaitingStore;
+import io.ackrecovery.pulsar.logs.BrokerLog;
 import io.ackrecovery.pulsar.logs.BrokerLogs;
 import io.ackrecovery.pulsar.logs.FoundLogs;
-import io.ackrecovery.pulsar.logs.HandleExceptions;
 import io.ackrecovery.pulsar.logs.LoadRequest;
 import io.ackrecovery.pulsar.logs.LogUsers;
+import io.ackrecovery.pulsar.logs.Orphans;
 import io.ackrecovery.store.RecoverySettings;
 import io.ackrecovery.supervisor.RecoverySupervisor.Command;
 import io.ackrecovery.supervisor.RecoverySupervisor.EndBackoff;
@@ -27,6 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -56,9 +58,14 @@ public final class BrokerSupervision {
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final FoundLogs<AwaitingStore> found = new FoundLogs<>();
     private final Map<LoadRequest, String> unanswered = new ConcurrentHashMap<>();
+    private final Set<CompletableFuture<Void>> unloads = ConcurrentHashMap.newKeySet();
+    private final Orphans orphans;
 
     /** Starts the actors. */
-    BrokerSupervision(BrokerSettings settings, PulsarService broker, Function<InstantSource, Operations> tools) {
+    BrokerSupervision(
+            BrokerSettings settings, PulsarService broker, Function<InstantSource, Operations> tools, Orphans orphans) {
+        this.orphans = orphans;
+        orphans.beginQuietPeriod();
         this.settings = settings;
         clock = InstantSource.system();
         Operations operations = tools.apply(clock);
@@ -73,7 +80,7 @@ public final class BrokerSupervision {
                 operations.observer(),
                 history,
                 storage);
-        BrokerActors actors = BrokerActors.start(settings, broker, observer);
+        BrokerActors actors = BrokerActors.start(settings, broker, observer, orphans);
         system = actors.system();
         logs = actors.logs();
         peers = actors.peers();
@@ -96,11 +103,17 @@ public final class BrokerSupervision {
         watch(settings.checkpoints().interval(), checkpoints::check);
         storage.start(system);
         watch(settings.bookieProbeInterval(), storage::tick);
+        watch(settings.watchInterval(), () -> {
+            if (broker.getState() == PulsarService.State.Started) {
+                orphans.reload(storage.isFailing());
+            }
+        });
         system.getWhenTerminated().thenRun(storage::close).thenRun(reads::close);
 
         system.getWhenTerminated().thenRun(telemetry::close).thenRun(prometheus::close);
         system.getWhenTerminated().thenRun(() -> {
             failUnanswered();
+            unloads.forEach(unloaded -> unloaded.complete(null));
             api.destroy();
             ended.complete(null);
         });
@@ -179,23 +192,36 @@ public final class BrokerSupervision {
         }
     }
 
+    /** Also completes if the actor system has ended, or ends first. The caller must then close the log. */
+    public CompletableFuture<Void> unload(String log, LoadRequest load) {
+        CompletableFuture<Void> unloaded = new CompletableFuture<>();
+        unloads.add(unloaded);
+        unloaded.whenComplete((none, failure) -> unloads.remove(unloaded));
+        if (hasEnded()) {
+            unloaded.complete(null);
+        } else {
+            logs.tell(new BrokerLogs.ToLog(log, new BrokerLog.Unload(load, unloaded)));
+        }
+        return unloaded;
+    }
+
     /** Never restarts a stopped recovery. */
     public void endBackoff(String log) {
         system.tell(new EndBackoff(log));
     }
 
     private void failUnanswered() {
-        unanswered.forEach((load, log) -> load.failed(HandleExceptions.supervisionEnded(log)));
+        unanswered.forEach((load, log) -> orphans.interrupt(log, load));
     }
 
     public boolean hasEnded() {
         return system.getWhenTerminated().toCompletableFuture().isDone();
     }
 
-    /** Whether it has run for longer than the maximum backoff, so that it may be restarted immediately. */
-    boolean canRestartNow() {
-        return system.uptime()
-                > settings().supervisor().pacing().backoff().max().toSeconds();
+    /** Keeps starts that no load has asked for apart by the maximum backoff. */
+    Duration restartDelay() {
+        Duration left = settings().supervisor().pacing().backoff().max().minusSeconds(system.uptime());
+        return left.isNegative() ? Duration.ZERO : left;
     }
 
     /** Completes when the actor system and the admin API have ended. */

@@ -6,7 +6,9 @@ import io.ackrecovery.admin.PrometheusText;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.guard.Guard;
 import io.ackrecovery.pulsar.logs.AwaitingStore;
+import io.ackrecovery.pulsar.logs.Orphans;
 import io.ackrecovery.supervisor.policy.Causes;
+import io.ackrecovery.supervisor.policy.Ticker;
 import io.opentelemetry.api.metrics.Meter;
 import java.time.InstantSource;
 import java.util.Collections;
@@ -17,6 +19,7 @@ import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.pulsar.broker.PulsarService;
@@ -36,6 +39,9 @@ public final class BrokerSupervisions {
     private static final Map<PulsarService, BrokerSupervision> BROKERS = new ConcurrentHashMap<>();
 
     private static final Map<PulsarService, Set<Guard>> GUARDS = Collections.synchronizedMap(new WeakHashMap<>());
+
+    /** Outlasts restarts. Not weak, because a load refers to its broker. */
+    private static final Map<PulsarService, Orphans> ORPHANS = new ConcurrentHashMap<>();
 
     /** Brokers with an invalid setting. */
     private static final Set<PulsarService> INACTIVE =
@@ -97,12 +103,18 @@ public final class BrokerSupervisions {
         ServiceConfiguration conf = broker.getConfiguration();
         BrokerSettings settings = BrokerSettings.read(conf, warning -> LOG.warn("Check this setting: {}", warning));
         GUARDS.putIfAbsent(broker, settings.guards().active());
-        BrokerSupervision supervision = new BrokerSupervision(settings, broker, operations);
+        Orphans orphans = ORPHANS.computeIfAbsent(
+                broker,
+                first -> new Orphans(
+                        Ticker.system(),
+                        settings.recovery().supervisor().pacing().backoff().max()));
+        BrokerSupervision supervision = new BrokerSupervision(settings, broker, operations, orphans);
         supervision.watch(settings.watchInterval(), () -> {
             PulsarService.State state = broker.getState();
             if (state == PulsarService.State.Closing) {
                 supervision.leave();
             } else if (state == PulsarService.State.Closed && BROKERS.remove(broker, supervision)) {
+                ORPHANS.remove(broker);
                 supervision.end();
             }
             supervision.found().removeIf(AwaitingStore::answerIfClosed);
@@ -131,13 +143,20 @@ public final class BrokerSupervisions {
             return;
         }
         LOG.error("Ack Recovery's actor system has ended after a fatal error; restarting it");
-        if (supervision.canRestartNow()) {
-            Stages.call(() -> CompletableFuture.completedFuture(of(broker))).exceptionally(failed -> {
-                LOG.error(
-                        "Ack Recovery's actor system could not be restarted; retrying when the next log is loaded: {}",
-                        Causes.text(failed));
-                return null;
-            });
+        CompletableFuture.delayedExecutor(supervision.restartDelay().toMillis(), TimeUnit.MILLISECONDS, Stages.BLOCKING)
+                .execute(() -> restart(broker));
+    }
+
+    private static void restart(PulsarService broker) {
+        if (broker.getState() == PulsarService.State.Closed) {
+            ORPHANS.remove(broker);
+            return;
         }
+        Stages.call(() -> CompletableFuture.completedFuture(of(broker))).exceptionally(failed -> {
+            LOG.error(
+                    "Ack Recovery's actor system could not be restarted; retrying when the next log is loaded: {}",
+                    Causes.text(failed));
+            return null;
+        });
     }
 }

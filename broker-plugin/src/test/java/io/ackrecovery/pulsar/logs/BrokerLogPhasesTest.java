@@ -1,6 +1,9 @@
 package io.ackrecovery.pulsar.logs;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.never;
+import static org.mockito.Mockito.verify;
 
 import io.ackrecovery.pulsar.logs.BrokerLog.Command;
 import io.ackrecovery.pulsar.logs.BrokerLog.TimerExpired;
@@ -16,9 +19,11 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.testkit.typed.javadsl.BehaviorTestKit;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.mockito.AdditionalAnswers;
 
 class BrokerLogPhasesTest {
     enum Phase {
@@ -62,21 +67,36 @@ class BrokerLogPhasesTest {
         assertThat(late).allMatch(message -> handles(phase, message));
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void theLogIsReloadedAfterItsActorHasEnded(Phase phase) {
+        LoadRequest load = mock(LoadRequest.class, AdditionalAnswers.delegatesTo(load()));
+        LogContext.Shared shared = UnloadingTest.shared();
+        BehaviorTestKit<Command> log = BehaviorTestKit.create(Behaviors.setup(context ->
+                Behaviors.withTimers(timers -> enter(phase, new LogContext("log", shared, context, timers), load))));
+
+        log.signal(PostStop.instance());
+        verify(load, never()).reload();
+        shared.orphans().reload(false);
+
+        verify(load).reloadAfterCrash();
+    }
+
     private static boolean handles(Phase phase, Command message) {
         BehaviorTestKit<Command> log = BehaviorTestKit.create(Behaviors.setup(context -> Behaviors.withTimers(
-                timers -> enter(phase, new LogContext("log", UnloadingTest.shared(), context, timers)))));
+                timers -> enter(phase, new LogContext("log", UnloadingTest.shared(), context, timers), load()))));
         log.run(message);
         return !Behaviors.unhandled().equals(log.returnedBehavior());
     }
 
-    private static Behavior<Command> enter(Phase phase, LogContext setup) {
+    private static Behavior<Command> enter(Phase phase, LogContext setup, LoadRequest load) {
         return switch (phase) {
-            case UNLOADED -> Unloaded.enter(setup, load());
-            case PREPARING -> Preparing.enter(setup, load());
-            case LOADING -> Loading.enter(setup, load(), null);
-            case LOADED -> Loaded.enter(setup, load(), null);
-            case STOPPED -> Stopped.enter(setup, load(), null, new IllegalStateException());
-            case UNLOADING -> Unloading.enter(setup, load(), null, 0);
+            case UNLOADED -> Unloaded.enter(setup, load);
+            case PREPARING -> Preparing.enter(setup, load);
+            case LOADING -> Loading.enter(setup, load, null);
+            case LOADED -> Loaded.enter(setup, load, null);
+            case STOPPED -> Stopped.enter(setup, load, null, new IllegalStateException());
+            case UNLOADING -> Unloading.enter(setup, load, null, 0).thenReload();
         };
     }
 
@@ -87,7 +107,8 @@ class BrokerLogPhasesTest {
                 (proxy, method, arguments) -> switch (method.getName()) {
                     case "prepare" -> new CompletableFuture<>();
                     case "closedReason" -> Optional.empty();
-                    case "isAutoSkipEnabled" -> false;
+                    case "doubtful" -> List.of();
+                    case "isAutoSkipEnabled", "isUntouched", "reloadAfterCrash" -> false;
                     case "recovery" -> new PendingAckRecovery("log", new FoldingTarget());
                     default -> null;
                 });

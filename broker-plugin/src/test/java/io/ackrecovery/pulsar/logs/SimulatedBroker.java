@@ -45,7 +45,8 @@ final class SimulatedBroker {
                                         settings.supervisor().pacing().backoff(),
                                         Duration.ofMillis(250),
                                         world::nanos,
-                                        new SplittableRandom(2)),
+                                        new SplittableRandom(2),
+                                        new Orphans(world::nanos, Duration.ZERO)),
                                 settings.supervisor().housekeepingInterval()),
                         name + "-logs",
                         this::started));

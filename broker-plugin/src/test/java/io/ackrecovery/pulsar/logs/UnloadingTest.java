@@ -53,6 +53,7 @@ class UnloadingTest {
                 SETTINGS.supervisor().pacing().backoff(),
                 Duration.ofMillis(250),
                 () -> 0,
-                new Random(1));
+                new Random(1),
+                new Orphans(() -> 0, Duration.ZERO));
     }
 }
