@@ -8,6 +8,7 @@ import com.google.common.collect.Maps;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.bookkeeper.StoredMetadata;
 import io.ackrecovery.log.internal.Reply;
+import io.ackrecovery.log.internal.bookie.Striping;
 import io.ackrecovery.log.internal.loss.Copies;
 import io.ackrecovery.log.internal.loss.Copy;
 import io.ackrecovery.log.internal.loss.CopyChecks;
@@ -105,7 +106,7 @@ class LostDiskTest {
 
         // As autorecovery can.
         close(ledgers.get(7), -1);
-        close(ledgers.get(9), 2);
+        close(ledgers.get(9), 1);
         close(repaired, 0);
         new StoredLosses(bookies.metadataStore())
                 .update("log", losses -> losses.withEnd(repaired.getId(), 1))
@@ -126,13 +127,16 @@ class LostDiskTest {
             assertThat(metadata(ledger))
                     .extracting(LedgerMetadata::isClosed, LedgerMetadata::getLastEntryId, LedgerMetadata::getLength)
                     .containsExactly(true, confirmed, (confirmed + 1) * ENTRY.length);
+            if (confirmed >= 0 && ledger != withHole) {
+                assertOnAllItsBookies(ledger, confirmed);
+            }
         }
         assertThatThrownBy(() -> ledgers.get(3).addEntry(ENTRY))
                 .isInstanceOf(BKException.BKLedgerFencedException.class);
     }
 
     @Test
-    void aCutByBookKeepersOwnRecoveryIsNamedAndUndone() throws Exception {
+    void aCutByBookKeepersOwnRecoveryIsNamedAndUndoneIfItIsProven() throws Exception {
         start(2);
         List<LedgerHandle> ledgers = new ArrayList<>();
         for (int i = 0; i < 40; i++) {
@@ -151,8 +155,22 @@ class LostDiskTest {
 
         assertThat(emptied().cut()).isNotEmpty().hasSize(cut);
         for (LedgerHandle ledger : ledgers) {
+            long end = metadata(ledger).getLastEntryId();
+            // The last entry carries the confirmation of the one before it.
+            boolean isProven = end < ledger.getLastAddConfirmed() - 1;
             recover(ledger).get();
-            assertThat(metadata(ledger).getLastEntryId()).isEqualTo(ledger.getLastAddConfirmed());
+            assertThat(metadata(ledger).getLastEntryId()).isEqualTo(isProven ? ledger.getLastAddConfirmed() : end);
+            for (long kept = end + 1; kept <= metadata(ledger).getLastEntryId(); kept++) {
+                assertOnAllItsBookies(ledger, kept);
+            }
+        }
+    }
+
+    private void assertOnAllItsBookies(LedgerHandle ledger, long entry) throws Exception {
+        for (BookieId bookie : Striping.bookiesOf(metadata(ledger), entry)) {
+            assertThat(copies(ledger).of(bookie, entry).get().exists())
+                    .as("%d:%d on %s", ledger.getId(), entry, bookie)
+                    .isTrue();
         }
     }
 

@@ -123,7 +123,7 @@ class EmptyBookiesIT {
             assertThat(cluster.audit(2, "--bookie", third))
                     .contains(
                             "Logs at risk without " + third + ": 3",
-                            "have come back empty",
+                            "may have come back empty",
                             repair(cluster.ids.subList(0, 2)));
             assertThat(commands(cluster.diagnosis.ofCluster("bookies_emptied", "Still open")))
                     .containsExactly(repair(cluster.ids.subList(0, 2)), restore(cluster.ids.subList(0, 2)));

@@ -12,13 +12,15 @@ public record EmptiedBookieAdvice(EmptiedBookies found) {
 
     public String summary() {
         int count = found.bookies().size();
-        return count + (count == 1 ? " bookie has lost a disk, and lacks" : " bookies have lost a disk, and lack")
+        return count
+                + (count == 1 ? " bookie may have lost a disk. It lacks" : " bookies may have lost a disk. They lack")
                 + " copies of at least " + found.ledgers() + (found.ledgers() == 1 ? " ledger." : " ledgers.");
     }
 
     public List<String> details() {
         List<String> lines = new ArrayList<>();
-        lines.add("Emptied: " + String.join(", ", found.bookies()) + ".");
+        lines.add("Suspected, with a cookie that is newer than those ledgers: " + String.join(", ", found.bookies())
+                + ".");
         if (found.withoutCopy() > 0) {
             lines.add("Ledgers with entries that no running bookie has returned: " + found.withoutCopy() + ".");
         }

@@ -1,5 +1,6 @@
 package io.ackrecovery.log.internal.loss;
 
+import io.ackrecovery.log.internal.Reply;
 import io.ackrecovery.log.internal.bookie.Striping;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,7 @@ public record EndRuling(LedgerMetadata ledger, List<BookieId> younger, Map<Booki
     public enum Verdict {
         /** BookKeeper finds the right end, or fails. */
         TRUSTED,
-        /** Each confirmed entry is on a sound bookie, and the ledger must end where they say, even if it is closed. */
+        /** The bookies without a sign of a lost disk have each confirmed entry, so their copies show the end. */
         FROM_COPIES,
         /** Entries may be cut off, and waiting would not save them. */
         DOUBTFUL,
@@ -28,17 +29,17 @@ public record EndRuling(LedgerMetadata ledger, List<BookieId> younger, Map<Booki
     }
 
     public Verdict verdict() {
+        if (ledger.isClosed()) {
+            return ofClosed();
+        }
         if (emptied().isEmpty()) {
             return Verdict.TRUSTED;
         }
-        List<Copy> sound = sound().stream().map(lastEntries::get).toList();
-        boolean isComplete = ledger.getEnsembleSize() - sound.size() < ledger.getAckQuorumSize()
-                && sound.stream().allMatch(EndRuling::tellsEnd);
-        if (ledger.isClosed()) {
-            return isComplete ? ofClosed(sound) : Verdict.DOUBTFUL;
-        }
-        if (isComplete) {
-            return Verdict.FROM_COPIES;
+        if (isComplete()) {
+            // A bookie that is down denies nothing, and BookKeeper's recovery replaces it.
+            return emptied().stream().allMatch(bookie -> lastOn(bookie).reply() == Reply.DISCONNECTED)
+                    ? Verdict.TRUSTED
+                    : Verdict.FROM_COPIES;
         }
         if (hasConfirmedNothing()) {
             return Verdict.TRUSTED;
@@ -59,19 +60,52 @@ public record EndRuling(LedgerMetadata ledger, List<BookieId> younger, Map<Booki
                 < ledger.getAckQuorumSize();
     }
 
+    /** Whether each ack quorum includes a sound bookie, and all sound bookies have answered. */
+    private boolean isComplete() {
+        return ledger.getEnsembleSize() - sound().size() < ledger.getAckQuorumSize()
+                && sound().stream().map(this::lastOn).allMatch(EndRuling::tellsEnd);
+    }
+
     /**
-     * Rules on entries after the end. They can also be those that a writer had in flight when it closed the ledger.
-     * Keeping these is safe, because a crash of the writer would have kept them too.
+     * Only a last-add-confirmed after the end proves a cut. Any other entry after the end can be a write that has failed
+     * when the writer closed the ledger.
      */
-    private Verdict ofClosed(List<Copy> sound) {
+    private Verdict ofClosed() {
         long end = ledger.getLastEntryId();
-        if (sound.stream().allMatch(last -> last.entry() <= end)) {
-            return Verdict.TRUSTED;
+        if (lastEntries.values().stream().anyMatch(last -> last.confirmed() > end)) {
+            return isComplete() ? Verdict.FROM_COPIES : Verdict.DOUBTFUL;
         }
-        return younger.stream().anyMatch(bookie -> denies(bookie) || isBehind(bookie))
-                        || sound.stream().anyMatch(last -> last.confirmed() > end)
-                ? Verdict.FROM_COPIES
+        boolean hasLaterEntry = lastEntries.values().stream().anyMatch(last -> last.entry() > end);
+        boolean isRotated = emptied().stream().allMatch(this::isReplacement)
+                && lastEntries.values().stream().allMatch(EndRuling::tellsEnd);
+        return emptied().isEmpty() || (!hasLaterEntry && (isComplete() || isRotated))
+                ? Verdict.TRUSTED
                 : Verdict.DOUBTFUL;
+    }
+
+    /**
+     * Whether the bookie has never heard of the closed ledger, and needs none of its entries. A recovery fences the
+     * bookies whose answers it uses, so one that has caused a cut knows the ledger.
+     */
+    private boolean isReplacement(BookieId bookie) {
+        return lastOn(bookie).reply() == Reply.NO_LEDGER
+                && Striping.firstOn(ledger, bookie, ledger.getAllEnsembles().lastKey())
+                                .orElse(Long.MAX_VALUE)
+                        > ledger.getLastEntryId();
+    }
+
+    /**
+     * The first entry that a bookie must get when the ledger is closed from its copies. It leaves no gap after the bookie's
+     * own entries, because BookKeeper's auditor looks only at the ends of a fragment.
+     *
+     * @param confirmed the highest last-add-confirmed of the fenced bookies
+     */
+    long firstToCopy(BookieId bookie, long confirmed) {
+        long last = lastEntries.getOrDefault(bookie, Copy.none(Reply.NONE)).entry();
+        if (last >= ledger.getAllEnsembles().lastKey()) {
+            return Math.min(last, confirmed) + 1;
+        }
+        return (ledger.isClosed() ? ledger.getLastEntryId() : confirmed) + 1;
     }
 
     /** The younger bookies that deny entries of the last fragment, or may do so as soon as they answer. */

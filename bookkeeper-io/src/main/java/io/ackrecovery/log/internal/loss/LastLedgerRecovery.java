@@ -95,16 +95,36 @@ public record LastLedgerRecovery(BookKeeper client, MetadataStore store, String 
                 .thenApply(lastEntries -> ledger.isClosed()
                         ? LedgerEnd.after(ledger.getLastEntryId(), lastEntries)
                         : LedgerEnd.of(ledger, 0, lastEntries))
-                .thenCompose(end -> lastWithoutHole(copies, sound, end))
-                .thenCompose(last ->
-                        length(copies, last).thenCompose(bytes -> LedgerEnd.close(client, current, last, bytes)))
-                .thenAccept(closed -> LOG.warn(
-                        "Closed a ledger at the end of its copies, because a bookie has come back empty: log={}"
-                                + " ledger={} entries={} empty={}",
-                        log,
-                        ledger.getLedgerId(),
-                        closed.getValue().getLastEntryId() + 1,
-                        ruling.emptied()));
+                .thenCompose(end -> lastWithoutHole(copies, sound, end)
+                        .thenCompose(last -> length(copies, last)
+                                .thenCompose(bytes -> LedgerEnd.close(client, current, last, bytes)))
+                        .thenCompose(closed -> onClosed(ruling, closed.getValue(), end.confirmed())));
+    }
+
+    /** Gives the kept entries their copies. A bookie that is slow or fails does not keep the log from loading. */
+    private CompletableFuture<Void> onClosed(EndRuling ruling, LedgerMetadata closed, long confirmed) {
+        LOG.warn(
+                "Closed a ledger at the end of its copies, because a bookie may have come back empty: log={}"
+                        + " ledger={} entries={} empty={}",
+                log,
+                closed.getLedgerId(),
+                closed.getLastEntryId() + 1,
+                ruling.emptied());
+        return each(
+                        lastEnsemble(closed),
+                        bookie -> new RecoveryAdds(client, closed, bookie)
+                                .writeFrom(ruling.firstToCopy(bookie, confirmed))
+                                .exceptionally(failure -> {
+                                    LOG.warn(
+                                            "Cannot copy the last entries of a ledger: log={} ledger={} bookie={} cause={}",
+                                            log,
+                                            closed.getLedgerId(),
+                                            bookie,
+                                            failure.toString());
+                                    return null;
+                                }))
+                .completeOnTimeout(Map.of(), SILENT_AFTER_SECONDS, TimeUnit.SECONDS)
+                .thenRun(() -> {});
     }
 
     /** Finds the end. An entry that no sound bookie has was never confirmed, and so was none after it. */
@@ -171,7 +191,8 @@ public record LastLedgerRecovery(BookKeeper client, MetadataStore store, String 
     private LogUnavailable unavailable(EndRuling ruling, @Nullable Throwable cause) {
         return new LogUnavailable(
                 "log " + log + ": cannot find the end of ledger "
-                        + ruling.ledger().getLedgerId() + ": bookies " + ruling.emptied() + " have come back empty",
+                        + ruling.ledger().getLedgerId() + ": bookies " + ruling.emptied()
+                        + " may have come back empty, because their cookies are newer than the ledger",
                 null,
                 lastEnsemble(ruling.ledger()).stream().map(BookieId::getId).collect(Collectors.toSet()),
                 cause);

@@ -24,6 +24,12 @@ class EndRulingTest {
             new Copy(Reply.INTACT, 0, -1, 10),
             "empty",
             Copy.none(Reply.NO_LEDGER),
+            "fenced",
+            Copy.none(Reply.NO_ENTRY),
+            "behind",
+            new Copy(Reply.INTACT, 8, 8, 90),
+            "hanging",
+            Copy.none(Reply.NONE),
             "unknown",
             Copy.none(Reply.UNKNOWN),
             "faulty",
@@ -41,7 +47,8 @@ class EndRulingTest {
         "2, 2, empty *empty, FROM_COPIES",
         "2, 2, full *first, FROM_COPIES",
         "2, 2, full first, TRUSTED",
-        "2, 2, full *away, FROM_COPIES",
+        "2, 2, full *away, TRUSTED",
+        "2, 2, full *hanging, FROM_COPIES",
         "2, 2, away *empty, WAIT",
         "2, 2, faulty *empty, WAIT",
         "2, 2, *unknown *empty, WAIT",
@@ -67,13 +74,26 @@ class EndRulingTest {
         "9, full *empty, TRUSTED",
         "-1, empty *empty, TRUSTED",
         "8, full full, TRUSTED",
-        "8, full *empty, FROM_COPIES",
+        // The entry after the end may be a write that has failed.
+        "8, full *empty, DOUBTFUL",
+        "8, full *behind, DOUBTFUL",
+        "-1, first *empty, DOUBTFUL",
+        "-1, first *fenced, DOUBTFUL",
+        // A last-add-confirmed proves the cut.
+        "7, full *empty, FROM_COPIES",
         "-1, full *empty, FROM_COPIES",
         "0, full *first, FROM_COPIES",
         "7, full *away, FROM_COPIES",
         "8, full *away, DOUBTFUL",
+        // Only a bookie that a recovery has fenced can have caused a cut.
+        "-1, away *fenced, DOUBTFUL",
+        "-1, *fenced *fenced, DOUBTFUL",
+        "-1, *fenced *empty, DOUBTFUL",
+        "-1, *away *empty, DOUBTFUL",
+        "9, *empty *empty, DOUBTFUL",
+        "9, *full *full, TRUSTED",
         "-1, away *empty, DOUBTFUL",
-        "-1, *empty *empty, DOUBTFUL"
+        "-1, *empty *empty, TRUSTED"
     })
     void aClosedLedger(long last, String bookies, Verdict expected) {
         assertThat(verdict(
