@@ -4,7 +4,6 @@ import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.store.hanging.Decision;
 import io.ackrecovery.store.record.TxnId;
 import java.nio.charset.StandardCharsets;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -14,26 +13,22 @@ import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.metadata.api.GetResult;
 import org.apache.pulsar.metadata.api.MetadataStore;
-import org.apache.pulsar.metadata.api.Stat;
 
 /**
  * What operators have decided, in the metadata store. It keeps a command that was interrupted, or one on another
  * broker, from ending the rest of a transaction the other way.
  *
- * @param max beyond this number, the older half of each coordinator is deleted
+ * @param max further decisions are refused. None is deleted, because a topic that has not loaded since may need it
  */
 public record StoredDecisions(MetadataStore store, int max) {
 
     private static final String ROOT = Decision.ROOT;
     private static final Optional<Long> ONLY_IF_ABSENT = Optional.of(-1L);
 
-    private static final int MAX_DECISIONS = 10_000;
-    private static final int REQUESTS_AT_ONCE = 16;
+    /** Their names must fit into one answer of ZooKeeper, by default 1 MiB. */
+    private static final int MAX_DECISIONS = 40_000;
 
-    /** etcd has no timestamps. The paths of one coordinator differ only in their number. */
-    private static final Comparator<Stat> OLDEST_FIRST = Comparator.comparingLong(Stat::getCreationTimestamp)
-            .thenComparingInt(stat -> stat.getPath().length())
-            .thenComparing(Stat::getPath);
+    private static final int REQUESTS_AT_ONCE = 16;
 
     /** The store of a loaded coordinator, which has read the earlier decisions during its replay. */
     public interface Listener {
@@ -74,7 +69,7 @@ public record StoredDecisions(MetadataStore store, int max) {
 
     /** Returns the decision that was stored first. */
     public CompletableFuture<Decision> putIfAbsent(TxnID transaction, Decision decision) {
-        return makeRoom()
+        return requireRoom()
                 .thenCompose(room ->
                         store.put(path(transaction), decision.name().getBytes(StandardCharsets.UTF_8), ONLY_IF_ABSENT))
                 .thenApply(stored -> decision)
@@ -88,28 +83,13 @@ public record StoredDecisions(MetadataStore store, int max) {
                 .thenApply(stored -> null);
     }
 
-    private CompletableFuture<?> makeRoom() {
-        return store.getChildren(ROOT)
-                .thenCompose(names -> Stages.forEach(
-                        names.size() < max ? List.<String>of() : names,
-                        REQUESTS_AT_ONCE,
-                        name -> store.get(ROOT + "/" + name)))
-                .thenApply(all -> olderHalf(all.stream()
-                        .flatMap(Optional::stream)
-                        .map(GetResult::getStat)
-                        .toList()))
-                .thenCompose(oldest -> Stages.forEach(
-                        oldest, REQUESTS_AT_ONCE, old -> store.deleteIfExists(old.getPath(), Optional.empty())));
-    }
-
-    static List<Stat> olderHalf(List<Stat> all) {
-        return all.stream()
-                .collect(Collectors.groupingBy(stat -> stat.getPath().replaceFirst("\\d+$", "")))
-                .values()
-                .stream()
-                .flatMap(ofCoordinator ->
-                        ofCoordinator.stream().sorted(OLDEST_FIRST).limit(ofCoordinator.size() / 2))
-                .toList();
+    private CompletableFuture<Void> requireRoom() {
+        return store.getChildrenFromStore(ROOT).thenAccept(names -> {
+            if (names.size() >= max) {
+                throw new IllegalStateException("the metadata store has " + names.size() + " decisions in " + ROOT
+                        + "; delete those whose transactions audit does not list");
+            }
+        });
     }
 
     private static String path(TxnID transaction) {
