@@ -1,7 +1,5 @@
 package io.ackrecovery.pulsar.buffer;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
 import io.ackrecovery.pulsar.guard.Guard;
 import io.ackrecovery.pulsar.guard.IgnoredAbort;
 import io.ackrecovery.pulsar.guard.LateMessage;
@@ -65,9 +63,7 @@ final class GuardedBuffer extends SupervisedTransactionBuffer implements Skipped
     /** The broker asks this before it looks for the topic's last message. */
     @Override
     public CompletableFuture<Void> checkIfTBRecoverCompletely() {
-        return super.checkIfTBRecoverCompletely()
-                .thenCompose(recovered ->
-                        losses.readers().canMeetLoss() ? losses.readers().findLastMessage() : completedFuture(null));
+        return super.checkIfTBRecoverCompletely().thenCompose(recovered -> losses.findLastMessage());
     }
 
     /** Dispatchers and replicators ask this for each message of a transaction. */

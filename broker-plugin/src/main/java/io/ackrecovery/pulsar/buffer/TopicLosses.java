@@ -13,9 +13,12 @@ import io.ackrecovery.log.internal.loss.StoredLosses;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.bookkeeper.mledger.ManagedLedger;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
 
@@ -26,6 +29,8 @@ final class TopicLosses {
     private final ManagedLedger ledgers;
     private final StoredLosses stored;
     private final Map<String, Losses> recent;
+    private final Set<ManagedCursor> watched = ConcurrentHashMap.newKeySet();
+    private final LastMessage lastMessage;
     private volatile Losses losses = Losses.NONE;
     private volatile boolean isLoaded;
 
@@ -39,9 +44,10 @@ final class TopicLosses {
         this.topic = topic;
         this.recent = recent;
         ledgers = topic.getManagedLedger();
+        lastMessage = new LastMessage(topic, entry -> readers().isGone(entry));
         stored = new StoredLosses(topic.getBrokerService().getPulsar().getLocalMetadataStore());
         Optional.ofNullable(recent.get(ledgers.getName()))
-                .ifPresent(known -> new TopicReaders(topic, known).acknowledgeInAdvance());
+                .ifPresent(known -> new TopicReaders(topic, known, watched).acknowledgeInAdvance());
     }
 
     /** Must succeed before the buffer becomes ready. Reads once, so a repair reloads the topic. */
@@ -59,7 +65,11 @@ final class TopicLosses {
     }
 
     TopicReaders readers() {
-        return new TopicReaders(topic, losses);
+        return new TopicReaders(topic, losses, watched);
+    }
+
+    CompletableFuture<Void> findLastMessage() {
+        return readers().canMeetLoss() ? lastMessage.find() : completedFuture(null);
     }
 
     boolean isSnapshotDiscarded() {

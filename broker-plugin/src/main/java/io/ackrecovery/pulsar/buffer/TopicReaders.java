@@ -10,15 +10,12 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.LongStream;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
-import org.apache.bookkeeper.mledger.AsyncCallbacks.ReadEntryCallback;
-import org.apache.bookkeeper.mledger.Entry;
 import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.bookkeeper.mledger.ManagedLedger;
-import org.apache.bookkeeper.mledger.ManagedLedgerException;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.bookkeeper.mledger.PositionFactory;
 import org.apache.pulsar.broker.service.Consumer;
@@ -26,12 +23,7 @@ import org.apache.pulsar.broker.service.Dispatcher;
 import org.apache.pulsar.broker.service.persistent.PersistentDispatcherSingleActiveConsumer;
 import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
-import org.apache.pulsar.client.api.transaction.TxnID;
-import org.apache.pulsar.common.api.proto.MessageMetadata;
-import org.apache.pulsar.common.protocol.Commands;
-import org.apache.pulsar.common.protocol.Markers;
 import org.apache.pulsar.compaction.Compactor;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Leads the readers of one topic past the entries that a repair has given up. Thread-safe.
@@ -39,8 +31,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Before each read, a dispatcher asks the transaction buffer how far it may read, and holds its own lock. That lock
  * shows which cursor is about to read, so new subscriptions, seeks and the compactor are covered too. Under it, this
  * class takes only the locks of that cursor, as the dispatcher does when it acknowledges a marker.
+ *
+ * @param watched the cursors for which {@link #acknowledgeWithNextMessage} is scheduled
  */
-record TopicReaders(PersistentTopic topic, Losses losses) {
+record TopicReaders(PersistentTopic topic, Losses losses, Set<ManagedCursor> watched) {
 
     /** A subscription stores a limited number of acknowledged ranges, and can pause at that limit. */
     private static final int MAX_RANGES_IN_ADVANCE = 100;
@@ -136,25 +130,64 @@ record TopicReaders(PersistentTopic topic, Losses losses) {
         if (horizon.isPresent() && cursor.getReadPosition().compareTo(horizon.get()) <= 0) {
             return horizon.get().getNext();
         }
-        Position next = existingFrom(cursor.getReadPosition());
-        // An acknowledgement would move the compactor's horizon, or a new subscription past the compacted ledger.
-        Position markDelete = cursor.getMarkDeletedPosition();
-        boolean acknowledges = cursor.isDurable()
-                && !isCompactor(cursor)
-                && !(horizon.isPresent()
-                        && markDelete.getEntryId() < 0
-                        && existingFrom(markDelete).equals(next));
-        while (isGone(next)) {
-            LogPosition after = losses.skipGone(Positions.fromManagedLedger(next));
-            if (acknowledges) {
-                Cursors.delete(
-                        cursor,
-                        LongStream.range(next.getEntryId(), after.entryId())
-                                .mapToObj(entry -> PositionFactory.create(after.ledgerId(), entry))
-                                .toList());
+        Position first = existingFrom(cursor.getReadPosition());
+        Position next = readableFrom(first);
+        if (!isGone(first)) {
+            return next;
+        }
+        // An acknowledgement would move the compactor's horizon.
+        if (cursor.isDurable() && !isCompactor(cursor)) {
+            if (horizon.isEmpty() || !isUntouchedAt(cursor, first)) {
+                acknowledge(cursor, first);
+            } else if (watched.add(cursor)) {
+                acknowledgeWithNextMessage(subscription);
             }
-            next = existingFrom(Positions.toManagedLedger(after));
-            cursor.seek(next);
+        }
+        cursor.seek(next);
+        return next;
+    }
+
+    /** Whether Pulsar takes the subscription for a new one, and so delivers the compacted ledger again after a load. */
+    private boolean isUntouchedAt(ManagedCursor cursor, Position first) {
+        Position markDelete = cursor.getMarkDeletedPosition();
+        return markDelete.getEntryId() < 0 && existingFrom(markDelete).equals(first);
+    }
+
+    /**
+     * Acknowledges the lost entries at the start of a subscription once its consumer has acknowledged the message after
+     * them. Any earlier, a consumer that fails would miss compacted keys. Pulsar has no event for an acknowledgement, so
+     * this looks at the cursor each second while a consumer is connected.
+     */
+    private void acknowledgeWithNextMessage(PersistentSubscription subscription) {
+        Runnable look = () -> {
+            ManagedCursor cursor = subscription.getCursor();
+            watched.remove(cursor);
+            boolean isConnected = readsCompacted(subscription);
+            Position first = existingFrom(cursor.getMarkDeletedPosition());
+            if (isGone(first) && isUntouchedAt(cursor, first) && mayPass(cursor)) {
+                if (cursor.isMessageDeleted(readableFrom(first))) {
+                    acknowledge(cursor, first);
+                } else if (isConnected && watched.add(cursor)) {
+                    acknowledgeWithNextMessage(subscription);
+                }
+            }
+        };
+        topic.getBrokerService().getPulsar().getExecutor().schedule(look, 1, TimeUnit.SECONDS);
+    }
+
+    /** Acknowledges the run of lost entries that begins at this entry. */
+    private void acknowledge(ManagedCursor cursor, Position first) {
+        Cursors.delete(
+                cursor,
+                Stream.iterate(first, this::isGone, entry -> existingFrom(entry.getNext()))
+                        .toList());
+    }
+
+    /** Passes the run of lost entries that begins at this entry, if there is one. */
+    private Position readableFrom(Position entry) {
+        Position next = entry;
+        while (isGone(next)) {
+            next = existingFrom(Positions.toManagedLedger(losses.skipGone(Positions.fromManagedLedger(next))));
         }
         return next;
     }
@@ -187,64 +220,7 @@ record TopicReaders(PersistentTopic topic, Losses losses) {
                 || !caller().map(TopicReaders::readsCompacted).orElseGet(() -> isGone(message));
     }
 
-    /**
-     * Gives the topic its last deliverable message, for which readers, table views and the compactor ask first. Pulsar
-     * would search backwards through the lost entries. Never fails, so Pulsar reports an unreadable entry itself.
-     */
-    CompletableFuture<Void> findLastMessage() {
-        CompletableFuture<Position> last = new CompletableFuture<>();
-        searchBackFrom(topic.getMaxReadPosition(), last);
-        return last.thenAccept(topic::updateLastDispatchablePosition).exceptionally(unreadable -> null);
-    }
-
-    private void searchBackFrom(Position start, CompletableFuture<Position> last) {
-        Position position = Stream.iterate(start, ledgers()::getPreviousPosition)
-                .filter(each -> !isGone(each))
-                .findFirst()
-                .orElseThrow();
-        if (position.getEntryId() < 0 || !ledgers().getLedgersInfo().containsKey(position.getLedgerId())) {
-            last.complete(position);
-            return;
-        }
-        ReadEntryCallback callback = new ReadEntryCallback() {
-            @Override
-            public void readEntryComplete(Entry entry, @Nullable Object context) {
-                try {
-                    if (isDeliverable(entry)) {
-                        last.complete(position);
-                    } else {
-                        // Cached entries would otherwise deepen the stack.
-                        topic.getBrokerService()
-                                .getPulsar()
-                                .getExecutor()
-                                .execute(() -> searchBackFrom(ledgers().getPreviousPosition(position), last));
-                    }
-                } catch (RuntimeException malformed) {
-                    last.completeExceptionally(malformed);
-                } finally {
-                    entry.release();
-                }
-            }
-
-            @Override
-            public void readEntryFailed(ManagedLedgerException failure, @Nullable Object context) {
-                last.completeExceptionally(failure);
-            }
-        };
-        ledgers().asyncReadEntry(position, callback, null);
-    }
-
-    private boolean isDeliverable(Entry entry) {
-        MessageMetadata message = Commands.parseMessageMetadata(entry.getDataBuffer());
-        return !Markers.isServerOnlyMarker(message)
-                && !(message.hasTxnidMostBits()
-                        && message.hasTxnidLeastBits()
-                        && topic.isTxnAborted(
-                                new TxnID(message.getTxnidMostBits(), message.getTxnidLeastBits()),
-                                entry.getPosition()));
-    }
-
-    private boolean isGone(Position entry) {
+    boolean isGone(Position entry) {
         return losses.isGone(Positions.fromManagedLedger(entry));
     }
 
