@@ -46,6 +46,8 @@ public final class RepairAdvice {
             "Restart the brokers with functionsWorkerEnabled=false, because the worker uses a damaged namespace."
                     + " Turn it on again after the repair.";
 
+    private static final String COMPACTED = "docs/repair.md#compacted-topics";
+    private static final String KEEP = "keep";
     private static final String REPEAT = "Then repeat the repair.";
 
     private RepairAdvice() {}
@@ -81,9 +83,49 @@ public final class RepairAdvice {
                 + " End that transaction. Then repeat the repair to check them.");
     }
 
-    public static Step forOlderCompacted(String topic) {
-        return Step.of("Check the keys of " + topic
-                + ". It has an older compacted ledger that is no longer in use, so some may be missing.");
+    public static Step forUnusedCompacted(String topic, boolean usesOne, List<?> ledgers) {
+        return new Step(
+                "Check the keys of " + topic + ". It uses " + (usesOne ? "a newer" : "no")
+                        + " compacted ledger, but the following ones have its name."
+                        + " That is normal after a crash or a truncation, or with a second Pulsar cluster. "
+                        + "After a load on emptied bookies, keys can be MISSING: "
+                        + COMPACTED + ".",
+                ledgers.stream().map(Object::toString).toList(),
+                null);
+    }
+
+    public static Step toChooseCompacted(String topic, List<?> ledgers) {
+        return new Step(
+                "Choose the compacted ledger of " + topic
+                        + ", and repeat the repair with --compacted TOPIC=LEDGER or TOPIC=none."
+                        + " Keep its clients stopped: on emptied bookies, a load goes on without the compacted keys."
+                        + " The next compaction DELETES the chosen ledger, even if another Pulsar cluster uses it."
+                        + " With none, keys whose messages the topic no longer has are LOST. See " + COMPACTED + ".",
+                ledgers.stream().map(Object::toString).toList(),
+                null);
+    }
+
+    public static Step forIgnoredChoice(String topic, long used) {
+        return Step.of(
+                "--compacted has no effect on " + topic + ", which already uses the compacted ledger " + used + ".");
+    }
+
+    public static Step forDamagedCompaction(String topic) {
+        return new Step(
+                "This step LOSES the keys of " + topic + " whose messages are lost or no longer retained."
+                        + " After the repair, delete its compaction, so that compacted readers read the topic itself.",
+                List.of(
+                        REPEAT,
+                        "Compact the topic before you delete the subscription " + KEEP
+                                + ", which retains its messages: " + COMPACTED + "."),
+                AdminCommands.onCursor("topics create-subscription", topic, KEEP, "--messageId earliest") + " && "
+                        // Pulsar 4.0 keeps the subscription while it remembers a failed compaction.
+                        + AdminCommands.onTopic("topics unload", topic) + " && "
+                        + AdminCommands.onTopic("topics unsubscribe --subscription __compaction", topic));
+    }
+
+    public static Step forUnchecked(String topic, String reason) {
+        return Step.of("The readers of " + topic + " are NOT CHECKED: " + reason + ". Watch its consumers.");
     }
 
     public static Step forSchema(String topic) {

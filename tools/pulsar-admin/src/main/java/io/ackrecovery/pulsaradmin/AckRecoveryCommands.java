@@ -141,6 +141,9 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
                                         "Only this namespace, TENANT/NAMESPACE. The coordinators are in pulsar/system",
                                         NAMESPACE,
                                         "-n"),
+                                option(
+                                        "The compacted ledgers that you choose: TOPIC=LEDGER or TOPIC=none, separated by commas",
+                                        Repair.COMPACTED),
                                 flag("Give up the lost data permanently", YES),
                                 flag("Print JSON", JSON)),
                         out,

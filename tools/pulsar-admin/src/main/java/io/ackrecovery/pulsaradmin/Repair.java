@@ -19,6 +19,7 @@ import org.apache.pulsar.client.admin.PulsarAdminException;
 record Repair(BrokerApi api, Output out) {
 
     static final String BOOKIES = "--bookies";
+    static final String COMPACTED = "--compacted";
 
     private static final int MAX_LISTED = 10;
     private static final int TOPICS_PER_KIND = 3;
@@ -32,6 +33,8 @@ record Repair(BrokerApi api, Output out) {
         }
         ObjectNode report = await("repairs?bookies=" + Recoveries.encode(bookies)
                 + "&namespace=" + Recoveries.encode(Objects.toString(options.get(RecoveryFilter.NAMESPACE), ""))
+                // Earlier brokers refuse this parameter.
+                + (options.get(COMPACTED) instanceof String choices ? "&compacted=" + Recoveries.encode(choices) : "")
                 + "&confirmed=" + isConfirmed);
         String state = report.path("state").asText();
         if (!state.equals("refused")) {
@@ -185,8 +188,8 @@ record Repair(BrokerApi api, Output out) {
             }
             case "repaired" -> {
                 out.note("");
-                out.note(
-                        "The repair is complete. The damaged topics have loaded, and test readers have read from them.");
+                out.note("The repair is complete. The damaged topics have loaded.");
+                out.note("Test readers have read from them, except where a step above says otherwise.");
                 out.note("Consuming from your subscriptions and compaction were not tested, because both change data.");
                 out.note("Follow the steps above and end the listed transactions before you start the clients.");
             }

@@ -16,7 +16,9 @@ import org.apache.pulsar.broker.ServiceConfiguration;
 public record BookieFacts(int writable, List<String> readOnly, List<String> down, int needed) {
 
     public static CompletableFuture<BookieFacts> of(PulsarService broker) {
-        int needed = needed(broker.getConfiguration());
+        ServiceConfiguration conf = broker.getConfiguration();
+        int needed =
+                needed(conf, conf.getManagedLedgerDefaultEnsembleSize(), conf.getManagedLedgerDefaultWriteQuorum());
         return RegisteredBookies.of(broker.getBookKeeperClient())
                 .thenApply(bookies -> new BookieFacts(
                         bookies.writable().size(),
@@ -29,10 +31,8 @@ public record BookieFacts(int writable, List<String> readOnly, List<String> down
     }
 
     /** With opportunistic striping, BookKeeper shrinks an ensemble down to the write quorum. */
-    private static int needed(ServiceConfiguration conf) {
+    public static int needed(ServiceConfiguration conf, int ensemble, int writeQuorum) {
         Object striping = conf.getProperties().getOrDefault("bookkeeper_opportunisticStriping", false);
-        return Boolean.parseBoolean(striping.toString().strip())
-                ? conf.getManagedLedgerDefaultWriteQuorum()
-                : conf.getManagedLedgerDefaultEnsembleSize();
+        return Boolean.parseBoolean(striping.toString().strip()) ? writeQuorum : ensemble;
     }
 }

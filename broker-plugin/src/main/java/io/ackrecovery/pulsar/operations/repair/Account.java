@@ -47,8 +47,9 @@ final class Account {
                 .filter(compacted -> compacted.ledger().isAny())
                 .ifPresent(compacted -> gaveUp(
                         Damage.none(damage.log()).withCompacted(compacted),
-                        "replaced the damaged compacted ledger "
-                                + compacted.ledger().ledger()));
+                        damage.compactedId()
+                                .map(id -> "replaced the damaged compacted ledger " + id)
+                                .orElse("gave up the compacted ledger")));
     }
 
     void finished(Plan.Step step) {

@@ -9,19 +9,16 @@ import io.ackrecovery.log.internal.loss.Losses;
 import io.ackrecovery.log.internal.loss.StoredLosses;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Ledger;
 import io.ackrecovery.log.survey.FoundLog;
-import io.ackrecovery.store.record.TxnId;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
@@ -33,7 +30,6 @@ import org.apache.pulsar.broker.ServiceConfiguration;
 import org.apache.pulsar.common.api.proto.MessageIdData;
 import org.apache.pulsar.common.api.proto.MessageMetadata;
 import org.apache.pulsar.common.protocol.Commands;
-import org.apache.pulsar.common.protocol.Markers;
 import org.apache.pulsar.compaction.Compactor;
 
 /**
@@ -44,26 +40,28 @@ import org.apache.pulsar.compaction.Compactor;
 record CompactedRepair(Survey survey, AllBrokers brokers, Account account) {
 
     /** The password and digest of every compacted ledger. */
-    private static final ManagedLedgerConfig COMPACTOR =
+    static final ManagedLedgerConfig COMPACTOR =
             new ManagedLedgerConfig().setPassword("").setDigestType(DigestType.CRC32);
 
     /** Examines the topic again first. */
-    void replace(FoundLog log) {
+    void replace(Stage stage, FoundLog log) {
         brokers.unload(log.asTopic());
-        Damage damage = survey.of(log);
-        if (!damage.needsCompactedLedger() || Unrepaired.of(damage).isPresent()) {
+        survey.ifPermitted(stage, log, this::replace);
+    }
+
+    private void replace(Damage damage) {
+        if (!damage.needsCompactedLedger()) {
             return;
         }
+        Optional<Long> old = damage.compactedId();
         List<Ledger> listed = survey.ledgers(damage.managedLedger());
         LogPosition horizon = damage.newHorizon(listed.get(0).id());
-        Iterator<LogEntry> compacted = damage.compacted()
-                .map(each -> readable(examine(each.ledger().ledger()), COMPACTOR, entry -> true))
+        Iterator<LogEntry> compacted = old.map(id -> readable(survey, examine(id), COMPACTOR, entry -> true))
                 .orElseGet(Collections::emptyIterator);
         LogPosition after = damage.hasLostCompacted() ? LogPosition.EARLIEST : damage.horizon();
-        Iterator<LogEntry> own = own(damage, listed, after, horizon);
-        if (damage.needsMerge()) {
-            own = Iterators.filter(own, deliverable(damage, listed)::test);
-        }
+        Iterator<LogEntry> own = Iterators.filter(
+                own(survey, damage, listed, after, horizon),
+                entry -> !metadataOf(entry).hasMarkerType());
         long copy = write(damage.topic(), horizon, merge(own, Iterators.transform(compacted, CompactedRepair::unwrap)));
         survey.named().requireNoneReturned();
         if (!damage.kind().isSystemTopic()
@@ -72,9 +70,7 @@ record CompactedRepair(Survey survey, AllBrokers brokers, Account account) {
             Work.await(survey.client().newDeleteLedgerOp().withLedgerId(copy).execute());
             throw new CompletionException(new IOException("the topic was trimmed meanwhile"));
         }
-        damage.compacted()
-                .ifPresent(old -> new LedgerRepair(survey, brokers, account)
-                        .save(old.ledger().ledger()));
+        old.ifPresent(new LedgerRepair(survey, brokers, account)::save);
         link(damage, copy, horizon);
         account.replaced(damage);
     }
@@ -105,11 +101,13 @@ record CompactedRepair(Survey survey, AllBrokers brokers, Account account) {
     }
 
     /** The readable entries of the topic's own ledgers after one position, up to and including another. */
-    private Iterator<LogEntry> own(Damage damage, List<Ledger> listed, LogPosition after, LogPosition last) {
+    private static Iterator<LogEntry> own(
+            Survey survey, Damage damage, List<Ledger> listed, LogPosition after, LogPosition last) {
         Losses recorded = Work.await(new StoredLosses(survey.store()).latest(damage.managedLedger()));
         return Iterators.concat(listed.stream()
                 .filter(ledger -> ledger.id() >= after.ledgerId() && !new LogPosition(ledger.id(), 0).isAfter(last))
                 .map(ledger -> readable(
+                        survey,
                         Work.await(survey.stored().ledgerMetadata(ledger.id()))
                                 .map(metadata -> survey.ofListed(damage, metadata, ledger.entries(), recorded))
                                 .orElseGet(() -> LedgerLoss.none(ledger.id())),
@@ -118,42 +116,20 @@ record CompactedRepair(Survey survey, AllBrokers brokers, Account account) {
                 .iterator());
     }
 
-    /**
-     * Reads the whole topic, and returns a test for what a compaction may keep: no marker, and no message of a
-     * transaction without a readable commit. Pulsar forgets an abort when it trims the marker.
-     */
-    private Predicate<LogEntry> deliverable(Damage damage, List<Ledger> listed) {
-        Set<TxnId> uncommitted = new HashSet<>();
-        Set<TxnId> aborted = new HashSet<>();
-        own(damage, listed, LogPosition.EARLIEST, new LogPosition(Long.MAX_VALUE, 0))
-                .forEachRemaining(entry -> {
+    /** Reads the entries that a merge would copy, until one belongs to a transaction. */
+    static boolean hasTransactions(Survey survey, Damage topic) {
+        return Iterators.any(
+                own(survey, topic, survey.ledgers(topic.managedLedger()), LogPosition.EARLIEST, topic.horizon()),
+                entry -> {
                     survey.work().proceed();
-                    MessageMetadata message = metadataOf(entry);
-                    transactionOf(message)
-                            .ifPresent(Markers.isTxnCommitMarker(message) ? uncommitted::remove : uncommitted::add);
-                    transactionOf(message)
-                            .filter(any -> Markers.isTxnAbortMarker(message))
-                            .ifPresent(aborted::add);
+                    return metadataOf(entry).hasTxnidMostBits();
                 });
-        // A topic hides an aborted transaction, even if a commit follows.
-        uncommitted.addAll(aborted);
-        return entry -> {
-            MessageMetadata message = metadataOf(entry);
-            return !message.hasMarkerType()
-                    && transactionOf(message).filter(uncommitted::contains).isEmpty();
-        };
     }
 
     private static MessageMetadata metadataOf(LogEntry entry) {
         MessageMetadata message = new MessageMetadata();
         Commands.parseMessageMetadata(Unpooled.wrappedBuffer(entry.payload()), message);
         return message;
-    }
-
-    private static Optional<TxnId> transactionOf(MessageMetadata message) {
-        return message.hasTxnidMostBits() && message.hasTxnidLeastBits()
-                ? Optional.of(new TxnId(message.getTxnidMostBits(), message.getTxnidLeastBits()))
-                : Optional.empty();
     }
 
     /** Of two copies of an entry, the topic's own comes first, because a compaction takes deletions out of a batch. */
@@ -168,8 +144,9 @@ record CompactedRepair(Survey survey, AllBrokers brokers, Account account) {
     }
 
     /** Reads one entry at a time, when the iterator needs it. */
-    private Iterator<LogEntry> readable(LedgerLoss loss, ManagedLedgerConfig config, Predicate<LogPosition> isWanted) {
-        StoredMetadata reader = new StoredMetadata(survey.stored().metaStore(), survey.client(), config);
+    private static Iterator<LogEntry> readable(
+            Survey survey, LedgerLoss loss, ManagedLedgerConfig config, Predicate<LogPosition> isWanted) {
+        StoredMetadata reader = survey.readerWith(config);
         return LongStream.rangeClosed(0, loss.lastEntry())
                 .filter(entry -> !loss.gone().get(Math.toIntExact(entry)))
                 .mapToObj(entry -> new LogPosition(loss.ledger(), entry))
@@ -194,7 +171,7 @@ record CompactedRepair(Survey survey, AllBrokers brokers, Account account) {
             Work.await(ledger.closeAsync());
             return ledger.getId();
         } catch (RuntimeException failed) {
-            // Once it is closed, a later repair could take it for complete.
+            // A later repair would offer it as a candidate.
             Work.await(survey.client()
                     .newDeleteLedgerOp()
                     .withLedgerId(ledger.getId())

@@ -20,6 +20,7 @@ import org.apache.pulsar.common.naming.TopicName;
  * What one managed ledger has lost with the named bookies: plain facts, and what follows from them.
  *
  * @param cursors the ledgers of its cursors, by their encoded names
+ * @param candidates the compacted ledgers under its name that it does not use
  * @param schemas the ledgers of those versions of the topic's schema that are gone
  */
 record Damage(
@@ -27,6 +28,7 @@ record Damage(
         List<LedgerLoss> entries,
         Map<String, LedgerLoss> cursors,
         Optional<Compacted> compacted,
+        List<Candidate> candidates,
         List<Long> schemas,
         Set<Trait> traits) {
 
@@ -71,8 +73,10 @@ record Damage(
         MAY_BE_CUT,
         /** The retention or TTL of its namespace deletes messages. Known only for topic policies. */
         EXPIRING,
-        /** A compaction has not deleted an earlier compacted ledger, and so may not have read it. */
-        OLDER_COMPACTED,
+        /** Its compactor has lost its pointer, and an operator must choose among the candidates. */
+        UNDECIDED,
+        /** A merge would meet messages of transactions. */
+        TRANSACTIONAL,
         /** Its schema has more than one version, so a producer alone cannot restore it. */
         SEVERAL_SCHEMAS,
         /** Tiered storage has one of the ledgers that its compacted ledger replaces. */
@@ -83,36 +87,47 @@ record Damage(
     }
 
     /**
-     * The newest compacted ledger of a topic.
+     * The compacted ledger of a topic.
      *
      * @param horizon it replaces the topic's entries up to this one
-     * @param isUnlinked whether the compactor's cursor has lost its pointer to it
+     * @param isUnlinked whether it comes from an {@link Adoption}, so that the compactor's cursor must still point to it
      */
     record Compacted(LedgerLoss ledger, LogPosition horizon, boolean isUnlinked) {}
 
     static Damage none(FoundLog log) {
-        return new Damage(log, List.of(), Map.of(), Optional.empty(), List.of(), Set.of());
+        return new Damage(log, List.of(), Map.of(), Optional.empty(), List.of(), List.of(), Set.of());
     }
 
     Damage withEntries(LedgerLoss... lost) {
-        return new Damage(log, List.of(lost), cursors, compacted, schemas, traits);
+        return new Damage(log, List.of(lost), cursors, compacted, candidates, schemas, traits);
     }
 
     Damage withCursor(String cursor, LedgerLoss lost) {
-        return new Damage(log, entries, Map.of(cursor, lost), compacted, schemas, traits);
+        return new Damage(log, entries, Map.of(cursor, lost), compacted, candidates, schemas, traits);
     }
 
     Damage withCompacted(Compacted ledger) {
-        return new Damage(log, entries, cursors, Optional.of(ledger), schemas, traits);
+        return new Damage(log, entries, cursors, Optional.of(ledger), candidates, schemas, traits);
     }
 
     Damage withSchemas(List<Long> lost) {
-        return new Damage(log, entries, cursors, compacted, lost, traits);
+        return new Damage(log, entries, cursors, compacted, candidates, lost, traits);
+    }
+
+    Damage withCandidates(List<Candidate> unused) {
+        return new Damage(log, entries, cursors, compacted, unused, schemas, traits);
     }
 
     Damage with(Trait trait, boolean applies) {
         return applies
-                ? new Damage(log, entries, cursors, compacted, schemas, Set.copyOf(Sets.union(traits, Set.of(trait))))
+                ? new Damage(
+                        log,
+                        entries,
+                        cursors,
+                        compacted,
+                        candidates,
+                        schemas,
+                        Set.copyOf(Sets.union(traits, Set.of(trait))))
                 : this;
     }
 
@@ -145,6 +160,10 @@ record Damage(
         return withEntries(entries.stream()
                 .filter(loss -> loss.needsClosing() || !ledgers.contains(loss.ledger()))
                 .toArray(LedgerLoss[]::new));
+    }
+
+    Optional<Long> compactedId() {
+        return compacted.map(each -> each.ledger().ledger()).filter(id -> id != Adoption.NONE);
     }
 
     LogPosition horizon() {
@@ -256,7 +275,7 @@ record Damage(
     }
 
     boolean isAny() {
-        return hasDamagedLedgers() || hasLostCompacted() || !schemas.isEmpty();
+        return hasDamagedLedgers() || hasLostCompacted() || !schemas.isEmpty() || is(Trait.UNDECIDED);
     }
 
     /** Whether its readers can meet a loss, also one that needs no further change. */

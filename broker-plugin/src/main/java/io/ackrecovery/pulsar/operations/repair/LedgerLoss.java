@@ -53,7 +53,11 @@ record LedgerLoss(long ledger, BitSet gone, long lastEntry, End end) {
 
     /** A cursor needs only its last entry. */
     boolean breaksCursor() {
-        return needsClosing() || lastReadable() < lastEntry;
+        return needsClosing() || hasLostLastEntry();
+    }
+
+    boolean hasLostLastEntry() {
+        return end == End.LOST || lastReadable() < lastEntry;
     }
 
     LedgerLoss withEnd(End other) {

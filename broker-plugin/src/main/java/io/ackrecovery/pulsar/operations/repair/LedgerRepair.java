@@ -43,23 +43,40 @@ record LedgerRepair(Survey survey, AllBrokers brokers, Account account) {
     private static final long INDEXES_OF_A_LEDGER = 1L << 32;
 
     /** Examines the log again first. Its topic should be unloaded, because a writer knows the end of its ledgers. */
-    void giveUp(FoundLog log) {
-        Damage damage = survey.of(log);
-        survey.named().requireNoneReturned();
+    void giveUp(Stage stage, FoundLog log) {
         // The cursors come first, because a broker can open the log as soon as its last ledger is closed.
-        Optional<Compacted> unlinked = damage.compacted().filter(Compacted::isUnlinked);
-        unlinked.ifPresent(compacted -> new CompactedRepair(survey, brokers, account)
-                .link(damage, compacted.ledger().ledger(), compacted.horizon()));
-        damage.cursors().forEach((cursor, loss) -> {
-            if (unlinked.isEmpty() || !cursor.equals(Compactor.COMPACTION_SUBSCRIPTION)) {
-                rewindCursor(damage, cursor, loss.ledger());
+        survey.ifPermitted(stage, log, damage -> {
+            mendCursors(damage);
+            if (damage.cursors().containsKey(Compactor.COMPACTION_SUBSCRIPTION)) {
+                // The compactor's cursor may only now show its horizon.
+                survey.ifPermitted(stage, log, this::giveUpUnlessNeeded);
+            } else {
+                giveUpUnlessNeeded(damage);
             }
-            account.gaveUp(
-                    Damage.none(log).withCursor(cursor, loss),
-                    "returned cursor " + cursor + " to its last state with a copy");
         });
-        // Lost snapshots must stay visible until their topics are marked, and lost policies until no message can
-        // expire.
+    }
+
+    private void mendCursors(Damage damage) {
+        damage.compacted()
+                .filter(Compacted::isUnlinked)
+                .ifPresent(compacted -> new CompactedRepair(survey, brokers, account)
+                        .link(damage, compacted.ledger().ledger(), compacted.horizon()));
+        // A later stage replaces the cursor together with a lost compacted ledger. It must load the segments to delete
+        // them.
+        boolean isReplaced = damage.isUnlinked() || (damage.hasLostCompacted() && !damage.hasSegments());
+        damage.cursors().forEach((cursor, loss) -> {
+            Damage part = Damage.none(damage.log()).withCursor(cursor, loss);
+            if (isReplaced && cursor.equals(Compactor.COMPACTION_SUBSCRIPTION)) {
+                account.gaveUp(part, "gave up the state of cursor " + cursor);
+            } else {
+                rewindCursor(damage, cursor, loss.ledger());
+                account.gaveUp(part, "returned cursor " + cursor + " to its last state with a copy");
+            }
+        });
+    }
+
+    /** Lost snapshots must stay visible until their topics are marked, and lost policies until no message can expire. */
+    private void giveUpUnlessNeeded(Damage damage) {
         if (!damage.hasLostSnapshots() && !Unrepaired.of(damage).equals(Optional.of(Unrepaired.POLICIES))) {
             giveUpEntries(damage);
         }
@@ -136,23 +153,18 @@ record LedgerRepair(Survey survey, AllBrokers brokers, Account account) {
         }
     }
 
-    /** Examines the topic again, and drops those versions of its schema that are gone. */
-    void dropSchemas(FoundLog log) {
-        Damage damage = survey.of(log);
-        Damage lost = Damage.none(log)
+    /** Drops those versions of the topic's schema that are gone. */
+    void dropSchemas(Damage damage) {
+        Damage lost = Damage.none(damage.log())
                 .withSchemas(damage.schemas())
                 .with(Trait.SEVERAL_SCHEMAS, damage.is(Trait.SEVERAL_SCHEMAS) && damage.isUserTopic());
-        if (lost.isAny()) {
-            survey.named().requireNoneReturned();
-            lost.schemas().forEach(this::save);
-            Work.await(SchemaLedgers.drop(survey.store(), lost.managedLedger(), lost.schemas()));
-            account.gaveUp(lost, "dropped the versions of the schema in the ledgers " + lost.schemas());
-            lost.schemas()
-                    .forEach(ledger -> Work.await(survey.client()
-                            .newDeleteLedgerOp()
-                            .withLedgerId(ledger)
-                            .execute()));
-        }
+
+        lost.schemas().forEach(this::save);
+        Work.await(SchemaLedgers.drop(survey.store(), lost.managedLedger(), lost.schemas()));
+        account.gaveUp(lost, "dropped the versions of the schema in the ledgers " + lost.schemas());
+        lost.schemas()
+                .forEach(ledger -> Work.await(
+                        survey.client().newDeleteLedgerOp().withLedgerId(ledger).execute()));
     }
 
     private StoredLosses losses() {

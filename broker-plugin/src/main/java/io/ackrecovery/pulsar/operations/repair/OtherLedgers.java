@@ -1,15 +1,14 @@
 package io.ackrecovery.pulsar.operations.repair;
 
-import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.internal.loss.LedgerOwner;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BinaryOperator;
+import java.util.concurrent.ConcurrentSkipListSet;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.bookkeeper.meta.LedgerManager.LedgerRangeIterator;
 import org.apache.bookkeeper.util.collections.ConcurrentLongHashSet;
@@ -23,21 +22,15 @@ final class OtherLedgers {
 
     private final ConcurrentLongHashSet known =
             ConcurrentLongHashSet.newBuilder().build();
-    private final Map<String, LedgerMetadata> compacted = new ConcurrentHashMap<>();
+    private final Map<String, Set<Long>> compacted = new ConcurrentHashMap<>();
 
     void onKnown(long ledger) {
         known.add(ledger);
     }
 
-    /** The newest complete compacted ledger that the search has found for this topic. */
-    Optional<LedgerMetadata> compactedOf(String topic) {
-        return Optional.ofNullable(compacted.get(topic));
-    }
-
-    /** The last message in a compacted ledger. Up to the real horizon, only deletions of keys follow it. */
-    static LogPosition horizonOf(LedgerMetadata compacted) {
-        return CompactedRepair.positionOf(
-                compacted.getCustomMetadata().getOrDefault("pulsar/compactedTo", new byte[0]));
+    /** The closed compacted ledgers that name this topic. A compactor closes its ledger before it points to it. */
+    Set<Long> compactedOf(String topic) {
+        return compacted.getOrDefault(topic, Set.of());
     }
 
     /**
@@ -67,10 +60,9 @@ final class OtherLedgers {
         LedgerOwner recorded = new LedgerOwner(ledger);
         recorded.compactedTopic()
                 .filter(topic -> ledger.isClosed())
-                .ifPresent(topic -> compacted.merge(
-                        TopicName.get(topic).toString(),
-                        ledger,
-                        BinaryOperator.maxBy(Comparator.comparing(LedgerMetadata::getLedgerId))));
+                .ifPresent(topic -> compacted
+                        .computeIfAbsent(TopicName.get(topic).toString(), first -> new ConcurrentSkipListSet<>())
+                        .add(ledger.getLedgerId()));
         return unknownOwner(ledger, namespace)
                 .filter(owner -> survey.named().areIn(ledger))
                 .filter(owner -> recorded.schema().isEmpty()

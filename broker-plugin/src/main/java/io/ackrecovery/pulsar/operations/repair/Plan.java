@@ -48,18 +48,20 @@ record Plan(List<Damage> damaged) {
         return step(stage, stage == Stage.LOAD || stage == Stage.SNAPSHOTS ? blocked() : Set.of());
     }
 
-    /** @param blocked the namespaces to leave out */
+    /** @param blocked the namespaces and topics to leave out */
     Step step(Stage stage, Set<String> blocked) {
         return new Step(
                 stage,
-                where(each -> stage.appliesTo(each) && !blocked.contains(each.namespace()))
+                where(each -> stage.appliesTo(each)
+                                && !blocked.contains(each.namespace())
+                                && !blocked.contains(each.topic()))
                         .collect(Collectors.groupingBy(stage::targetOf, TreeMap::new, Collectors.toList())));
     }
 
-    /** The namespaces in which no topic loads before a person has decided. */
+    /** The namespaces and topics that do not load before a person has decided. */
     Set<String> blocked() {
-        return where(each -> Unrepaired.of(each).equals(Optional.of(Unrepaired.POLICIES)))
-                .map(Damage::namespace)
+        return where(each -> each.is(Trait.UNDECIDED) || Unrepaired.of(each).equals(Optional.of(Unrepaired.POLICIES)))
+                .map(each -> each.kind().isSystemTopic() ? each.namespace() : each.topic())
                 .collect(Collectors.toSet());
     }
 
@@ -124,8 +126,28 @@ record Plan(List<Damage> damaged) {
                 .sorted()
                 .toList();
         return Stream.concat(
-                        topicsThatAre(Trait.OLDER_COMPACTED).stream().map(RepairAdvice::forOlderCompacted),
+                        where(each -> !each.candidates().isEmpty() && !each.is(Trait.UNDECIDED))
+                                .map(each -> RepairAdvice.forUnusedCompacted(
+                                        each.topic(), each.compacted().isPresent(), each.candidates())),
                         loaded.isEmpty() ? Stream.empty() : Stream.of(RepairAdvice.forEarlierLoad(loaded)))
+                .toList();
+    }
+
+    /** The choices for topics that have a pointer, as when a repair is repeated. */
+    List<Advice.Step> ignored(Map<String, Long> choices) {
+        return where(each -> choices.containsKey(each.topic()) && !each.isUnlinked())
+                .flatMap(each ->
+                        each.compactedId().map(used -> RepairAdvice.forIgnoredChoice(each.topic(), used)).stream())
+                .toList();
+    }
+
+    /** The choices that the repair cannot follow, as sentences. */
+    List<String> refused(Map<String, Long> choices) {
+        Set<String> rest = new TreeSet<>(choices.keySet());
+        where(each -> each.compacted().isPresent()).map(Damage::topic).forEach(rest::remove);
+        return rest.stream()
+                .map(topic -> "Correct --compacted for " + topic + ", or leave it out."
+                        + " It needs a topic and a readable ledger that the preview lists.")
                 .toList();
     }
 

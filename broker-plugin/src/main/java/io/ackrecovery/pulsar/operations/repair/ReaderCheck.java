@@ -2,26 +2,38 @@ package io.ackrecovery.pulsar.operations.repair;
 
 import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.internal.loss.Losses;
 import io.ackrecovery.log.internal.loss.StoredLosses;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Ledger;
 import io.ackrecovery.pulsar.operations.repair.Damage.Trait;
+import io.ackrecovery.store.internal.Advice;
+import io.ackrecovery.store.internal.RepairAdvice;
+import io.ackrecovery.supervisor.policy.Causes;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
 import org.apache.pulsar.client.admin.PulsarAdmin;
 import org.apache.pulsar.client.api.ConsumerCryptoFailureAction;
+import org.apache.pulsar.client.api.Message;
 import org.apache.pulsar.client.api.MessageIdAdv;
 import org.apache.pulsar.client.api.PulsarClient;
+import org.apache.pulsar.client.api.PulsarClientException;
 import org.apache.pulsar.client.api.Reader;
 import org.apache.pulsar.client.impl.MessageIdImpl;
+import org.apache.pulsar.client.impl.ReaderImpl;
+import org.apache.pulsar.common.api.EncryptionContext;
 import org.apache.pulsar.common.policies.data.ManagedLedgerInternalStats.CursorStats;
 import org.apache.pulsar.common.policies.data.PersistentTopicInternalStats;
 import org.apache.pulsar.common.policies.data.TransactionBufferStats;
@@ -32,9 +44,9 @@ import org.apache.pulsar.compaction.Compactor;
  * and runs no compaction. Instead, it checks that the broker has opened each cursor and the compacted ledger, and lets
  * a reader make their requests. Deduplication has read during the load. Thread-safe.
  *
- * @param heldBack receives the topics in which an open transaction keeps readers from reaching a loss
+ * @param unchecked receives, by topic, why no test reader could get through it although consumers may
  */
-record ReaderCheck(Survey survey, PulsarClient client, PulsarAdmin admin, Set<String> heldBack) {
+record ReaderCheck(Survey survey, PulsarClient client, PulsarAdmin admin, Map<String, Advice.Step> unchecked) {
 
     /** The holes of a striped ledger repeat, so a reader need not pass all of them. */
     private static final int MESSAGES_PER_LOSS = 20;
@@ -42,8 +54,40 @@ record ReaderCheck(Survey survey, PulsarClient client, PulsarAdmin admin, Set<St
     /** Of the subscriptions of one topic. Each costs two readers. */
     private static final int MAX_POSITIONS = 20;
 
+    /** How long a reader waits for a message before it asks whether the broker has sent all. */
+    private static final Duration QUIET = Duration.ofSeconds(2);
+
+    /** The test reader cannot go on, for a reason that says nothing about consumers. */
+    private static final class Unsuitable extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        Unsuitable(String reason) {
+            super(reason);
+        }
+    }
+
     /** Fails with the reason if a reader cannot. */
     void run(Damage topic) {
+        try {
+            check(topic);
+        } catch (Unsuitable | CompletionException failed) {
+            Throwable cause = Causes.unwrap(failed);
+            if (!(cause instanceof Unsuitable
+                    || cause instanceof PulsarClientException.NotAllowedException
+                    || cause instanceof PulsarClientException.ConsumerBusyException)) {
+                throw failed;
+            }
+            unchecked.put(
+                    topic.topic(),
+                    RepairAdvice.forUnchecked(
+                            topic.topic(),
+                            cause instanceof Unsuitable
+                                    ? String.valueOf(cause.getMessage())
+                                    : "its policies allow no further reader"));
+        }
+    }
+
+    private void check(Damage topic) {
         boolean isSystemTopic = topic.kind().isSystemTopic();
         if (topic.hasSegments() || !(topic.isUserTopic() || isSystemTopic)) {
             return;
@@ -116,7 +160,7 @@ record ReaderCheck(Survey survey, PulsarClient client, PulsarAdmin admin, Set<St
     private void noteOpenTransaction(String topic, LogPosition end) {
         TransactionBufferStats buffer = Work.await(admin.transactions().getTransactionBufferStatsAsync(topic));
         if (buffer.ongoingTxnSize > 0 && end.isAfter(positionOf(buffer.maxReadPosition))) {
-            heldBack.add(topic);
+            unchecked.put(topic, RepairAdvice.forHeldBack(topic));
         }
     }
 
@@ -145,14 +189,45 @@ record ReaderCheck(Survey survey, PulsarClient client, PulsarAdmin admin, Set<St
                 .createAsync());
         try {
             for (int read = 0; read < MESSAGES_PER_LOSS && Work.await(reader.hasMessageAvailableAsync()); read++) {
-                Work.await(reader.readNextAsync()).release();
+                Message<byte[]> message = next(reader);
+                boolean isOpaque = message.getEncryptionCtx()
+                        .flatMap(EncryptionContext::getBatchSize)
+                        .isPresent();
+                message.release();
+                if (isOpaque) {
+                    throw new Unsuitable("it has encrypted batches");
+                }
             }
-            MessageIdAdv last =
-                    (MessageIdAdv) Work.await(reader.getLastMessageIdsAsync()).get(0);
-            return new LogPosition(last.getLedgerId(), last.getEntryId());
+            return lastMessage(reader);
         } finally {
             Work.await(reader.closeAsync());
         }
+    }
+
+    /** A client waits forever for a last message that it has discarded, or that a filter has kept from it. */
+    private Message<byte[]> next(Reader<byte[]> reader) {
+        CompletableFuture<Message<byte[]>> next = Stages.withTimeout(
+                Work.TIMEOUT,
+                reader.readNextAsync(),
+                () -> new TimeoutException("no message within " + Work.TIMEOUT.toSeconds() + " s"));
+        boolean hasSentAll = false;
+        while (!Work.await(
+                next.thenApply(message -> true).completeOnTimeout(false, QUIET.toMillis(), TimeUnit.MILLISECONDS))) {
+            if (hasSentAll) {
+                throw new Unsuitable("its last message is incomplete or filtered out");
+            }
+            CursorStats cursor = Work.await(admin.topics().getInternalStatsAsync(reader.getTopic()))
+                    .cursors
+                    .get(((ReaderImpl<?>) reader).getConsumer().getSubscription());
+            hasSentAll = cursor != null && positionOf(cursor.readPosition).isAfter(lastMessage(reader));
+        }
+        return Work.await(next);
+    }
+
+    private static LogPosition lastMessage(Reader<?> reader) {
+        MessageIdAdv last =
+                (MessageIdAdv) Work.await(reader.getLastMessageIdsAsync()).get(0);
+        return new LogPosition(last.getLedgerId(), last.getEntryId());
     }
 
     private static LogPosition before(LogPosition entry) {

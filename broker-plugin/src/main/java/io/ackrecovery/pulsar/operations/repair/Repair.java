@@ -17,10 +17,12 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -52,8 +54,11 @@ final class Repair {
     /** The damaged ledgers of other kinds, as sentences. */
     private List<String> unknown = List.of();
 
-    /** See {@link ReaderCheck#heldBack}. */
-    private final Set<String> heldBack = new ConcurrentSkipListSet<>();
+    /** The topics that need more bookies than can write, as sentences. */
+    private List<String> withoutEnsemble = List.of();
+
+    /** See {@link ReaderCheck#unchecked}. */
+    private final Map<String, Advice.Step> unchecked = new ConcurrentSkipListMap<>();
 
     private Optional<NamedBookies> named = Optional.empty();
 
@@ -107,10 +112,11 @@ final class Repair {
                 .ifPresent(emptied -> consequences.add(0, RepairAdvice.MAY_BE_CUT));
         List<Advice.Step> next = new ArrayList<>(rest.decisions());
         next.addAll(plan.checks());
+        next.addAll(plan.ignored(request.compacted()));
         new Plan(account.losses())
                 .topicsThatAre(Trait.SEVERAL_SCHEMAS)
                 .forEach(topic -> next.add(RepairAdvice.forSchema(TopicNames.withoutPartition(topic))));
-        heldBack.forEach(topic -> next.add(RepairAdvice.forHeldBack(topic)));
+        next.addAll(unchecked.values());
         named.filter(NamedBookies::areInAnyLedger)
                 .ifPresent(any -> next.add(RepairAdvice.toCopyTheRest(request.bookies())));
         return new RepairReport(
@@ -133,7 +139,9 @@ final class Repair {
     }
 
     private List<String> unrepaired() {
-        return Stream.concat(rest.unrepaired().stream(), unknown.stream()).toList();
+        return Stream.of(rest.unrepaired(), unknown, withoutEnsemble)
+                .flatMap(List::stream)
+                .toList();
     }
 
     private Survey examine() {
@@ -149,12 +157,14 @@ final class Repair {
         survey.named().requirePlausible();
         plan = new Plan(damaged);
         rest = plan;
+        problems.addAll(plan.refused(request.compacted()));
         problems.addAll(plan.obstacles(brokers.facts().values()));
         BookieFacts bookies = Work.await(BookieFacts.of(broker));
         if (!plan.steps().isEmpty() && bookies.writable() < bookies.needed()) {
             problems.add("Add bookies with new ids: a ledger needs " + bookies.needed() + ", and " + bookies.writable()
                     + " can write.");
         }
+        withoutEnsemble = new EnsembleCheck(survey, bookies).ofNamespaces(scope);
         return survey;
     }
 
@@ -165,12 +175,14 @@ final class Repair {
         } catch (IOException failed) {
             unknown = List.of(
                     "Other data may be damaged, because BookKeeper cannot list its ledgers: " + Work.reason(failed));
-            if (damaged.stream().anyMatch(each -> each.cursors().containsKey(Compactor.COMPACTION_SUBSCRIPTION))) {
+            if (damaged.stream()
+                    .anyMatch(each -> each.cursors().containsKey(Compactor.COMPACTION_SUBSCRIPTION)
+                            || (each.hasLostCompacted() && each.compactedId().isEmpty()))) {
                 throw new RepairStopped("The repair could miss a compacted ledger. " + unknown.get(0));
             }
         }
         Predicate<FoundLog> hasMore =
-                log -> survey.others().compactedOf(log.asTopic()).isPresent();
+                log -> !survey.others().compactedOf(log.asTopic()).isEmpty();
         return Stream.concat(
                         damaged.stream().filter(each -> !hasMore.test(each.log())),
                         survey.of(scope.stream().filter(hasMore).toList()).stream())
@@ -188,7 +200,8 @@ final class Repair {
                 request.bookies(),
                 Work.await(RegisteredBookies.registry(client).getAllBookies()).getValue(),
                 () -> Work.await(RegisteredBookies.running(client)));
-        return new Survey(broker, stored, bookies, new OtherLedgers(), work);
+        return new Survey(
+                broker, stored, bookies, new OtherLedgers(), work, request.compacted(), new ConcurrentHashMap<>());
     }
 
     /** Observes the result: no damage is left, every log would load, and readers pass the losses of these topics. */
@@ -197,6 +210,10 @@ final class Repair {
         rest = new Plan(survey.of(logs));
         // A reader of a topic that has not loaded would only wait for its timeout.
         Set<FoundLog> readable = problems.isEmpty() ? new HashSet<>(logs) : new HashSet<>();
+        if (problems.isEmpty() && unrepaired().isEmpty()) {
+            withoutEnsemble = new EnsembleCheck(survey, Work.await(BookieFacts.of(broker)))
+                    .ofTopics(logs, broker.getAdminClient());
+        }
         problems.addAll(unrepaired());
         rest.damaged().stream().filter(Damage::isAny).forEach(each -> {
             readable.remove(each.log());
@@ -208,7 +225,7 @@ final class Repair {
         problems.addAll(work.failures(
                 "Reading past the losses",
                 loaded.stream().filter(each -> readable.contains(each.log())).toList(),
-                new ReaderCheck(survey, broker.getClient(), broker.getAdminClient(), heldBack)::run,
+                new ReaderCheck(survey, broker.getClient(), broker.getAdminClient(), unchecked)::run,
                 each -> "A reader of " + each + " cannot pass the loss"));
     }
 }

@@ -94,14 +94,16 @@ final class RepairSteps {
         int before = problems.size();
         switch (step.stage()) {
             case SCHEMAS ->
-                forEach(step, logs -> ledgers.dropSchemas(logs.get(0).log()));
-            case LEDGERS -> forEach(step, this::giveUp);
+                forEach(
+                        step,
+                        logs -> survey.ifPermitted(Stage.SCHEMAS, logs.get(0).log(), ledgers::dropSchemas));
+            case LEDGERS -> forEach(step, logs -> giveUp(step.stage(), logs));
             case COMPACTED -> {
                 requireClientsStopped(new Plan(step.logs()));
                 forEach(
                         step,
                         logs -> new CompactedRepair(survey, brokers, account)
-                                .replace(logs.get(0).log()));
+                                .replace(Stage.COMPACTED, logs.get(0).log()));
             }
             case SNAPSHOTS ->
                 step.targets().forEach((namespace, logs) -> {
@@ -159,13 +161,13 @@ final class RepairSteps {
     }
 
     /** Unloads one topic first. That stores its cursors and the ends of its ledgers, which only the broker may still know. */
-    private void giveUp(List<Damage> logs) {
+    private void giveUp(Stage stage, List<Damage> logs) {
         survey.named().requireNoneReturned();
         brokers.unload(logs.get(0).topic());
         // A topic that opens again opens the logs of its subscriptions.
         logs.stream()
                 .sorted(Comparator.comparing(each -> each.kind() == Kind.TOPIC))
-                .forEach(each -> ledgers.giveUp(each.log()));
+                .forEach(each -> ledgers.giveUp(stage, each.log()));
     }
 
     /** Adds the topics whose policies were damaged, because only a load shows that a broker can read those again. */
@@ -180,7 +182,8 @@ final class RepairSteps {
                 .forEach(each -> touched.putIfAbsent(each.topic(), List.of(each)));
         Set<String> blocked = plan.blocked();
         touched.keySet()
-                .removeIf(topic -> blocked.contains(TopicName.get(topic).getNamespace())
+                .removeIf(topic -> blocked.contains(topic)
+                        || blocked.contains(TopicName.get(topic).getNamespace())
                         || NamespaceService.isHeartbeatNamespace(TopicName.get(topic)));
         return new Step(Stage.LOAD, touched);
     }
@@ -257,7 +260,7 @@ final class RepairSteps {
         }
         requireClientsStopped(plan);
         protection.releaseEnded();
-        forEach(step, this::giveUp);
+        forEach(step, logs -> giveUp(step.stage(), logs));
         List<String> waiting =
                 awaitRecoveries(step.logs().stream().map(Damage::log).toList());
         problems.addAll(

@@ -42,25 +42,26 @@ record SnapshotRepair(Survey survey, AllBrokers brokers, PulsarAdmin admin, Acco
                 lost,
                 each -> work.withRetries(() -> {
                     if (each.hasSegments()) {
-                        empty(each);
+                        survey.ifPermitted(Stage.SNAPSHOTS, each.log(), this::empty);
                     } else {
                         brokers.unload(each.topic());
-                        new LedgerRepair(survey, brokers, account).giveUpEntries(survey.of(each.log()));
-                        new CompactedRepair(survey, brokers, account).replace(each.log());
+                        survey.ifPermitted(
+                                Stage.LEDGERS, each.log(), new LedgerRepair(survey, brokers, account)::giveUpEntries);
+                        new CompactedRepair(survey, brokers, account).replace(Stage.SNAPSHOTS, each.log());
                     }
                 }));
         return topics;
     }
 
     private void empty(Damage topic) {
-        survey.named().requireNoneReturned();
+
         String name = topic.managedLedger();
         LedgerRepair ledgers = new LedgerRepair(survey, brokers, account);
         survey.ledgers(name).forEach(ledger -> ledgers.save(ledger.id()));
         survey.cursors(name)
                 .forEach(cursor ->
                         Work.await(survey.stored().cursorLedger(name, cursor)).ifPresent(ledgers::save));
-        topic.compacted().ifPresent(compacted -> ledgers.save(compacted.ledger().ledger()));
+        topic.compactedId().ifPresent(ledgers::save);
         Work.await(SchemaLedgers.of(survey.store(), name)).forEach(ledgers::save);
         RepairSteps.awaitUnlessDeleted(admin.topics().deleteAsync(topic.topic(), true));
         account.replaced(topic);

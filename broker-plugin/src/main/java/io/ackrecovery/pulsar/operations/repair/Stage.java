@@ -47,6 +47,11 @@ enum Stage {
                 };
     }
 
+    /** Whether this stage may change what the log stores. An undecided topic is only unloaded, which can save its cursor. */
+    boolean mayChange(Damage damage) {
+        return damage.isAny() && appliesTo(damage) && (this == SCHEMAS || !damage.is(Damage.Trait.UNDECIDED));
+    }
+
     /** The name of the schema, topic, namespace or coordinator on which this stage acts. */
     String targetOf(Damage damage) {
         return switch (this) {

@@ -14,18 +14,17 @@ import io.ackrecovery.log.internal.loss.StoredLosses;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Ledger;
 import io.ackrecovery.log.survey.FoundLog;
 import io.ackrecovery.log.survey.StoredLogs;
-import io.ackrecovery.pulsar.operations.repair.Damage.Compacted;
 import io.ackrecovery.pulsar.operations.repair.Damage.Kind;
 import io.ackrecovery.pulsar.operations.repair.Damage.Trait;
 import io.ackrecovery.pulsar.operations.repair.LedgerLoss.End;
 import io.ackrecovery.store.internal.TransactionCounter;
 import io.ackrecovery.supervisor.policy.Causes;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
@@ -40,13 +39,20 @@ import org.apache.pulsar.compaction.Compactor;
 import org.apache.pulsar.metadata.api.MetadataStore;
 import org.apache.pulsar.transaction.coordinator.impl.MLTransactionSequenceIdGenerator;
 
-/** Examines all ledgers that belong to a log. Loads and changes nothing, and waits on a thread of {@link Work}. */
-record Survey(PulsarService broker, StoredMetadata stored, NamedBookies named, OtherLedgers others, Work work) {
-
-    private static final String COMPACTOR = Compactor.COMPACTION_SUBSCRIPTION;
-
-    /** By how much the clocks of a broker and of the metadata store may differ. */
-    private static final Duration CLOCK_SKEW = Duration.ofMinutes(1);
+/**
+ * Examines all ledgers that belong to a log. Loads and changes nothing, and waits on a thread of {@link Work}.
+ *
+ * @param choices see {@link RepairRequest#compacted}
+ * @param transactional remembers {@link Trait#TRANSACTIONAL} by compacted ledger, because it takes a read of the topic
+ */
+record Survey(
+        PulsarService broker,
+        StoredMetadata stored,
+        NamedBookies named,
+        OtherLedgers others,
+        Work work,
+        Map<String, Long> choices,
+        Map<Long, Boolean> transactional) {
 
     /** The counter of a coordinator begins at -1. */
     private static final long COUNTER_AFTER_LOSS = TransactionCounter.NUMBERS_OF_A_GAP - 1;
@@ -73,7 +79,8 @@ record Survey(PulsarService broker, StoredMetadata stored, NamedBookies named, O
                         log -> Optional.of(of(log))
                                 .filter(damage -> damage.isAffected()
                                         || damage.is(Trait.MAY_BE_CUT)
-                                        || damage.is(Trait.OLDER_COMPACTED)))
+                                        || !damage.candidates().isEmpty()
+                                        || choices.containsKey(log.asTopic())))
                 .stream()
                 .flatMap(Optional::stream)
                 .toList();
@@ -88,19 +95,19 @@ record Survey(PulsarService broker, StoredMetadata stored, NamedBookies named, O
                 .flatMap(this::ofLedger)
                 .filter(LedgerLoss::breaksCursor)
                 .ifPresent(loss -> cursors.put(cursor, loss)));
-        Optional<Compacted> compacted =
-                cursorNames.contains(COMPACTOR) ? compacted(log, cursors.containsKey(COMPACTOR)) : Optional.empty();
+
         List<Long> versions = isTopic ? Work.await(SchemaLedgers.of(store(), name)) : List.of();
         List<Long> schemas = versions.stream()
                 .filter(version -> ofLedger(version)
                         .filter(loss -> loss.lastReadable() < 0)
                         .isPresent())
                 .toList();
-        Damage damage = withEntries(new Damage(log, List.of(), cursors, compacted, schemas, Set.of()))
+        Damage parts = new Damage(log, List.of(), cursors, Optional.empty(), List.of(), schemas, Set.of());
+        Damage damage = withEntries(
+                        cursorNames.contains(Compactor.COMPACTION_SUBSCRIPTION)
+                                ? new CompactionSurvey(this, parts).run()
+                                : parts)
                 .with(Trait.SEVERAL_SCHEMAS, versions.size() > 1)
-                .with(
-                        Trait.OLDER_COMPACTED,
-                        compacted.filter(current -> hasOlder(log, current)).isPresent())
                 .with(
                         Trait.LOADED_AFTER_LOSS,
                         log.kind() == LogKind.COORDINATOR && counter(name) >= COUNTER_AFTER_LOSS);
@@ -121,7 +128,29 @@ record Survey(PulsarService broker, StoredMetadata stored, NamedBookies named, O
                                         .anyMatch(ledger ->
                                                 ledger.id() <= damage.horizon().ledgerId()
                                                         && ledger.offloaded().isPresent()))
+                .with(Trait.TRANSACTIONAL, damage.needsMerge() && hasTransactions(damage))
                 .with(Trait.EXPIRING, damage.kind() == Kind.TOPIC_POLICIES && expires(damage.namespace()));
+    }
+
+    /**
+     * Examines a log again, and runs the change only if the log still needs this stage. Every change of ledgers, cursors,
+     * compaction or schemas passes through here, so none reaches a log that has lost nothing.
+     */
+    void ifPermitted(Stage stage, FoundLog log, Consumer<Damage> change) {
+        Damage damage = of(log);
+        if (stage.mayChange(damage)) {
+            named.requireNoneReturned();
+            change.accept(damage);
+        }
+    }
+
+    private boolean hasTransactions(Damage topic) {
+        return transactional.computeIfAbsent(
+                topic.compactedId().orElseThrow(), unread -> CompactedRepair.hasTransactions(this, topic));
+    }
+
+    StoredMetadata readerWith(ManagedLedgerConfig password) {
+        return new StoredMetadata(stored.metaStore(), client(), password);
     }
 
     private long counter(String coordinator) {
@@ -191,48 +220,7 @@ record Survey(PulsarService broker, StoredMetadata stored, NamedBookies named, O
                 : loss;
     }
 
-    /** Prefers the cursor's pointer. A cursor that has returned to an earlier state has none, or names a deleted ledger. */
-    private Optional<Compacted> compacted(FoundLog topic, boolean isCursorLost) {
-        String name = LogKind.managedLedgerOf(topic.name());
-        Optional<Long> pointer = isCursorLost ? Optional.empty() : Work.await(stored.compactedLedger(name));
-        if (pointer.isEmpty()) {
-            return unlinked(topic, -1);
-        }
-        LogPosition horizon = Work.await(stored.markDelete(name, COMPACTOR));
-        if (exists(pointer.get()) || !Work.await(stored.compactedLedger(name)).equals(pointer)) {
-            return Optional.of(new Compacted(ofCompacted(pointer.get()), horizon, false));
-        }
-        return unlinked(topic, pointer.get())
-                .or(() ->
-                        Optional.of(new Compacted(LedgerLoss.none(pointer.get()).withEnd(End.LOST), horizon, false)));
-    }
-
-    /** Ignores a ledger that is older than the cursor, and so belongs to a deleted topic or subscription. */
-    private Optional<Compacted> unlinked(FoundLog topic, long after) {
-        String cursor = "/managed-ledgers/" + LogKind.managedLedgerOf(topic.name()) + "/" + COMPACTOR;
-        return others.compactedOf(topic.asTopic())
-                .filter(ledger -> ledger.getLedgerId() > after && exists(ledger.getLedgerId()))
-                .filter(ledger -> ledger.getCtime() <= 0
-                        || Work.await(store().get(cursor))
-                                .filter(node -> node.getStat().getCreationTimestamp()
-                                        <= ledger.getCtime() + CLOCK_SKEW.toMillis())
-                                .isPresent())
-                .map(ledger -> new Compacted(ofCompacted(ledger.getLedgerId()), OtherLedgers.horizonOf(ledger), true));
-    }
-
-    /** Whether an earlier compacted ledger is left that neither a compaction nor a repair has replaced. */
-    private boolean hasOlder(FoundLog topic, Compacted current) {
-        return unlinked(topic, -1)
-                .map(other -> other.ledger().ledger())
-                .filter(id -> id < current.ledger().ledger() && !Work.await(store().exists(LedgerRepair.SAVED + id)))
-                .isPresent();
-    }
-
-    private LedgerLoss ofCompacted(long ledger) {
-        return ofLedger(ledger).orElseGet(() -> LedgerLoss.none(ledger));
-    }
-
-    private boolean exists(long ledger) {
+    boolean exists(long ledger) {
         return Work.await(stored.ledgerMetadata(ledger)).isPresent();
     }
 
@@ -271,7 +259,7 @@ record Survey(PulsarService broker, StoredMetadata stored, NamedBookies named, O
         return Work.await(stored.ledgerMetadata(id)).filter(named::areIn);
     }
 
-    private Optional<LedgerLoss> ofLedger(long id) {
+    Optional<LedgerLoss> ofLedger(long id) {
         return ifNamed(id).map(this::ofLedger);
     }
 

@@ -13,7 +13,11 @@ enum Unrepaired {
     /** No topic of its namespace loads meanwhile. */
     POLICIES("It has the topic policies of its namespace. Without those, topics could delete messages."),
     /** The repair cannot read tiered storage, so a merge would hide its keys from compacted readers. */
-    COMPACTED("Its compacted ledger has lost entries, and tiered storage may have their only copy.");
+    COMPACTED("Its compacted ledger has lost entries, and tiered storage may have their only copy."),
+    /** A merge would have to guess the outcome of a transaction whose marker is lost. */
+    TRANSACTIONS("It has transactions, and both the topic and its compacted ledger have lost entries."),
+    /** It does not load meanwhile, and for a system topic neither does its namespace. */
+    UNDECIDED("Its compactor has lost its pointer, and nothing proves which compacted ledger is right.");
 
     private final String reason;
 
@@ -25,13 +29,16 @@ enum Unrepaired {
         if (damage.isAffected() && (damage.kind() == Kind.LOAD_MANAGER || damage.is(Trait.SHADOW))) {
             return Optional.of(damage.is(Trait.SHADOW) ? SHADOW : LOAD_MANAGER);
         }
+        if (damage.is(Trait.UNDECIDED) || damage.is(Trait.TRANSACTIONAL)) {
+            return Optional.of(damage.is(Trait.UNDECIDED) ? UNDECIDED : TRANSACTIONS);
+        }
         if (damage.hasLostPolicies() && damage.is(Trait.EXPIRING)) {
             return Optional.of(POLICIES);
         }
         return damage.needsMerge() && damage.is(Trait.OFFLOADED) ? Optional.of(COMPACTED) : Optional.empty();
     }
 
-    /** Whether the repair changes nothing of the log. Otherwise it still unloads it, and mends its cursors. */
+    /** Whether the repair changes nothing of the log. Otherwise it still unloads it. */
     boolean isWhole() {
         return this == LOAD_MANAGER || this == SHADOW;
     }
@@ -44,7 +51,9 @@ enum Unrepaired {
         return switch (this) {
             case LOAD_MANAGER -> Optional.of(RepairAdvice.forLoadManager(damage.topic()));
             case POLICIES -> Optional.of(RepairAdvice.forPolicies(damage.namespace()));
-            case SHADOW, COMPACTED -> Optional.empty();
+            case COMPACTED, TRANSACTIONS -> Optional.of(RepairAdvice.forDamagedCompaction(damage.topic()));
+            case UNDECIDED -> Optional.of(RepairAdvice.toChooseCompacted(damage.topic(), damage.candidates()));
+            case SHADOW -> Optional.empty();
         };
     }
 }

@@ -99,6 +99,13 @@ class PlanTest {
                         lost(compacted(TOPIC, HOLES, 2), HOLES).with(Trait.OFFLOADED, true),
                         "LEDGERS LOAD",
                         Unrepaired.COMPACTED),
+                arguments(
+                        "the same with transactions",
+                        lost(compacted(TOPIC, HOLES, 2), HOLES).with(Trait.TRANSACTIONAL, true),
+                        "LEDGERS LOAD",
+                        Unrepaired.TRANSACTIONS),
+                arguments("an unproven pointer", undecided(TOPIC), "LEDGERS", Unrepaired.UNDECIDED),
+                arguments("that of snapshots", undecided(lost(SNAPSHOTS, HOLES)), "LEDGERS", Unrepaired.UNDECIDED),
                 arguments("a shadow topic", lost(TOPIC, HOLES).with(Trait.SHADOW, true), "", Unrepaired.SHADOW),
                 arguments("pending acks", lost(SUBSCRIPTION, HOLES), "LEDGERS LOAD", null),
                 arguments("a skipped ledger", lost(COORDINATOR, HOLES).withoutSkipped(Set.of(7L)), "", null),
@@ -149,8 +156,38 @@ class PlanTest {
         assertThat(plan.steps().stream().map(step -> step.stage().name()).collect(Collectors.joining(" ")))
                 .isEqualTo(stages);
         assertThat(plan.unrepaired()).isEqualTo(left == null ? List.of() : List.of(left.describe(damage)));
-        assertThat(plan.decisions())
-                .hasSize(left == null || left == Unrepaired.SHADOW || left == Unrepaired.COMPACTED ? 0 : 1);
+        assertThat(plan.decisions()).hasSize(left == null || left == Unrepaired.SHADOW ? 0 : 1);
+    }
+
+    private static Damage undecided(Damage topic) {
+        return topic.withCursor("__compaction", END).with(Trait.UNDECIDED, true);
+    }
+
+    static Stream<Damage> unchanged() {
+        return Stream.of(
+                TOPIC,
+                lost(compacted(TOPIC, INTACT, 9), INTACT),
+                lost(TOPIC, INTACT.withEnd(End.MAY_BE_CUT)),
+                TOPIC.withLedgers(List.of(INTACT), RECORDED),
+                lost(compacted(SNAPSHOTS, INTACT, 5), HOLES),
+                LOADED,
+                undecided(lost(TOPIC, HOLES)),
+                undecided(lost(SNAPSHOTS, HOLES)),
+                undecided(lost(POLICIES, HOLES)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("unchanged")
+    void noStageChangesALogThatHasLostNothingOrIsUndecided(Damage log) {
+        assertThat(Stage.values()).noneMatch(stage -> stage.mayChange(log));
+    }
+
+    @Test
+    void anUndecidedTopicDoesNotLoadForItsSubscription() {
+        Damage neighbour = lost(topic("t/n", "other"), HOLES);
+        Plan plan = new Plan(List.of(undecided(TOPIC), lost(SUBSCRIPTION, HOLES), neighbour));
+
+        assertThat(plan.step(Stage.LOAD).logs()).containsExactly(neighbour);
     }
 
     @Test

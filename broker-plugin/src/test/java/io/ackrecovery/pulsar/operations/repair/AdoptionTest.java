@@ -1,0 +1,124 @@
+package io.ackrecovery.pulsar.operations.repair;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ackrecovery.admin.recoveries.Refusal;
+import io.ackrecovery.log.LogPosition;
+import java.time.Instant;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class AdoptionTest {
+
+    private static final Damage TOPIC = PlanTest.topic("t/n", "orders");
+
+    /** Each has two entries, and should end with message 7:9. */
+    private static final Map<String, Candidate> CANDIDATES = Map.of(
+            "proven", candidate(1, 0b00, 9, true),
+            "unfinished", candidate(2, 0b00, 4, true),
+            "unlisted", candidate(3, 0b00, 9, false),
+            "startLost", candidate(4, 0b01, 9, true),
+            "endLost", candidate(5, 0b10, -1, true),
+            "allLost", candidate(6, 0b11, -1, true),
+            "failing", candidate(8, 0b00, -1, true));
+
+    private static Candidate candidate(long id, long gone, long last, boolean isListed) {
+        return new Candidate(
+                new LedgerLoss(id, BitSet.valueOf(new long[] {gone}), 1, LedgerLoss.End.SAFE),
+                Instant.EPOCH,
+                new LogPosition(7, 9),
+                last < 0 ? Optional.empty() : Optional.of(new LogPosition(7, last)),
+                isListed);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ABSENT, '', , unchanged",
+        "ABSENT, '', -1, unchanged",
+        "ABSENT, proven, , unchanged",
+        "ABSENT, unfinished, , unchanged",
+        "ABSENT, unlisted, , unchanged",
+        "ABSENT, allLost, , unchanged",
+        "ABSENT, unlisted, 3, 3 to 7:9",
+        "ABSENT, unlisted, 99, unchanged",
+        "ABSENT, unlisted, -1, -1 to 4:-1",
+        "DANGLING, '', , -1 to 4:-1",
+        "DANGLING, proven, , undecided",
+        "DANGLING, proven, 1, 1 to 7:9",
+        "LOST, '', , unchanged",
+        "LOST, proven, , 1 to 7:9",
+        "LOST, startLost, , 4 to 7:9",
+        "LOST, allLost, , -1 to 4:-1",
+        "LOST, unfinished, , undecided",
+        "LOST, unlisted, , undecided",
+        "LOST, endLost, , undecided",
+        "LOST, failing, , undecided",
+        "LOST, proven unfinished, , undecided",
+        "LOST, proven allLost, , undecided",
+        "LOST, proven unfinished, 1, 1 to 7:9",
+        "LOST, proven unfinished, 2, 2 to 7:4",
+        "LOST, endLost, 5, 5 to 7:9",
+        "LOST, failing, 8, undecided",
+        "LOST, proven, 99, undecided",
+        "LOST, proven, -1, -1 to 4:-1"
+    })
+    void adoptsOnlyOnProofOrChoice(Adoption.Pointer pointer, String candidates, Long choice, String expected) {
+        Damage topic = new Adoption(
+                        pointer,
+                        Stream.of(candidates.split(" ", -1))
+                                .filter(name -> !name.isEmpty())
+                                .map(CANDIDATES::get)
+                                .toList(),
+                        Optional.ofNullable(choice))
+                .applyTo(TOPIC, new LogPosition(4, -1));
+
+        assertThat(topic.compacted()
+                        .map(used -> used.ledger().ledger() + " to " + used.horizon())
+                        .orElse(topic.is(Damage.Trait.UNDECIDED) ? "undecided" : "unchanged"))
+                .isEqualTo(expected);
+        boolean changes = expected.contains(" to ");
+        assertThat(Stream.of(Stage.values()).anyMatch(stage -> stage.mayChange(topic)))
+                .isEqualTo(changes);
+        if (choice != null) {
+            assertThat(new Plan(List.of(topic)).refused(Map.of(TOPIC.topic(), choice)))
+                    .hasSize(changes ? 0 : 1);
+        }
+    }
+
+    @Test
+    void readsChoicesAsPeopleTypeThem() {
+        assertThat(RepairRequest.choices("")).isEmpty();
+        assertThat(RepairRequest.choices("orders=7, t/n/a=b,c = none ,persistent://t/n/d-partition-0=8,"))
+                .isEqualTo(Map.of(
+                        "persistent://public/default/orders",
+                        7L,
+                        "persistent://t/n/a=b,c",
+                        Adoption.NONE,
+                        "persistent://t/n/d-partition-0",
+                        8L));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "7",
+                "orders",
+                "orders=",
+                "orders=-1",
+                "orders=7,other",
+                "t/n=7",
+                "a=1,a=2",
+                "a=99999999999999999999"
+            })
+    void refusesOtherChoices(String text) {
+        assertThatThrownBy(() -> RepairRequest.choices(text)).isInstanceOf(Refusal.class);
+    }
+}
