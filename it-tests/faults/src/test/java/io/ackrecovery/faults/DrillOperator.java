@@ -13,12 +13,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -32,6 +34,9 @@ final class DrillOperator {
 
     private static final String TOOL = "pulsar-admin ack-recovery ";
     private static final String REPLICATION_LOCKS = "/ledgers/underreplication/locks";
+    private static final Pattern WITHOUT_POINTER =
+            Pattern.compile("(persistent://\\S+?)(, and repeat the repair with|\\. It uses no compacted ledger)");
+    private static final Pattern COMPLETE = Pattern.compile("Ledger (\\d+) was created [^L]*, and does\\.");
     private static final Pattern TRANSACTION = Pattern.compile("\\(\\d+,\\d+\\)");
 
     /** The end of one transaction can show another. */
@@ -41,6 +46,9 @@ final class DrillOperator {
     private final Path folder;
     private final OperatorShell shell;
     private final List<Event> application;
+
+    /** The option with the compacted ledgers that the preview has asked for, or nothing. */
+    private String choices = "";
 
     DrillOperator(PulsarCluster cluster, Path folder, List<Event> application) throws IOException {
         this.cluster = cluster;
@@ -82,14 +90,39 @@ final class DrillOperator {
         // It asks to wait until the transactions of the stopped application have timed out.
         String preview = PulsarCluster.awaitRecovery()
                 .until(() -> shell.paste(repair), output -> !output.contains("Before the repair:"));
+        if (preview.contains("--compacted") || preview.contains("Check the keys")) {
+            choices = chooseCompacted(repair);
+            preview = shell.paste(repair + choices);
+        }
         for (String keepMessages : commands(preview, "pulsar-admin namespaces set-retention ")) {
             shell.paste(keepMessages);
         }
     }
 
+    /** Chooses as the manual says. The drill truncates no topic, and has no second Pulsar cluster. */
+    private String chooseCompacted(String repair) throws Exception {
+        String json = shell.paste(repair + " --json");
+        List<String> chosen = new ArrayList<>();
+        for (String step : new ObjectMapper()
+                .readTree(json.substring(json.indexOf('{')))
+                .get("next")
+                .findValuesAsText("text")) {
+            Matcher topic = WITHOUT_POINTER.matcher(step);
+            if (topic.find()) {
+                chosen.add(topic.group(1) + "="
+                        + COMPLETE.matcher(step)
+                                .results()
+                                .reduce((older, newer) -> newer)
+                                .map(found -> found.group(1))
+                                .orElse("none"));
+            }
+        }
+        return chosen.isEmpty() ? "" : " --compacted " + String.join(",", chosen);
+    }
+
     void repairUntilKilled(String repair) throws Exception {
         String broker = Collections.min(PulsarCluster.BROKERS, Comparator.comparing(cluster::brokerId));
-        FutureTask<String> interrupted = new FutureTask<>(() -> shell.pasteRefused(repair + " --yes"));
+        FutureTask<String> interrupted = new FutureTask<>(() -> shell.pasteRefused(repair + choices + " --yes"));
         new Thread(interrupted).start();
         PulsarCluster.awaitRecovery().pollInterval(Duration.ofMillis(20)).until(() -> {
             try (Stream<String> lines = cluster.logLines(broker)) {
@@ -104,7 +137,7 @@ final class DrillOperator {
 
     /** Repairs, decides the transactions, and returns the output of the repair. */
     String repair(String repair) throws Exception {
-        String output = shell.paste(repair + " --yes");
+        String output = shell.paste(repair + choices + " --yes");
         assertThat(output).doesNotContain("entries without a readable copy");
         int decisions = 0;
         List<String> ends = commands(output, TOOL + "end-transaction ");

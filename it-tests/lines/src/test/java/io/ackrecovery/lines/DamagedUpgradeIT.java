@@ -23,6 +23,8 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.pulsar.client.admin.PulsarAdmin;
+import org.apache.pulsar.client.api.MessageId;
+import org.apache.pulsar.client.api.PulsarClient;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -40,6 +42,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 class DamagedUpgradeIT {
 
     private static final String REPAIRED = "public/large";
+
+    /** Its compactor has lost its pointer, which the repair of 1.3.0 restores. */
+    private static final String TABLE = "persistent://" + REPAIRED + "/table";
 
     private final int port = FreePort.take();
     private final int webPort = FreePort.take();
@@ -59,6 +64,9 @@ class DamagedUpgradeIT {
 
     @AutoClose
     private JavaProcess broker;
+
+    @AutoClose
+    private PulsarClient plain;
 
     private LogsOnLostDisks logs;
 
@@ -115,6 +123,7 @@ class DamagedUpgradeIT {
                 ackRecoveryStoreSuspectAfter=2
                 ackRecoverySupervisorBackoffMax=300ms
                 """.lines().toList());
+        plain = PulsarClient.builder().serviceUrl("pulsar://127.0.0.1:" + port).build();
         admin = PulsarAdmin.builder()
                 .serviceHttpUrl("http://127.0.0.1:" + webPort)
                 .build();
@@ -138,6 +147,13 @@ class DamagedUpgradeIT {
         new Thread(waiting).start();
         coordinators.forEach(log -> recovery(log).skipAll());
         waiting.get().close();
+        Table table = new Table(plain, admin, TABLE);
+        admin.topics().createSubscription(TABLE, "keep", MessageId.earliest);
+        table.put(0, 30);
+        table.compact();
+        table.put(30, 35);
+        admin.topics().skipAllMessages(TABLE, "__compaction");
+        admin.topics().unload(TABLE);
         if (!skipsWholeLedgers) {
             new RepairResource(api, String.join(",", disks.lostIds()), REPAIRED).repair();
         }
@@ -162,6 +178,9 @@ class DamagedUpgradeIT {
     /** What each subscription delivers, and which transactions each log has in doubt, once the timeouts have passed. */
     private Map<String, Object> observe() throws Exception {
         Map<String, Object> seen = new TreeMap<>();
+        Table table = new Table(plain, admin, TABLE);
+        assertThat(table.view()).isEqualTo(KeyedTopic.range(0, 35));
+        seen.put("compacted ledger", table.compactedLedger());
         try (TransactionClient client = connect()) {
             logs.awaitTimeouts(client, admin);
             for (Log log :

@@ -46,6 +46,7 @@ final class DoomedBookies implements AutoCloseable {
 
     static final List<Integer> DOOMED = List.of(0, 1);
     static final List<Integer> SAFE = List.of(2, 3, 4);
+    static final List<Integer> STRIPED = List.of(0, 1, 2);
     private static final List<Integer> ALL = List.of(0, 1, 2, 3, 4);
 
     private final BrokerCluster cluster = new BrokerCluster(ALL.size());
@@ -92,6 +93,10 @@ final class DoomedBookies implements AutoCloseable {
 
     RunningBroker broker() {
         return broker;
+    }
+
+    RunningBroker runNeighbour() throws Exception {
+        return cluster.runNeighbour();
     }
 
     PulsarAdmin admin() throws Exception {

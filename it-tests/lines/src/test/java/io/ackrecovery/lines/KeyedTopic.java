@@ -6,7 +6,6 @@ import static io.ackrecovery.lines.DoomedBookies.DOOMED;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.TransactionClient;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,15 +14,12 @@ import java.util.stream.IntStream;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.bookkeeper.mledger.impl.ManagedCursorImpl;
-import org.apache.pulsar.client.admin.LongRunningProcessStatus;
+import org.apache.pulsar.broker.ServiceConfiguration;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.Message;
-import org.apache.pulsar.client.api.MessageId;
 import org.apache.pulsar.client.api.Producer;
-import org.apache.pulsar.client.api.Reader;
 import org.apache.pulsar.client.api.Schema;
 import org.apache.pulsar.client.api.SubscriptionInitialPosition;
-import org.apache.pulsar.client.api.TableView;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.common.naming.TopicName;
 import org.apache.pulsar.metadata.api.MetadataStore;
@@ -47,12 +43,12 @@ record KeyedTopic(DoomedBookies bookies, String name) {
         return bookies.broker();
     }
 
+    private Table table() throws Exception {
+        return Table.on(broker(), name);
+    }
+
     void put(int from, int to) throws Exception {
-        try (Producer<Integer> producer = broker().client().producer(name)) {
-            for (int key : range(from, to)) {
-                producer.newMessage().key("" + key).value(key).send();
-            }
-        }
+        table().put(from, to);
     }
 
     void commit(int from, int to) throws Exception {
@@ -67,21 +63,20 @@ record KeyedTopic(DoomedBookies bookies, String name) {
 
     /** Returns the new compacted ledger. */
     long compact() throws Exception {
-        long before = compactedLedger();
-        bookies.admin().topics().triggerCompaction(name);
-        Pause.until(() -> compactedLedger() > before
-                && broker().loaded(name).compactionStatus().status == LongRunningProcessStatus.Status.SUCCESS
-                && broker().loaded(name)
-                        .getSubscription("__compaction")
-                        .getConsumers()
-                        .isEmpty());
-        return compactedLedger();
+        return table().compact();
     }
 
-    private long compactedLedger() throws Exception {
-        return Optional.ofNullable(SnapshotNamespace.load(broker(), name).getSubscription("__compaction"))
-                .map(compactor -> compactor.getCursor().getProperties().get("CompactedTopicLedger"))
-                .orElse(-1L);
+    /** Compacts to a ledger of which the doomed bookies have each third entry. */
+    LedgerMetadata compactStriped() throws Exception {
+        ServiceConfiguration conf = broker().broker().getConfiguration();
+        conf.setManagedLedgerDefaultEnsembleSize(DoomedBookies.STRIPED.size());
+        try {
+            return bookies.bookKeeper()
+                    .getLedgerMetadata(bookies.placeOn(DoomedBookies.STRIPED, this::compact))
+                    .get();
+        } finally {
+            conf.setManagedLedgerDefaultEnsembleSize(2);
+        }
     }
 
     /** Deletes the subscription and all ledgers that are compacted. */
@@ -96,9 +91,12 @@ record KeyedTopic(DoomedBookies bookies, String name) {
         });
     }
 
-    /** Compacts, and leaves the topic as after a crash, with the result only in a cursor's ledger on the doomed bookies. */
-    void compactAndCrash() throws Exception {
-        compact();
+    /**
+     * Leaves the topic as after a crash, with its pointer only in a cursor's ledger on the doomed bookies.
+     * Returns the compacted ledger.
+     */
+    long crash() throws Exception {
+        long compacted = table().compactedLedger();
         // The metadata store gets the state with which a cursor begins a ledger.
         Map<String, Long> pointer = dropPointer();
         ManagedCursor reopened =
@@ -119,6 +117,7 @@ record KeyedTopic(DoomedBookies bookies, String name) {
                 .handle((created, exists) -> exists == null)
                 .get());
         store.put(path, whileOpen, Optional.empty()).get();
+        return compacted;
     }
 
     /** Takes the properties from the compactor's cursor, and returns them. */
@@ -131,26 +130,23 @@ record KeyedTopic(DoomedBookies bookies, String name) {
     }
 
     List<Integer> tableView() throws Exception {
-        try (TableView<Integer> view = broker().broker()
-                .getClient()
-                .newTableView(Schema.INT32)
-                .topic(name)
-                .createAsync()
-                .get(30, TimeUnit.SECONDS)) {
-            return view.values().stream().sorted().toList();
-        }
+        return table().view();
     }
 
-    /** The first messages that a durable subscription gets through the compacted ledger. */
-    List<Integer> receive(String subscription, int count) throws Exception {
-        try (Consumer<Integer> consumer = broker().broker()
+    Consumer<Integer> subscribe(String subscription) throws Exception {
+        return broker().broker()
                 .getClient()
                 .newConsumer(Schema.INT32)
                 .topic(name)
                 .subscriptionName(subscription)
                 .subscriptionInitialPosition(SubscriptionInitialPosition.Earliest)
                 .readCompacted(true)
-                .subscribe()) {
+                .subscribe();
+    }
+
+    /** The first messages that a durable subscription gets through the compacted ledger. */
+    List<Integer> receive(String subscription, int count) throws Exception {
+        try (Consumer<Integer> consumer = subscribe(subscription)) {
             return TransactionClient.receive(consumer, count).stream()
                     .map(Message::getValue)
                     .toList();
@@ -159,17 +155,6 @@ record KeyedTopic(DoomedBookies bookies, String name) {
 
     /** All that a new reader gets without the compacted ledger. */
     List<Integer> read() throws Exception {
-        List<Integer> values = new ArrayList<>();
-        try (Reader<Integer> reader = broker().broker()
-                .getClient()
-                .newReader(Schema.INT32)
-                .topic(name)
-                .startMessageId(MessageId.earliest)
-                .create()) {
-            while (reader.hasMessageAvailable()) {
-                values.add(reader.readNext(30, TimeUnit.SECONDS).getValue());
-            }
-        }
-        return values;
+        return table().read();
     }
 }

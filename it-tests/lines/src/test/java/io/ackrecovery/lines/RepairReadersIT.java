@@ -3,10 +3,12 @@ package io.ackrecovery.lines;
 import static io.ackrecovery.it.support.TransactionClient.SUBSCRIPTION;
 import static io.ackrecovery.lines.DoomedBookies.DOOMED;
 import static io.ackrecovery.lines.DoomedBookies.SAFE;
+import static io.ackrecovery.lines.DoomedBookies.STRIPED;
 import static io.ackrecovery.lines.KeyedTopic.range;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ackrecovery.it.support.Pause;
+import io.ackrecovery.it.support.RepairResource;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.TransactionClient;
 import io.ackrecovery.log.bookkeeper.LedgerDamage;
@@ -19,13 +21,11 @@ import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.bookkeeper.client.LedgerHandle;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.bookkeeper.mledger.impl.LedgerMetadataUtils;
-import org.apache.pulsar.broker.ServiceConfiguration;
 import org.apache.pulsar.broker.delayed.bucket.BucketDelayedDeliveryTracker;
 import org.apache.pulsar.client.admin.PulsarAdmin;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.Message;
 import org.apache.pulsar.client.api.MessageId;
-import org.apache.pulsar.client.api.Producer;
 import org.apache.pulsar.client.api.Schema;
 import org.apache.pulsar.client.api.SubscriptionType;
 import org.apache.pulsar.client.api.transaction.Transaction;
@@ -45,8 +45,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** After a repair, each reader passes the loss, and gets everything that has a copy in any form. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 class RepairReadersIT {
-
-    private static final List<Integer> STRIPED = List.of(0, 1, 2);
 
     @AutoClose
     private static DoomedBookies bookies;
@@ -116,8 +114,10 @@ class RepairReadersIT {
         topic.put(0, 30);
         topic.compact();
         topic.trim();
+        bookies.reload(topic.name());
         topic.put(30, 32);
-        topic.compactAndCrash();
+        topic.compact();
+        topic.crash();
         bookies.stop(DOOMED);
 
         assertThat(bookies.repairOf("public/pointer")
@@ -153,7 +153,7 @@ class RepairReadersIT {
         RetentionPolicies forGood = new RetentionPolicies(-1, -1);
         bookies.admin().topicPolicies().setRetention(topic, forGood);
         KeyedTopic policies = new KeyedTopic(bookies, "persistent://public/retention/__change_events");
-        policies.compact();
+        long compacted = policies.compact();
         policies.trim();
         // The state in which version 1.2.0, or a load on emptied bookies, leaves the cursor.
         policies.dropPointer();
@@ -162,7 +162,9 @@ class RepairReadersIT {
         assertThat(bookies.admin().topicPolicies().getRetention(topic)).isNull();
         bookies.stop(DOOMED);
 
-        bookies.repairOf("public/retention").repair();
+        RepairResource repair = bookies.repairOf("public/retention");
+        assertThat(repair.preview().at("/next/0/text").asText()).contains(policies.name(), "Ledger " + compacted);
+        repair.choosing(policies.name(), compacted).repair();
 
         assertThat(bookies.admin().topicPolicies().getRetention(topic)).isEqualTo(forGood);
     }
@@ -175,7 +177,7 @@ class RepairReadersIT {
         topic.trim();
         bookies.reload(topic.name());
         topic.commit(30, 60);
-        LedgerMetadata compacted = compactStriped(topic);
+        LedgerMetadata compacted = topic.compactStriped();
         bookies.stop(DOOMED);
 
         assertThat(bookies.repairOf("public/rest")
@@ -192,34 +194,13 @@ class RepairReadersIT {
         assertThat(topic.tableView()).isEqualTo(kept);
     }
 
-    private static LedgerMetadata compactStriped(KeyedTopic topic) throws Exception {
-        ServiceConfiguration conf = broker.broker().getConfiguration();
-        conf.setManagedLedgerDefaultEnsembleSize(STRIPED.size());
-        try {
-            return bookies.bookKeeper()
-                    .getLedgerMetadata(bookies.placeOn(STRIPED, topic::compact))
-                    .get();
-        } finally {
-            conf.setManagedLedgerDefaultEnsembleSize(2);
-        }
-    }
-
     @Test
     void mergesATopicAndItsCompactedLedgerThatHaveEachLostAPart() throws Exception {
-        KeyedTopic topic = KeyedTopic.in(bookies, "public/both");
-        topic.put(0, 5);
-        topic.commit(5, 10);
-        Transaction aborted = broker.client().begin();
-        try (Producer<Integer> producer = broker.client().producer(topic.name())) {
-            producer.newMessage(aborted)
-                    .key("aborted")
-                    .value(SnapshotNamespace.ABORTED)
-                    .send();
-        }
-        TransactionClient.abort(aborted);
+        KeyedTopic topic = new KeyedTopic(bookies, bookies.newTopic("public/both") + "-plain");
+        topic.put(0, 10);
         bookies.newLedgerOn(DOOMED, topic.name());
         topic.put(10, 20);
-        LedgerMetadata compacted = compactStriped(topic);
+        LedgerMetadata compacted = topic.compactStriped();
         bookies.stop(DOOMED);
 
         bookies.repairOf("public/both").repair();
@@ -228,7 +209,7 @@ class RepairReadersIT {
                 .filter(key -> key < 10 || bookies.survives(compacted, key))
                 .toList();
         assertThat(topic.tableView()).hasSizeBetween(16, 17).isEqualTo(kept);
-        // Pulsar forgets the abort with the ledger of its marker.
+
         topic.trim();
         bookies.reload(topic.name());
         topic.commit(20, 21);

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.Consumer;
 import org.apache.bookkeeper.bookie.storage.ldb.DbLedgerStorage;
 import org.apache.bookkeeper.common.allocator.PoolingPolicy;
@@ -243,6 +244,16 @@ public final class BrokerCluster implements AutoCloseable {
             broker.close();
             throw failed;
         }
+    }
+
+    /** Runs the broker of a second Pulsar cluster, which has its own metadata store and shares the bookies. */
+    public RunningBroker runNeighbour() throws Exception {
+        return runOn("memory:" + UUID.randomUUID(), conf -> {
+            conf.setBookkeeperMetadataServiceUri("metadata-store:" + metadataUrl());
+            useDefaults(conf);
+            keepMessages(conf);
+            setCopies(conf, 2);
+        });
     }
 
     /** Has an effect only before the first broker starts. */
