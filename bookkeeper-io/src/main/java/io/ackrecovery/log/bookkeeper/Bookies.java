@@ -4,9 +4,11 @@ import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.internal.Reply;
 import io.ackrecovery.log.internal.bookie.ReadCodes;
 import io.ackrecovery.log.internal.bookie.Striping;
+import io.ackrecovery.log.internal.loss.CopyReads;
 import io.ackrecovery.log.internal.loss.RegisteredBookies;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -46,33 +48,24 @@ final class Bookies {
     static CompletableFuture<Boolean> neverAcknowledged(BookKeeper client, LedgerMetadata metadata, LogPosition entry) {
         AtomicInteger needed = new AtomicInteger(metadata.getWriteQuorumSize() - metadata.getAckQuorumSize() + 1);
         CompletableFuture<Boolean> answer = new CompletableFuture<>();
-        // On a thread of the client, because connecting resolves a name.
-        CompletableFuture.completedFuture(Striping.bookiesOf(metadata, entry.entryId()))
-                .thenComposeAsync(
-                        bookies -> Stages.forEach(
-                                bookies,
-                                bookies.size(),
-                                bookie -> copy(client, bookie, entry).thenAccept(copy -> {
-                                    if (copy == Reply.INTACT) {
-                                        answer.complete(false);
-                                    } else if (copy.isDenial() && needed.decrementAndGet() == 0) {
-                                        answer.complete(true);
-                                    }
-                                })),
-                        client.getMainWorkerPool())
+        List<BookieId> bookies = Striping.bookiesOf(metadata, entry.entryId());
+        Stages.forEach(
+                        bookies,
+                        bookies.size(),
+                        bookie -> copy(client, bookie, entry).thenAccept(copy -> {
+                            if (copy == Reply.INTACT) {
+                                answer.complete(false);
+                            } else if (copy.isDenial() && needed.decrementAndGet() == 0) {
+                                answer.complete(true);
+                            }
+                        }))
                 .whenComplete((all, failure) -> answer.complete(false));
         return answer;
     }
 
+    /** Checks no digest: a corrupt entry shows just as well that it was written. */
     private static CompletableFuture<Reply> copy(BookKeeper client, BookieId bookie, LogPosition entry) {
-        return read(client, bookie, entry).thenApply(bytes -> Reply.INTACT).exceptionally(Bookies::replyOf);
-    }
-
-    /** What a failure of {@link #read} says about the copy. */
-    static Reply replyOf(Throwable failure) {
-        return FailureClassifier.unwrap(failure) instanceof BKException failed
-                ? ReadCodes.replyOf(failed.getCode())
-                : Reply.NONE;
+        return new CopyReads(client, entry.ledgerId(), Optional.empty()).reply(bookie, entry.entryId());
     }
 
     /**

@@ -3,17 +3,15 @@ package io.ackrecovery.log.bookkeeper;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.internal.LossCheck;
-import io.ackrecovery.log.internal.Reply;
 import io.ackrecovery.log.internal.bookie.Digests;
 import io.ackrecovery.log.internal.bookie.Striping;
+import io.ackrecovery.log.internal.loss.CopyReads;
 import io.ackrecovery.log.internal.loss.RegisteredBookies;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Ledger;
-import io.netty.buffer.Unpooled;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import org.apache.bookkeeper.client.BKException;
 import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.bookkeeper.net.BookieId;
@@ -73,14 +71,11 @@ record LossEvidence(
     private CompletableFuture<Optional<String>> against(
             BookKeeper client, LedgerMetadata metadata, LogPosition position) {
         Optional<DigestManager> digests = Digests.of(position.ledgerId(), metadata, opener.config());
-        // On a thread of the client, because connecting resolves a name.
         return Stages.call(() -> registered(client, metadata, position))
                 .exceptionally(failure -> Optional.empty())
-                .thenComposeAsync(
-                        neighbour -> neighbour.isPresent() && digests.isPresent()
-                                ? check(client, digests.get(), position, neighbour.get())
-                                : none(),
-                        client.getMainWorkerPool());
+                .thenCompose(neighbour -> neighbour.isPresent() && digests.isPresent()
+                        ? check(new CopyReads(client, position.ledgerId(), digests), position, neighbour.get())
+                        : none());
     }
 
     private static CompletableFuture<Optional<String>> none() {
@@ -104,11 +99,10 @@ record LossEvidence(
                 .thenApply(registered -> neighbour.filter(found -> registered.containsAll(found.bookies())));
     }
 
-    private CompletableFuture<Optional<String>> check(
-            BookKeeper client, DigestManager digests, LogPosition position, Neighbour neighbour) {
+    private CompletableFuture<Optional<String>> check(CopyReads reads, LogPosition position, Neighbour neighbour) {
         LogPosition other = new LogPosition(position.ledgerId(), neighbour.entry());
         LossCheck<BookieId> check = new LossCheck<>(
-                bookie -> ask(client, digests, bookie, position), bookie -> ask(client, digests, bookie, other));
+                bookie -> reads.reply(bookie, position.entryId()), bookie -> reads.reply(bookie, other.entryId()));
         return check.of(neighbour.bookies()).thenCompose(finding -> switch (finding) {
             case READABLE -> none();
             case LOST ->
@@ -120,21 +114,5 @@ record LossEvidence(
                                 + neighbour.bookies() + " does not answer, or cannot read entry " + other + " either",
                         null));
         });
-    }
-
-    private static CompletableFuture<Reply> ask(
-            BookKeeper client, DigestManager digests, BookieId bookie, LogPosition entry) {
-        return Stages.call(() -> Bookies.read(client, bookie, entry))
-                .thenApply(stored -> verify(digests, entry, stored))
-                .exceptionally(Bookies::replyOf);
-    }
-
-    private static Reply verify(DigestManager digests, LogPosition entry, byte[] stored) {
-        try {
-            digests.verifyDigestAndReturnData(entry.entryId(), Unpooled.wrappedBuffer(stored));
-            return Reply.INTACT;
-        } catch (BKException.BKDigestMatchException damaged) {
-            return Reply.WRONG_DIGEST;
-        }
     }
 }

@@ -39,10 +39,10 @@ public record LossCheck<B>(
     }
 
     private CompletableFuture<Finding> ofCopy(B bookie) {
-        return askForEntry.apply(bookie).thenCompose(reply -> switch (reply) {
-            case INTACT -> completedFuture(Finding.READABLE);
-            case NONE, UNKNOWN -> completedFuture(Finding.UNKNOWN);
-            case NO_LEDGER, NO_ENTRY, WRONG_DIGEST, DISCONNECTED, READ_ERROR ->
+        return askForEntry.apply(bookie).thenCompose(reply -> switch (Availability.of(reply)) {
+            case READABLE -> completedFuture(Finding.READABLE);
+            case UNDECIDED, IN_LIMBO -> completedFuture(Finding.UNKNOWN);
+            case AWAY, DAMAGED, ABSENT ->
                 returnsNeighbour(bookie).thenApply(works -> works ? Finding.LOST : Finding.UNKNOWN);
         });
     }

@@ -1,7 +1,6 @@
 package io.ackrecovery.store.internal;
 
 import io.ackrecovery.log.TopicNames;
-import io.ackrecovery.log.internal.Reply;
 import io.ackrecovery.log.internal.loss.CopyFacts;
 import io.ackrecovery.store.hanging.AdminCommands;
 import io.ackrecovery.store.internal.Advice.Step;
@@ -118,7 +117,7 @@ public record TopicAdvice(String topic, boolean hasPartitions) {
     }
 
     public static Advice forUnreadableCompacted(String topic, @Nullable CopyFacts copies) {
-        return copies != null && copies.any(Reply.INTACT)
+        return copies != null && copies.hasCopy()
                 ? forFailedRead(topic)
                 : Advice.inOrder(
                         BookieAdvice.toRestore(BookieAdvice.Disks.of(copies)),

@@ -24,16 +24,26 @@ public final class Digests {
 
     /** For a ledger that was opened with this configuration. Empty if this version of BookKeeper has another API. */
     public static Optional<DigestManager> of(long ledger, LedgerMetadata metadata, ManagedLedgerConfig config) {
+        // The client has refused to open the ledger if it may not use the stored type.
+        DigestType type = metadata.hasPassword() ? metadata.getDigestType() : config.getDigestType();
+        return of(ledger, type, config.getPassword());
+    }
+
+    /** Also empty for a ledger whose metadata is too old to have the type and the password. */
+    public static Optional<DigestManager> of(LedgerMetadata metadata) {
+        return metadata.hasPassword()
+                ? of(metadata.getLedgerId(), metadata.getDigestType(), metadata.getPassword())
+                : Optional.empty();
+    }
+
+    private static Optional<DigestManager> of(long ledger, DigestType type, byte[] password) {
         if (API.isEmpty()) {
             return Optional.empty();
         }
-        // The client has refused to open the ledger if it may not use the stored type.
-        DigestType type = metadata.hasPassword() ? metadata.getDigestType() : config.getDigestType();
         try {
             Object converted = API.get().convert().invoke(null, BookKeeper.DigestType.fromApiDigestType(type));
-            return Optional.of((DigestManager) API.get()
-                    .create()
-                    .invoke(null, ledger, config.getPassword(), converted, ByteBufAllocator.DEFAULT, true));
+            return Optional.of((DigestManager)
+                    API.get().create().invoke(null, ledger, password, converted, ByteBufAllocator.DEFAULT, true));
         } catch (ReflectiveOperationException changed) {
             LOG.debug("Cannot verify entries, reading through the ledger handle: ledger={}", ledger, changed);
             return Optional.empty();

@@ -1,5 +1,6 @@
 package io.ackrecovery.log.internal.bookie;
 
+import io.ackrecovery.log.internal.Availability;
 import io.ackrecovery.log.internal.Reply;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -86,7 +87,8 @@ public final class GapScan {
                     if (isSilence(reply)) {
                         throw new RejectedExecutionException("bookie " + bookie + " has stopped answering");
                     }
-                    if (!reply.isDenial()) {
+                    // A damaged entry is a gap of its own, with another cause and approval.
+                    if (Availability.of(reply) != Availability.ABSENT) {
                         lacking.remove(entry);
                     }
                 })
@@ -105,7 +107,7 @@ public final class GapScan {
     }
 
     private static boolean isSilence(Reply reply) {
-        return reply == Reply.NONE || reply == Reply.DISCONNECTED;
+        return Availability.of(reply).awaitsAnswer();
     }
 
     private Reply stateOf(BookieId bookie) {

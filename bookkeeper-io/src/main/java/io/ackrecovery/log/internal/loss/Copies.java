@@ -7,7 +7,7 @@ import org.apache.bookkeeper.proto.BookieProtocol;
 
 /**
  * Asks single bookies what they have of one ledger. Each answer comes within the client's timeout, on any thread, and a
- * failure of a bookie is an answer too. Checks no digest, so a damaged copy counts as one.
+ * failure of a bookie is an answer too.
  */
 public interface Copies {
 

@@ -1,5 +1,6 @@
 package io.ackrecovery.log.internal.loss;
 
+import io.ackrecovery.log.internal.Availability;
 import io.ackrecovery.log.internal.Reply;
 
 /**
@@ -15,8 +16,13 @@ public record Copy(Reply reply, long entry, long confirmed, long length) {
         return new Copy(reply, -1, -1, -1);
     }
 
+    public boolean isReadable() {
+        return Availability.of(reply).hasCopy();
+    }
+
+    /** Whether the bookie has stored the entry. A corrupt one is no copy, but shows that the ledger does not end earlier. */
     public boolean exists() {
-        return reply == Reply.INTACT;
+        return reply == Reply.INTACT || reply == Reply.WRONG_DIGEST;
     }
 
     /** Whether the bookie runs and lacks the entry. True also if it {@link #isUnknown does not know} that it had it. */
@@ -33,7 +39,7 @@ public record Copy(Reply reply, long entry, long confirmed, long length) {
     }
 
     public boolean isAnswer() {
-        return exists() || isMissing() || isReadError();
+        return !Availability.of(reply).awaitsAnswer();
     }
 
     /** Whether this answer to {@link Copies#last} shows no entry from {@code first} on. */

@@ -299,7 +299,7 @@ public record CopyChecks(BookKeeper client, MetadataStore store, Duration timeou
     /** The reply of a registered bookie, in the terms of {@link CopyFacts}. A denial alone shows no lost disk. */
     private static Reply ofRegistered(Reply reply) {
         return switch (reply) {
-            case WRONG_DIGEST -> Reply.INTACT;
+            case WRONG_DIGEST -> Reply.READ_ERROR;
             case NO_LEDGER -> Reply.NO_ENTRY;
             case UNKNOWN -> Reply.NO_LEDGER;
             case DISCONNECTED -> Reply.NONE;

@@ -1,5 +1,6 @@
 package io.ackrecovery.log.internal.loss;
 
+import io.ackrecovery.log.internal.Availability;
 import io.ackrecovery.log.internal.Reply;
 import java.util.List;
 import java.util.SortedMap;
@@ -26,9 +27,13 @@ public record CopyFacts(long ledger, SortedMap<String, Reply> bookies) {
         return !that(replies).isEmpty();
     }
 
-    /** False in case of doubt, because a silent bookie may only be slow. */
+    public boolean hasCopy() {
+        return Availability.of(bookies.values()).hasCopy();
+    }
+
+    /** False in case of doubt, and for a deleted ledger. */
     public boolean hasNoCopy() {
-        return !wasDeleted() && !any(Reply.INTACT, Reply.NONE);
+        return Availability.of(bookies.values()).hasNoCopy();
     }
 
     /** The bookies to name to a repair. One that lacks single entries counts only if nothing else explains the loss. */
@@ -46,10 +51,10 @@ public record CopyFacts(long ledger, SortedMap<String, Reply> bookies) {
 
     private static String label(Reply reply) {
         return switch (reply) {
-            case INTACT, WRONG_DIGEST -> "has a copy";
+            case INTACT -> "has a copy";
             case NO_ENTRY -> "lacks the entry";
             case NO_LEDGER, UNKNOWN -> "empty";
-            case READ_ERROR -> "read error";
+            case READ_ERROR, WRONG_DIGEST -> "read error";
             case DISCONNECTED -> "down";
             case NONE -> "registered";
         };

@@ -40,10 +40,13 @@ record LackingCopies(
      */
     private record Sample(Cookie cookie, long entry, boolean isCertain) {}
 
-    private record Answer(Sample sample, Copy own, boolean hasOtherCopy) {
+    private record Answer(Sample sample, Copy own, List<Copy> all) {
+        boolean hasOtherCopy() {
+            return all.stream().anyMatch(Copy::isReadable);
+        }
 
         boolean lacks() {
-            return own.isMissing() && (sample.isCertain() || hasOtherCopy || own.isUnknown());
+            return own.isMissing() && (sample.isCertain() || all.stream().anyMatch(Copy::exists) || own.isUnknown());
         }
     }
 
@@ -123,9 +126,9 @@ record LackingCopies(
                             if (!all.stream().allMatch(Copy::isAnswer)) {
                                 undecided.add(sample.cookie());
                             }
-                            return new Answer(sample, own, all.stream().anyMatch(Copy::exists));
+                            return new Answer(sample, own, all);
                         })
-                : completedFuture(new Answer(sample, own, false)));
+                : completedFuture(new Answer(sample, own, List.of())));
     }
 
     private CompletableFuture<List<Copy>> askAll(LedgerMetadata ledger, List<BookieId> bookies, long entry) {

@@ -1,25 +1,17 @@
 package io.ackrecovery.log.internal.loss;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
-import static org.apache.bookkeeper.proto.BookieProtocol.FLAG_DO_FENCING;
-import static org.apache.bookkeeper.proto.BookieProtocol.FLAG_NONE;
 import static org.apache.bookkeeper.proto.BookieProtocol.LAST_ADD_CONFIRMED;
 
 import io.ackrecovery.log.internal.Reply;
-import io.ackrecovery.log.internal.bookie.ReadCodes;
+import io.ackrecovery.log.internal.bookie.Digests;
 import io.ackrecovery.log.internal.bookie.Striping;
-import io.netty.buffer.ByteBuf;
-import java.security.NoSuchAlgorithmException;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ToLongFunction;
-import org.apache.bookkeeper.client.BKException;
 import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.bookkeeper.net.BookieId;
-import org.apache.bookkeeper.proto.BookieClient;
-import org.apache.bookkeeper.proto.BookkeeperInternalCallbacks.ReadEntryCallback;
-import org.apache.bookkeeper.proto.checksum.DigestManager;
 import org.apache.pulsar.metadata.api.MetadataStore;
 import org.apache.pulsar.metadata.api.Stat;
 
@@ -36,14 +28,15 @@ public record LedgerCopies(BookKeeper client, MetadataStore store, LedgerMetadat
     /** Repeats a failed read in the protocol of the client: in protocol 3, an unreadable last entry fails each read. */
     @Override
     public CompletableFuture<Copy> of(BookieId bookie, long entry) {
-        return ask(bookie, entry, FLAG_NONE, true)
-                .thenCompose(copy -> copy.isReadError() ? ask(bookie, entry, FLAG_NONE, false) : completedFuture(copy))
+        CopyReads reads = reads();
+        return reads.readInV3(bookie, entry)
+                .thenCompose(copy -> copy.isReadError() ? reads.read(bookie, entry) : completedFuture(copy))
                 .thenCompose(copy -> copy.isUnknown() ? inLimbo(bookie, entry) : completedFuture(copy));
     }
 
     @Override
     public CompletableFuture<Copy> fence(BookieId bookie) {
-        return ask(bookie, LAST_ADD_CONFIRMED, FLAG_DO_FENCING, true)
+        return reads().readFencing(bookie, LAST_ADD_CONFIRMED, ledger.getPassword())
                 .thenCompose(copy -> copy.isUnknown() ? inLimbo(bookie, LAST_ADD_CONFIRMED) : completedFuture(copy));
     }
 
@@ -54,7 +47,7 @@ public record LedgerCopies(BookKeeper client, MetadataStore store, LedgerMetadat
     private CompletableFuture<Copy> inLimbo(BookieId bookie, long entry) {
         return entry == LAST_ADD_CONFIRMED
                 ? searchLast(bookie, Copy.none(Reply.UNKNOWN), 1)
-                : ask(bookie, entry, FLAG_DO_FENCING, true);
+                : reads().readFencing(bookie, entry, ledger.getPassword());
     }
 
     /** Searches the last fragment after {@code found}, in steps that double at an entry and halve without one. */
@@ -77,42 +70,8 @@ public record LedgerCopies(BookKeeper client, MetadataStore store, LedgerMetadat
                 });
     }
 
-    /**
-     * Sends one read.
-     *
-     * @param needsV3 uses the client's connections for wire protocol 3. In protocol 2 it cannot decode {@link
-     *     Reply#UNKNOWN}, and fails all requests on that connection, writes too
-     */
-    private CompletableFuture<Copy> ask(BookieId bookie, long entry, int flags, boolean needsV3) {
-        CompletableFuture<Copy> answer = new CompletableFuture<>();
-        ReadEntryCallback callback = (code, ledgerId, entryId, stored, context) ->
-                answer.complete(code == BKException.Code.OK ? header(stored) : Copy.none(ReadCodes.replyOf(code)));
-        long id = ledger.getLedgerId();
-        // On a thread of the client, because connecting resolves a name.
-        client.getMainWorkerPool().executeOrdered(id, () -> {
-            try {
-                byte[] key = flags == FLAG_NONE ? null : DigestManager.generateMasterKey(ledger.getPassword());
-                BookieClient bookies = client.getClientCtx().getBookieClient();
-                if (!needsV3 || !V3Reads.send(bookies, bookie, id, entry, callback, flags, key)) {
-                    bookies.readEntry(bookie, id, entry, callback, null, flags, key);
-                }
-            } catch (NoSuchAlgorithmException | RuntimeException failed) {
-                answer.completeExceptionally(failed);
-            }
-        });
-        return answer;
-    }
-
-    /** The id of the ledger comes first. */
-    private static Copy header(ByteBuf stored) {
-        int start = stored.readerIndex();
-        return stored.readableBytes() < 4 * Long.BYTES
-                ? Copy.none(Reply.READ_ERROR)
-                : new Copy(
-                        Reply.INTACT,
-                        stored.getLong(start + Long.BYTES),
-                        stored.getLong(start + 2 * Long.BYTES),
-                        stored.getLong(start + 3 * Long.BYTES));
+    private CopyReads reads() {
+        return new CopyReads(client, ledger.getLedgerId(), Digests.of(ledger));
     }
 
     /** A formatted bookie creates its cookie again, and one with the data integrity check overwrites it. */

@@ -1,6 +1,5 @@
 package io.ackrecovery.pulsar.operations.diagnose;
 
-import io.ackrecovery.log.internal.Reply;
 import io.ackrecovery.log.internal.loss.CopyFacts;
 import io.ackrecovery.store.internal.Advice;
 import io.ackrecovery.store.internal.BookieAdvice;
@@ -53,7 +52,7 @@ record CursorFindings(StorageFacts.StuckCursor cursor) {
 
     private boolean hasCopy() {
         CopyFacts copies = cursor.entry().copies();
-        return cursor.entry().gap() == null && copies != null && copies.any(Reply.INTACT);
+        return cursor.entry().gap() == null && copies != null && copies.hasCopy();
     }
 
     Draft inTopic(Observations seen) {

@@ -11,7 +11,7 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
+import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.bookkeeper.net.BookieId;
@@ -133,7 +133,7 @@ final class LedgerSurvey {
         for (int from = 0; from < needed.size(); from += ENTRIES_AT_ONCE) {
             proceed.run();
             withoutCopy(candidates, needed.subList(from, Math.min(needed.size(), from + ENTRIES_AT_ONCE)))
-                    .forEach(entry -> onNoCopy(entry, bookies));
+                    .forEach((entry, isCorrupt) -> onNoCopy(entry, bookies, isCorrupt));
         }
     }
 
@@ -145,27 +145,34 @@ final class LedgerSurvey {
         if (!ends.get(0).exists() && entries.get(0) <= confirmed && (isEmpty || copies.witnesses() == 1)) {
             named.onLacking(bookie);
         }
-        return ends.stream().allMatch(Copy::exists);
+        return ends.stream().allMatch(Copy::isReadable);
     }
 
-    private List<Long> withoutCopy(List<BookieId> bookies, List<Long> entries) {
-        List<Long> missing = entries;
+    /** Returns each entry without a copy, in order, with whether a bookie has stored it corrupt. */
+    private Map<Long, Boolean> withoutCopy(List<BookieId> bookies, List<Long> entries) {
+        Map<Long, Boolean> missing = new TreeMap<>();
+        entries.forEach(entry -> missing.put(entry, false));
         for (BookieId bookie : bookies) {
-            List<Copy> answers = ask(bookie, missing);
-            missing = IntStream.range(0, missing.size())
-                    .filter(index -> !answers.get(index).exists())
-                    .mapToObj(missing::get)
-                    .toList();
+            List<Long> asked = List.copyOf(missing.keySet());
+            List<Copy> answers = ask(bookie, asked);
+            for (int i = 0; i < asked.size(); i++) {
+                if (answers.get(i).isReadable()) {
+                    missing.remove(asked.get(i));
+                } else if (answers.get(i).exists()) {
+                    missing.put(asked.get(i), true);
+                }
+            }
         }
         return missing;
     }
 
-    private void onNoCopy(long entry, List<BookieId> bookies) {
+    private void onNoCopy(long entry, List<BookieId> bookies, boolean isCorrupt) {
         List<BookieId> others =
                 bookies.stream().filter(bookie -> !named.contains(bookie)).toList();
-        if (others.size() < copies.witnesses()) {
+        if (isCorrupt || others.size() < copies.witnesses()) {
             gone.set(Math.toIntExact(entry));
             bookies.forEach(named::onLacking);
+
         } else if (entry > confirmed) {
             // It was never confirmed, and so were none after it.
             lastEntry = Math.min(lastEntry, entry - 1);

@@ -31,6 +31,7 @@ final class FakeLedger implements Copies {
 
     private final Map<BookieId, NavigableSet<Long>> disks = new HashMap<>();
     private final Map<BookieId, Reply> lost = new HashMap<>();
+    private final Map<BookieId, Long> corrupt = new HashMap<>();
     private LedgerMetadata ledger;
     private long entries;
 
@@ -85,6 +86,11 @@ final class FakeLedger implements Copies {
         return this;
     }
 
+    FakeLedger corrupt(int bookie, long entry) {
+        corrupt.put(BOOKIES.get(bookie), entry);
+        return this;
+    }
+
     long entries() {
         return entries;
     }
@@ -115,7 +121,11 @@ final class FakeLedger implements Copies {
         long id = entry < 0 && !disk.isEmpty() ? disk.last() : entry;
         return completedFuture(
                 disk.contains(id)
-                        ? new Copy(Reply.INTACT, id, id - 1, id + 1)
+                        ? new Copy(
+                                corrupt.getOrDefault(bookie, -1L) == id ? Reply.WRONG_DIGEST : Reply.INTACT,
+                                id,
+                                id - 1,
+                                id + 1)
                         : Copy.none(lost.getOrDefault(bookie, Reply.NO_ENTRY)));
     }
 

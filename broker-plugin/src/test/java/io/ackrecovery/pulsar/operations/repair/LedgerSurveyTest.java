@@ -63,6 +63,23 @@ class LedgerSurveyTest {
                 .hasMessageContaining(reason);
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, 10", "9, 10", "9,"})
+    void anEntryWhoseLastCopyIsCorruptIsGoneAndDoesNotMoveTheEnd(int entry, Integer closedWith) {
+        LedgerLoss loss = survey(ledger(Reply.DISCONNECTED, null, closedWith).corrupt(1, entry), "b0");
+
+        assertThat(loss.gone().stream()).containsExactly(entry);
+        assertThat(loss.lastEntry()).isEqualTo(9);
+    }
+
+    @Test
+    void aCorruptCopyBesideAnIntactOneLosesNothing() {
+        FakeLedger ledger = new FakeLedger(3, 3, 3).write(10, new Random(1)).closeWith(10);
+
+        assertThat(survey(ledger.lose(0, Reply.DISCONNECTED).corrupt(1, 0).corrupt(2, 9), "b0").gone().stream())
+                .isEmpty();
+    }
+
     @Test
     void stopsWhenANamedBookieReturns() {
         FakeLedger ledger = ledger(Reply.DISCONNECTED, null, 10);
