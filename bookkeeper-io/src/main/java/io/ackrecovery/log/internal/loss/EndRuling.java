@@ -72,7 +72,7 @@ public record EndRuling(LedgerMetadata ledger, List<BookieId> younger, Map<Booki
      */
     private Verdict ofClosed() {
         long end = ledger.getLastEntryId();
-        if (lastEntries.values().stream().anyMatch(last -> last.confirmed() > end)) {
+        if (lastEntries.values().stream().anyMatch(last -> last.isReadable() && last.confirmed() > end)) {
             return isComplete() ? Verdict.FROM_COPIES : Verdict.DOUBTFUL;
         }
         boolean hasLaterEntry = lastEntries.values().stream().anyMatch(last -> last.entry() > end);

@@ -28,6 +28,8 @@ class EndRulingTest {
             Copy.none(Reply.NO_ENTRY),
             "behind",
             new Copy(Reply.INTACT, 8, 8, 90),
+            "corrupt",
+            new Copy(Reply.WRONG_DIGEST, 9, 8, 100),
             "hanging",
             Copy.none(Reply.NONE),
             "unknown",
@@ -81,6 +83,7 @@ class EndRulingTest {
         "-1, first *fenced, DOUBTFUL",
         // A last-add-confirmed proves the cut.
         "7, full *empty, FROM_COPIES",
+        "7, corrupt *empty, DOUBTFUL",
         "-1, full *empty, FROM_COPIES",
         "0, full *first, FROM_COPIES",
         "7, full *away, FROM_COPIES",

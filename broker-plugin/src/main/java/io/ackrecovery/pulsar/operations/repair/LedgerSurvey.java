@@ -169,16 +169,16 @@ final class LedgerSurvey {
     private void onNoCopy(long entry, List<BookieId> bookies, boolean isCorrupt) {
         List<BookieId> others =
                 bookies.stream().filter(bookie -> !named.contains(bookie)).toList();
-        if (isCorrupt || others.size() < copies.witnesses()) {
+        if (others.size() < (isCorrupt ? 1 : copies.witnesses())) {
             gone.set(Math.toIntExact(entry));
             bookies.forEach(named::onLacking);
-
-        } else if (entry > confirmed) {
+        } else if (entry > confirmed && !isCorrupt) {
             // It was never confirmed, and so were none after it.
             lastEntry = Math.min(lastEntry, entry - 1);
         } else {
-            throw new RepairStopped("Entry " + ledger.getLedgerId() + ":" + entry + " is also missing on " + others
-                    + ". Restore that data, or name the bookie that has lost it too.");
+            throw new RepairStopped(
+                    "Entry " + ledger.getLedgerId() + ":" + entry + " is also " + (isCorrupt ? "corrupt or " : "")
+                            + "missing on " + others + ". Restore that data, or name the bookie that has lost it too.");
         }
     }
 

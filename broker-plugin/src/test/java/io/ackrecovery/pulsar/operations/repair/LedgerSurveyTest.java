@@ -65,8 +65,11 @@ class LedgerSurveyTest {
 
     @ParameterizedTest
     @CsvSource({"0, 10", "9, 10", "9,"})
-    void anEntryWhoseLastCopyIsCorruptIsGoneAndDoesNotMoveTheEnd(int entry, Integer closedWith) {
-        LedgerLoss loss = survey(ledger(Reply.DISCONNECTED, null, closedWith).corrupt(1, entry), "b0");
+    void anEntryWhoseLastCopyIsCorruptIsGoneOnceItsBookieIsNamed(int entry, Integer closedWith) {
+        FakeLedger ledger = ledger(Reply.DISCONNECTED, null, closedWith).corrupt(1, entry);
+        assertThatThrownBy(() -> survey(ledger, "b0")).hasMessageContaining("corrupt or missing on [b1]");
+
+        LedgerLoss loss = ledger.survey(ledger.name(Set.of("b0", "b1")));
 
         assertThat(loss.gone().stream()).containsExactly(entry);
         assertThat(loss.lastEntry()).isEqualTo(9);
