@@ -126,9 +126,9 @@ class ProofIT {
             assertUnchangedByRepair(east, range(0, 5));
 
             // The upgrade notes undo a wrong adoption.
+            east.put(5, 6);
             bookies.repairOf("public/shared").choosing(east.name(), foreign).repair();
             assertThat(Table.on(broker, east.name()).compactedLedger()).isEqualTo(foreign);
-            east.put(5, 6);
             OperatorShell shell = bookies.shell(folder);
             bookies.admin().topics().createSubscription(east.name(), "keep", MessageId.earliest);
             shell.paste("pulsar-admin topics clear-backlog --subscription __compaction " + east.name());
