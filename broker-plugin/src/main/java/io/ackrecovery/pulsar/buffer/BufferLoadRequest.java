@@ -268,13 +268,13 @@ final class BufferLoadRequest implements LoadRequest {
 
     /** An actor does nothing for a recovered buffer without transactions in doubt. Any other needs a new topic. */
     @Override
-    public boolean reloadAfterCrash() {
+    public void reloadAfterCrash() {
         CompletableFuture<Void> ready = buffer.getTransactionBufferFuture();
         boolean hasRecovered = ready.isDone() && !ready.isCompletedExceptionally();
         if (isReplaced()
                 || topic.isTransferring()
                 || (hasRecovered && (buffer.inDoubt().isEmpty() || buffer.checkIfClosed()))) {
-            return false;
+            return;
         }
         // Joins the close with which Pulsar answers a failed recovery.
         Stages.call(() -> topic.close(!hasRecovered))
@@ -283,7 +283,6 @@ final class BufferLoadRequest implements LoadRequest {
                     LOG.warn("Failed to reload topic {}: {}", topic.getName(), Causes.text(failure));
                     return Optional.empty();
                 });
-        return true;
     }
 
     void close() {

@@ -272,7 +272,7 @@ final class CoordinatorLoadRequest implements LoadRequest {
 
     /** Leaves alone a coordinator that a client has loaded since. */
     @Override
-    public boolean reloadAfterCrash() {
+    public void reloadAfterCrash() {
         TransactionMetadataStore loaded =
                 broker.getTransactionMetadataStoreService().getStores().get(id);
         if (loaded == null && answer.isCompletedExceptionally()) {
@@ -280,10 +280,7 @@ final class CoordinatorLoadRequest implements LoadRequest {
         } else if (store.belongsTo(loaded)) {
             // The removal does not wait for the close, and the new actor knows nothing of it.
             loadAfter(() -> remove().thenCompose(removed -> closing));
-        } else {
-            return false;
         }
-        return true;
     }
 
     private CompletableFuture<Void> remove() {

@@ -88,17 +88,11 @@ public interface LoadRequest {
     /** Loads the owner again: closes the topic first, so that its subscriptions get new handles, or unloads the coordinator. */
     void reload();
 
-    /**
-     * Gets the log a new actor after its own has ended. The owner may have been unloaded or replaced since.
-     *
-     * @return false if there was nothing to do
-     */
-    default boolean reloadAfterCrash() {
-        boolean isInUse = closedReason().isEmpty();
-        if (isInUse) {
+    /** Gets the log a new actor after its own has ended. The owner may have been unloaded or replaced since. */
+    default void reloadAfterCrash() {
+        if (closedReason().isEmpty()) {
             reload();
         }
-        return isInUse;
     }
 
     /** Opens the log for this broker, which fences an earlier owner. */

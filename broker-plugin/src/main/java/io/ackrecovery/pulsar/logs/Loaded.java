@@ -8,7 +8,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * After a successful replay: the handle appends to the log and the recovery trims it. Waits for the unload; next is {@link Unloading}. If
- * this actor ends first, the handle keeps its store, which closes the log itself, until {@link Orphans} reloads it.
+ * this actor ends first, the handle keeps its store, which closes the log itself, but the log is no longer trimmed.
  */
 final class Loaded extends BrokerLog.WithRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(Loaded.class);
@@ -51,9 +51,7 @@ final class Loaded extends BrokerLog.WithRecovery {
     @Override
     void onStopped() {
         super.onStopped();
-        if (load.doubtful().isEmpty()) {
-            setup.orphans().addInUse(setup.log(), load);
-        } else {
+        if (!load.doubtful().isEmpty()) {
             setup.orphans().addBlocked(load);
         }
     }

@@ -65,7 +65,6 @@ public final class BrokerSupervision {
     BrokerSupervision(
             BrokerSettings settings, PulsarService broker, Function<InstantSource, Operations> tools, Orphans orphans) {
         this.orphans = orphans;
-        orphans.beginQuietPeriod();
         this.settings = settings;
         clock = InstantSource.system();
         Operations operations = tools.apply(clock);
@@ -105,7 +104,7 @@ public final class BrokerSupervision {
         watch(settings.bookieProbeInterval(), storage::tick);
         watch(settings.watchInterval(), () -> {
             if (broker.getState() == PulsarService.State.Started) {
-                orphans.reload(storage.isFailing());
+                orphans.reload();
             }
         });
         system.getWhenTerminated().thenRun(storage::close).thenRun(reads::close);

@@ -8,7 +8,6 @@ import io.ackrecovery.pulsar.guard.Guard;
 import io.ackrecovery.pulsar.logs.AwaitingStore;
 import io.ackrecovery.pulsar.logs.Orphans;
 import io.ackrecovery.supervisor.policy.Causes;
-import io.ackrecovery.supervisor.policy.Ticker;
 import io.opentelemetry.api.metrics.Meter;
 import java.time.InstantSource;
 import java.util.Collections;
@@ -103,11 +102,7 @@ public final class BrokerSupervisions {
         ServiceConfiguration conf = broker.getConfiguration();
         BrokerSettings settings = BrokerSettings.read(conf, warning -> LOG.warn("Check this setting: {}", warning));
         GUARDS.putIfAbsent(broker, settings.guards().active());
-        Orphans orphans = ORPHANS.computeIfAbsent(
-                broker,
-                first -> new Orphans(
-                        Ticker.system(),
-                        settings.recovery().supervisor().pacing().backoff().max()));
+        Orphans orphans = ORPHANS.computeIfAbsent(broker, first -> new Orphans());
         BrokerSupervision supervision = new BrokerSupervision(settings, broker, operations, orphans);
         supervision.watch(settings.watchInterval(), () -> {
             PulsarService.State state = broker.getState();

@@ -82,10 +82,6 @@ final class StorageWatch implements RecoveryObserver {
         failing.remove(id);
     }
 
-    synchronized boolean isFailing() {
-        return !failing.isEmpty();
-    }
-
     /** To be called once per {@code bookie-probe-interval}. */
     synchronized void tick() {
         if (bookies == null) {

@@ -3,6 +3,7 @@ package io.ackrecovery.pulsar.logs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.never;
+import static org.mockito.Mockito.times;
 import static org.mockito.Mockito.verify;
 
 import io.ackrecovery.pulsar.logs.BrokerLog.Command;
@@ -69,7 +70,7 @@ class BrokerLogPhasesTest {
 
     @ParameterizedTest
     @EnumSource
-    void theLogIsReloadedAfterItsActorHasEnded(Phase phase) {
+    void theLogIsReloadedAfterItsActorHasEndedUnlessItWorks(Phase phase) {
         LoadRequest load = mock(LoadRequest.class, AdditionalAnswers.delegatesTo(load()));
         LogContext.Shared shared = UnloadingTest.shared();
         BehaviorTestKit<Command> log = BehaviorTestKit.create(Behaviors.setup(context ->
@@ -77,9 +78,9 @@ class BrokerLogPhasesTest {
 
         log.signal(PostStop.instance());
         verify(load, never()).reload();
-        shared.orphans().reload(false);
+        shared.orphans().reload();
 
-        verify(load).reloadAfterCrash();
+        verify(load, times(phase == Phase.LOADED ? 0 : 1)).reloadAfterCrash();
     }
 
     private static boolean handles(Phase phase, Command message) {
@@ -108,7 +109,7 @@ class BrokerLogPhasesTest {
                     case "prepare" -> new CompletableFuture<>();
                     case "closedReason" -> Optional.empty();
                     case "doubtful" -> List.of();
-                    case "isAutoSkipEnabled", "isUntouched", "reloadAfterCrash" -> false;
+                    case "isAutoSkipEnabled", "isUntouched" -> false;
                     case "recovery" -> new PendingAckRecovery("log", new FoldingTarget());
                     default -> null;
                 });

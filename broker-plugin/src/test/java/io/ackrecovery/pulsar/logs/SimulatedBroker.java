@@ -46,7 +46,7 @@ final class SimulatedBroker {
                                         Duration.ofMillis(250),
                                         world::nanos,
                                         new SplittableRandom(2),
-                                        new Orphans(world::nanos, Duration.ZERO)),
+                                        new Orphans()),
                                 settings.supervisor().housekeepingInterval()),
                         name + "-logs",
                         this::started));

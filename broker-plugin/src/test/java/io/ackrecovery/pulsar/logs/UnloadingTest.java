@@ -54,6 +54,6 @@ class UnloadingTest {
                 Duration.ofMillis(250),
                 () -> 0,
                 new Random(1),
-                new Orphans(() -> 0, Duration.ZERO));
+                new Orphans());
     }
 }

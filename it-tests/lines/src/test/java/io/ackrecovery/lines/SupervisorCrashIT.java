@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ackrecovery.it.support.BrokerCluster;
-import io.ackrecovery.it.support.Coordinators;
 import io.ackrecovery.it.support.LogLines;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.PluginActors;
@@ -56,15 +55,17 @@ class SupervisorCrashIT {
 
     @Test
     @Order(1)
-    void logsInUseAreSupervisedAgainWithTheirTransactions() throws Exception {
+    void logsInUseGoOnAlthoughTheyWouldNotLoad() throws Exception {
         String topic = "persistent://public/default/in-use";
         Transaction open = acknowledgeAllButTheLast(topic);
 
+        ours.loseMiddleLedgerOfLog(topic);
+        Object loaded = ours.loaded(topic);
+
         crash();
 
-        ofSubscription(topic).awaitRecovered();
-        new RecoveryResource(ours, Coordinators.log(0)).awaitRecovered();
         assertOnlyTheLastIsLeft(topic, open);
+        assertThat(ours.loaded(topic)).isSameAs(loaded);
     }
 
     /** Before and after the handle has received a record. */
