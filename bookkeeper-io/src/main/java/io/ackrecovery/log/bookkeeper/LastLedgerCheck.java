@@ -107,8 +107,8 @@ record LastLedgerCheck(
                 return CompletableFuture.failedFuture(new LogUnavailable(
                         "log " + log + ": cannot open ledger " + ledger.id() + ": it has no metadata, and bookies "
                                 + copies.keySet()
-                                + " did not answer whether they have entries of it; start these bookies, with their cookies"
-                                + " and the data integrity check if a disk is empty. If their ids will never be used"
+                                + " did not answer whether they have entries of it; start these bookies, but follow"
+                                + " docs/lost-disk.md if a disk is empty. If their ids will never be used"
                                 + " again, delete their cookies with bookkeeper shell cookie_delete, or in the"
                                 + " metadata store if an id is not HOST:PORT",
                         lost.getCause()));

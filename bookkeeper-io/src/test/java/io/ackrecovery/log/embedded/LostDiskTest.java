@@ -20,7 +20,6 @@ import io.ackrecovery.log.internal.loss.LedgerEnd;
 import io.ackrecovery.log.internal.loss.RegisteredBookies;
 import io.ackrecovery.log.internal.loss.StoredLosses;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -275,27 +274,6 @@ class LostDiskTest {
         close(ledger, 20);
         await().atMost(Duration.ofMinutes(1)).until(this::emptied, EmptiedBookies.NONE::equals);
         assertThat(copies(ledger).of(FIRST, 20).get().exists()).isTrue();
-    }
-
-    /** A defect of BookKeeper, whose storage flushes the marks of the check only together with entries. */
-    @Test
-    void aBookieThatRestartsBeforeItsFirstFlushDeniesEntriesUntilItsCheckIsRepeated() throws Exception {
-        start(2);
-        LedgerHandle ledger = write(2, 2, 3);
-        Copies copies = copies(ledger);
-        bookies.stopAllBookies();
-        FileUtils.deleteDirectory(folder.resolve("bookie-0").toFile());
-        bookies.startBookie(0);
-        await().until(() -> copies.of(FIRST, 0).get().isUnknown());
-
-        bookies.stopBookie(0);
-        bookies.startBookie(0);
-        await().until(() -> copies.of(FIRST, 0).get().reply().isDenial());
-
-        bookies.stopBookie(0);
-        Files.delete(folder.resolve("bookie-0/journal/current/VERSION"));
-        bookies.startBookie(0);
-        await().until(() -> copies.of(FIRST, 0).get().isUnknown());
     }
 
     private LedgerHandle write(int ensemble, int copies, int entries) throws Exception {

@@ -15,8 +15,8 @@ public final class BookieAdvice {
                     + " Without --yes, it changes nothing.");
 
     /** Follows each request to start bookies. An empty bookie that denies entries makes BookKeeper cut open ledgers. */
-    public static final String EMPTY_DISK = "A bookie with an empty disk must keep its cookie and start with"
-            + " dataIntegrityChecking=true and dataIntegrityStampMissingCookies=true, or take a new id.";
+    public static final String EMPTY_DISK = "If a bookie refuses to start with an empty disk, check its mounts."
+            + " Do not format it or delete its cookie by hand: follow docs/lost-disk.md.";
 
     /** What is known about the bookies of unreadable data. */
     public enum Disks {
@@ -53,7 +53,10 @@ public final class BookieAdvice {
         return bookies.isEmpty()
                 ? REPAIR
                 : Step.of(
-                        "If these bookies have lost their data for good, preview the repair, which changes nothing."
+                        (bookies.size() > 1
+                                        ? "Check the mounts first, because a disk that is not mounted looks empty. "
+                                        : "")
+                                + "If these bookies have lost their data for good, preview the repair, which changes nothing."
                                 + " Add any other bookie that has lost its disks.",
                         AdminCommands.repair(bookies));
     }
@@ -80,6 +83,11 @@ public final class BookieAdvice {
     public static Advice forBookiesDown() {
         return Advice.inOrder(
                 Step.of("Start them. Recoveries and consumers then continue by themselves. " + EMPTY_DISK),
+                // No command to paste, because a bookie that still has its disks cannot start without its cookie.
+                Step.of("If only one bookie has lost a disk, restore its copies. Once it is listed here, run"
+                        + " 'bookkeeper shell recover --force --deleteCookie ID', and start it with empty directories"
+                        + " after that has succeeded. Add a bookie first if too few remain for an ensemble."
+                        + " A new id at the old address is safe only once the old id is listed here."),
                 REPAIR,
                 Step.of(
                         "A retired bookie counts as down while it has a cookie. Keep the cookie if its id may be used again."

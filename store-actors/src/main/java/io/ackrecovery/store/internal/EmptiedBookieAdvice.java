@@ -46,29 +46,34 @@ public record EmptiedBookieAdvice(EmptiedBookies found) {
 
     /** @param repair is left out if one bookie is empty and the others have all its entries */
     public Advice advice(Step repair) {
-        List<String> unprotected = found.unprotected();
-        List<Step> steps = new ArrayList<>();
-        if (!unprotected.isEmpty()) {
-            steps.add(Step.of("Stop " + String.join(", ", unprotected) + " now, unless you have."
-                    + " An emptied bookie answers that open ledgers have no entries, and BookKeeper then cuts them."));
-        }
-        if (unprotected.size() < found.bookies().size()) {
-            steps.add(Step.of("A bookie that has kept its cookie copies the entries back with its data integrity check."
-                    + " Keep it and the other bookies running."));
-            steps.add(Step.of("If such a bookie has restarted during that check, it can cut open ledgers."
-                    + " Stop it, delete current/VERSION in its journal directory, and start it."
-                    + " Do this for one bookie at a time."));
-        }
         boolean mayHaveLost = found.withoutCopy() > 0 || found.bookies().size() > 1;
+        // A bookie with the data integrity check can have lost only one directory, and hold the last copy of an entry.
+        List<String> toStop = mayHaveLost ? found.unprotected() : found.bookies();
+        List<Step> steps = new ArrayList<>();
+        if (mayHaveLost) {
+            steps.add(Step.of("Check the mounts first: a bookie that has started without its disk looks empty too."
+                    + " If a mount is missing, stop that bookie now, and do NOT repair."
+                    + " Follow docs/lost-disk.md#if-a-mount-was-missing instead of the next steps."));
+        }
+        if (!toStop.isEmpty()) {
+            steps.add(
+                    Step.of(
+                            "Stop " + String.join(", ", toStop) + " now, unless you have."
+                                    + " An emptied bookie can answer that open ledgers have no entries, and BookKeeper then cuts them."));
+        }
+        if (toStop.size() < found.bookies().size()) {
+            steps.add(Step.of("If its mounts are right, do not restart a bookie that runs the data integrity check."
+                    + " It copies entries back, and can cut open ledgers after a restart."));
+        }
         if (mayHaveLost) {
             steps.add(repair);
         }
-        if (!unprotected.isEmpty()) {
+        if (!toStop.isEmpty()) {
             steps.add(Step.of(
                     "Let BookKeeper restore the copies on other bookies. Add a bookie first if too few remain for an"
                             + " ensemble. Start the stopped ones only after this command has succeeded.",
                     "bookkeeper shell recover --force " + (mayHaveLost ? "--skipUnrecoverableLedgers " : "")
-                            + quoted(String.join(",", unprotected))));
+                            + quoted(String.join(",", toStop))));
         }
         return new Advice(steps);
     }

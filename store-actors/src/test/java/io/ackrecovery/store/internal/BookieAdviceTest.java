@@ -1,0 +1,58 @@
+package io.ackrecovery.store.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ackrecovery.log.internal.loss.EmptiedBookies;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+class BookieAdviceTest {
+
+    @Test
+    void aBookieThatIsDownIsRecoveredBeforeItStartsEmpty() {
+        Advice advice = BookieAdvice.forBookiesDown();
+
+        assertThat(text(advice))
+                .containsSubsequence("mounts", "listed here", "recover --force --deleteCookie ID", "start it")
+                .doesNotContain("dataIntegrity");
+        assertThat(advice.steps())
+                .as("nothing to paste while its disk may be intact")
+                .allMatch(step -> step.command() == null);
+    }
+
+    @Test
+    void oneEmptyBookieGetsTheSameStepsWithAndWithoutTheIntegrityCheck() {
+        assertThat(emptied(List.of("a"), List.of(), 0))
+                .isEqualTo(emptied(List.of("a"), List.of("a"), 0))
+                .containsSubsequence("Stop a now", "recover --force a")
+                .doesNotContain("repair");
+    }
+
+    @Test
+    void theMountsOfSeveralBookiesComeBeforeTheRepair() {
+        List<String> both = List.of("a", "b");
+
+        assertThat(emptied(both, List.of(), 1)).startsWith("Check the mounts").contains("repair --bookies");
+        assertThat(emptied(both, both, 0)).startsWith("Check the mounts").contains("repair --bookies");
+        assertThat(BookieAdvice.toRepair(both).text()).startsWith("Check the mounts");
+    }
+
+    @Test
+    void aCheckingBookieThatMayHaveTheLastCopyKeepsRunning() {
+        assertThat(emptied(List.of("a", "b"), List.of("b"), 1))
+                .contains("Stop b now", "do not restart", "--skipUnrecoverableLedgers b");
+    }
+
+    private static String emptied(List<String> bookies, List<String> withoutCheck, int withoutCopy) {
+        EmptiedBookies found = new EmptiedBookies(bookies, withoutCheck, 1, withoutCopy, List.of(), List.of(), null);
+        return text(new EmptiedBookieAdvice(found).advice(BookieAdvice.toRepair(bookies)));
+    }
+
+    private static String text(Advice advice) {
+        return advice.steps().stream()
+                .map(step -> step.text() + " " + Objects.toString(step.command(), ""))
+                .collect(Collectors.joining("\n"));
+    }
+}
