@@ -21,6 +21,8 @@ record Disaster(Fate fate, boolean brokerCrashes, boolean hasSegments, boolean r
         BACK_EMPTY,
         /** After the repair. */
         BACK_WITH_DATA,
+        /** Empty and under their old ids, after the repair and BookKeeper's {@code recover}. */
+        BACK_AFTER_RECOVER,
         /** Empty, with their cookies and the data integrity check, before the diagnosis. */
         BACK_WITH_CHECK
     }
@@ -28,7 +30,11 @@ record Disaster(Fate fate, boolean brokerCrashes, boolean hasSegments, boolean r
     static Disaster of(long seed, Loss loss) {
         int turn = (int) ((seed - 1) % 6);
         return new Disaster(
-                loss == Loss.TWO_VOLUMES ? Fate.BACK_WITH_CHECK : Fate.values()[turn % 3],
+                switch (loss) {
+                    case TWO_VOLUMES -> Fate.BACK_AFTER_RECOVER;
+                    case TWO_CHECKED_VOLUMES -> Fate.BACK_WITH_CHECK;
+                    default -> Fate.values()[turn % 3];
+                },
                 turn % 2 == 0,
                 turn == 2 || turn == 3,
                 turn == 5);

@@ -175,6 +175,10 @@ final class Drill {
                 cluster.awaitUnregistered(bookie);
             }
             start(DOOMED);
+        } else if (disaster.fate() == Fate.BACK_AFTER_RECOVER) {
+            for (String bookie : DOOMED) {
+                awaitRefusedStart(bookie);
+            }
         }
         String printed = operator.diagnose();
         if (disaster.fate() == Fate.BACK_EMPTY) {
@@ -189,14 +193,20 @@ final class Drill {
             operator.repairUntilKilled(printed);
         }
         String result = operator.repair(printed);
-        if (disaster.fate() == Fate.BACK_WITH_CHECK) {
+        if (options.loss() != Loss.BOOKIES) {
             assertThat(result)
                     .as("the topics that have lost messages")
                     .contains(earlier().stream()
                             .filter(event -> event.what() == What.SENT && gone.contains(event.message()))
                             .map(event -> event.where().replace("persistent://", ""))
                             .collect(Collectors.toSet()));
-        } else {
+        }
+        if (disaster.fate() == Fate.BACK_AFTER_RECOVER) {
+            String ids = DOOMED.stream().map(cluster::bookieId).collect(Collectors.joining(","));
+            cluster.bookKeeperShell(
+                    SURVIVOR, "recover", "--force", "--skipUnrecoverableLedgers", "--deleteCookie", ids);
+            start(DOOMED);
+        } else if (disaster.fate() != Fate.BACK_WITH_CHECK) {
             operator.restoreCopies(result, SURVIVOR);
         }
         operator.requireNoFindings();
@@ -205,6 +215,17 @@ final class Drill {
         } else if (disaster.fate() == Fate.BACK_WITH_DATA) {
             start(DOOMED);
         }
+    }
+
+    private void awaitRefusedStart(String bookie) throws Exception {
+        cluster.empty(bookie);
+        cluster.start(bookie);
+        PulsarCluster.awaitRecovery().until(() -> {
+            try (Stream<String> lines = cluster.logLines(bookie)) {
+                return lines.anyMatch(line -> line.contains("InvalidCookieException"));
+            }
+        });
+        cluster.kill(bookie);
     }
 
     private void goOn(History history) throws Exception {

@@ -68,8 +68,10 @@ final class DrillOperator {
 
     /** Returns the printed repair. */
     String diagnose() throws Exception {
-        List<String> repairs = commands(shell.run(TOOL + "diagnose").output(), TOOL + "repair ");
+        String diagnosis = shell.run(TOOL + "diagnose").output();
+        List<String> repairs = commands(diagnosis, TOOL + "repair ");
         assertThat(repairs).as("printed repairs").isNotEmpty();
+        assertThat(diagnosis.substring(0, diagnosis.indexOf(repairs.get(0)))).contains("mount");
         return repairs.get(0);
     }
 

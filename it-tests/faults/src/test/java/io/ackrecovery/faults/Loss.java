@@ -4,17 +4,19 @@ import java.util.Locale;
 
 /** What a drill destroys. */
 enum Loss {
-    /** Two bookies without the data integrity check; see {@link Disaster}. */
+    /** Two bookies; see {@link Disaster}. */
     BOOKIES,
-    /** The volume of one bookie with the check. */
+    /** The volume of one bookie with the shipped Helm values. */
     VOLUME,
-    /** The volume and the cookie of one bookie without the check. */
+    /** The volume and the cookie of one bookie. */
     VOLUME_AND_COOKIE,
-    /** The volumes of two bookies with the check. */
-    TWO_VOLUMES;
+    /** The volumes of two bookies. */
+    TWO_VOLUMES,
+    /** The volumes of two bookies with BookKeeper's data integrity check. */
+    TWO_CHECKED_VOLUMES;
 
     boolean needsRepair() {
-        return this == BOOKIES || this == TWO_VOLUMES;
+        return this != VOLUME && this != VOLUME_AND_COOKIE;
     }
 
     @Override

@@ -71,7 +71,7 @@ final class PulsarCluster implements AutoCloseable {
     /** What must work again after the last fault does so within this time. */
     static final Duration RECOVERY = Duration.ofMinutes(2);
 
-    /** The recommended lines of {@code bookkeeper.conf}, and the wire protocol that Pulsar's own file sets. */
+    /** BookKeeper's data integrity check, and the wire protocol that Pulsar's own file sets. */
     static final List<String> INTEGRITY_CHECK =
             List.of("dataIntegrityChecking=true", "dataIntegrityStampMissingCookies=true", "useV2WireProtocol=true");
 
@@ -105,7 +105,7 @@ final class PulsarCluster implements AutoCloseable {
     private final Map<String, Integer> generations = new ConcurrentHashMap<>();
     private final Consumer<String> restarted;
     private final ScheduledExecutorService operator = Executors.newSingleThreadScheduledExecutor();
-    private final Set<String> withHeldRefill = ConcurrentHashMap.newKeySet();
+    private volatile boolean hasBookieValues;
     private volatile List<String> bookieSettings = List.of();
     private String[] application;
     private long providerChanged;
@@ -316,14 +316,16 @@ final class PulsarCluster implements AutoCloseable {
             process = JavaProcess.server(home, prefix, "org.apache.zookeeper.server.ZooKeeperServerMain", "zoo.cfg");
         } else if (isBookie(name)) {
             writeBookieConf(name);
-            process = JavaProcess.server(
-                    home,
-                    prefix,
-                    BOOKIE_DRIVER,
-                    CLIENT_DRIVER,
-                    "org.apache.bookkeeper.server.Main",
-                    "--conf",
-                    "bookkeeper.conf");
+            process = hasBookieValues
+                    ? BookieContainer.start(home, prefix, BOOKIE_DRIVER, CLIENT_DRIVER)
+                    : JavaProcess.server(
+                            home,
+                            prefix,
+                            BOOKIE_DRIVER,
+                            CLIENT_DRIVER,
+                            "org.apache.bookkeeper.server.Main",
+                            "--conf",
+                            "bookkeeper.conf");
         } else if (BROKERS.contains(name)) {
             process = JavaProcess.broker(home, prefix, "conf/" + provider(name) + ".conf");
         } else {
@@ -375,7 +377,7 @@ final class PulsarCluster implements AutoCloseable {
                         // Without isolation, this is the disk of the machine, which may be quite full.
                         Hosts.ISOLATED ? "0.70" : "0.90",
                         data(bookie),
-                        (withHeldRefill.contains(bookie) ? HeldRefill.class : DbLedgerStorage.class).getName(),
+                        DbLedgerStorage.class.getName(),
                         String.join("\n", bookieSettings)));
     }
 
@@ -384,10 +386,9 @@ final class PulsarCluster implements AutoCloseable {
         bookieSettings = lines;
     }
 
-    /** From its next start, the bookie copies no entries back until the returned file is deleted. */
-    Path holdRefill(String bookie) throws IOException {
-        withHeldRefill.add(bookie);
-        return HeldRefill.install(folder.resolve(bookie));
+    /** From their next start, the bookies run the command of the shipped Helm values. */
+    void useBookieValues() {
+        hasBookieValues = true;
     }
 
     /** Returns the file that takes the space. Only if the hosts are isolated. */
@@ -409,12 +410,6 @@ final class PulsarCluster implements AutoCloseable {
         Hosts.run("sh", "-c", "rm -rf " + data(bookie) + "/*");
     }
 
-    /** Makes a stopped bookie repeat its data integrity check, as the manual says. */
-    void deleteJournalCookie(String bookie) throws IOException {
-        Files.delete(data(bookie).resolve("journal/current/VERSION"));
-    }
-
-    /** Before that, a new process of the bookie cannot register, and ends without the marks of its check. */
     void awaitUnregistered(String bookie) throws Exception {
         BookKeeper client = bookKeeper();
         try {

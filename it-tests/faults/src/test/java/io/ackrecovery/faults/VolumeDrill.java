@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -41,17 +40,12 @@ final class VolumeDrill {
     private static final String SHELL = "bookkeeper shell ";
     private static final int COMMITS_BEFORE = 20;
 
-    /**
-     * Any six seeds in a row have each number of crashes with each number of copies.
-     *
-     * @param refillIsHeld whether the bookie copies nothing back until the application is served
-     * @param bookieCrashes whether it crashes right after its data integrity check, and has to repeat it
-     */
-    private record Variant(int crashingBrokers, int copies, boolean refillIsHeld, boolean bookieCrashes) {
+    /** Any six seeds in a row have each number of crashes with each number of copies. */
+    private record Variant(int crashingBrokers, int copies) {
 
         static Variant of(long seed) {
             int turn = (int) ((seed - 1) % 6);
-            return new Variant((turn + 1) % 3, 2 + turn % 2, turn != 2 && turn != 3, turn == 4);
+            return new Variant((turn + 1) % 3, 2 + turn % 2);
         }
     }
 
@@ -74,10 +68,10 @@ final class VolumeDrill {
         say("%s", variant);
         try (History history = new History(own)) {
             if (options.loss() == Loss.VOLUME) {
-                cluster.setBookieSettings(PulsarCluster.INTEGRITY_CHECK);
-                withCheck(populate(plugin, history));
+                cluster.useBookieValues();
+                withValues(populate(plugin, history));
             } else {
-                withoutCheck(populate(plugin, history));
+                withoutCookie(populate(plugin, history));
             }
         }
     }
@@ -105,15 +99,11 @@ final class VolumeDrill {
         return idle;
     }
 
-    private void withCheck(IdleSubscriptions idle) throws Exception {
-        Optional<Path> hold = variant.refillIsHeld() ? Optional.of(cluster.holdRefill(VICTIM)) : Optional.empty();
+    private void withValues(IdleSubscriptions idle) throws Exception {
         loseVolume(idle);
         if (options.provider().equals("stock")) {
             // It only gives the time. Its own defects would break rules at random.
             return;
-        }
-        if (hold.isPresent()) {
-            Files.delete(hold.get());
         }
         endApplication();
 
@@ -133,7 +123,7 @@ final class VolumeDrill {
     }
 
     /** Checks no message, because Pulsar cuts the ledgers of topics before the plug-in runs. */
-    private void withoutCheck(IdleSubscriptions idle) throws Exception {
+    private void withoutCookie(IdleSubscriptions idle) throws Exception {
         Map<LedgerHandle, Long> confirmed = openLedgersOfLogs();
         loseVolume(idle);
         confirmed.keySet().removeIf(ledger -> !ledger.isClosed());
@@ -199,11 +189,11 @@ final class VolumeDrill {
         }
         cluster.kill(VICTIM);
         if (options.loss() == Loss.VOLUME) {
-            returnWithCheck();
+            cluster.empty(VICTIM);
         } else {
             cluster.format(VICTIM);
-            start(List.of(VICTIM));
         }
+        start(List.of(VICTIM));
         start(crashed);
         long back = System.currentTimeMillis();
         PulsarCluster.awaitRecovery().until(() -> servedSince(back) >= 2L * Application.TOPICS.size());
@@ -213,19 +203,6 @@ final class VolumeDrill {
         assertThat(idle.notAccepting(PulsarCluster.RECOVERY))
                 .as("subscriptions that accept no consumer")
                 .isEmpty();
-    }
-
-    private void returnWithCheck() throws Exception {
-        cluster.empty(VICTIM);
-        cluster.awaitUnregistered(VICTIM);
-        start(List.of(VICTIM));
-        if (variant.bookieCrashes()) {
-            say("%s crashes, and repeats its check.", VICTIM);
-            cluster.kill(VICTIM);
-            cluster.deleteJournalCookie(VICTIM);
-            cluster.awaitUnregistered(VICTIM);
-            start(List.of(VICTIM));
-        }
     }
 
     /** Counts the subscriptions with a committed acknowledgement from after this time. */

@@ -257,6 +257,9 @@ public final class JavaProcess implements AutoCloseable {
 
     @Override
     public void close() {
+        // A prefix can be a script that runs other programs.
+        List<ProcessHandle> children = process.isAlive() ? process.descendants().toList() : List.of();
         process.destroyForcibly();
+        children.forEach(ProcessHandle::destroyForcibly);
     }
 }
