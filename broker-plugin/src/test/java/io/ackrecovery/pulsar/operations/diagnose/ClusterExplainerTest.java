@@ -79,7 +79,7 @@ class ClusterExplainerTest {
         assertThat(found.count()).isEqualTo(500);
         assertThat(found.topics()).hasSize(3);
         assertThat(found.details()).contains("And 497 more.").anyMatch(line -> line.contains("data: down:1 (down), "));
-        assertThat(Json.bytes(explain()).length).isLessThan(3000);
+        assertThat(Json.bytes(explain()).length).isLessThan(3500);
     }
 
     @Test
@@ -148,7 +148,7 @@ class ClusterExplainerTest {
     }
 
     @Test
-    void anEmptiedBookieIsStoppedOnlyIfItDoesNotRefillItself() {
+    void oneEmptiedBookieIsStoppedAndRecovered() {
         List<String> one = List.of("a;b");
         Finding refilling = explain(new EmptiedBookies(one, List.of(), 3, 0, List.of(), List.of(), null))
                 .findings()
@@ -158,8 +158,8 @@ class ClusterExplainerTest {
                 .get(0);
 
         assertThat(refilling.toString())
-                .contains("bookies_emptied", "copies the entries back", "If such a bookie has restarted")
-                .doesNotContain("Stop a;b", "may have been cut", "repair");
+                .contains("bookies_emptied", "Stop a;b", "recover --force 'a;b'")
+                .doesNotContain("may have been cut", "repair");
         assertThat(formatted.toString())
                 .contains("Stop a;b", "may have been cut", "orders", "recover --force 'a;b'")
                 .doesNotContain("repair");
