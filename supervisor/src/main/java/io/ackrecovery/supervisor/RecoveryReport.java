@@ -44,6 +44,15 @@ public sealed interface RecoveryReport {
         }
     }
 
+    /**
+     * Like {@link Waiting}, for slow storage that limits its reads itself. Other recoveries can use the attempt's permit until it makes progress.
+     */
+    record Parked(String id, int attempt, String storage, boolean queued) implements RecoveryReport {
+        public Parked {
+            Objects.requireNonNull(storage, "storage");
+        }
+    }
+
     record Skipped(String id, int attempt, Gap gap) implements RecoveryReport {
         public Skipped {
             Objects.requireNonNull(gap, "gap");

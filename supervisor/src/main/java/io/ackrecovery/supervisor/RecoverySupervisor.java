@@ -187,6 +187,13 @@ public final class RecoverySupervisor {
         }
     }
 
+    /** From its next failure on, treats a recovery as if it had begun with {@link Recover#allowingSkips}. */
+    public record AllowSkips(String id) implements Command {
+        public AllowSkips {
+            Objects.requireNonNull(id, "id");
+        }
+    }
+
     /** The cause of the last failure is gone. Unlike {@link Retry}, this never restarts a stopped recovery. */
     public record EndBackoff(String id) implements Command {
         public EndBackoff {

@@ -22,7 +22,6 @@ import org.apache.pekko.actor.typed.ActorRef;
 public final class SupervisedRecovery<R> implements TrackedRecovery<R> {
     private final SupervisorSetup<R> setup;
     private final String id;
-    private final boolean skipAllowed;
     private final AttemptGate gate;
     private final Attempts attempts;
     private final Verdicts verdicts;
@@ -40,10 +39,9 @@ public final class SupervisedRecovery<R> implements TrackedRecovery<R> {
     SupervisedRecovery(SupervisorSetup<R> setup, Recover<R> recover) {
         this.setup = setup;
         this.id = recover.id();
-        this.skipAllowed = recover.skipAllowed();
         this.gate = new AttemptGate(id, setup);
         this.attempts = new Attempts(id, recover.urgent(), setup, gate, failures);
-        this.verdicts = new Verdicts(id, skipAllowed, setup, failures, attempts);
+        this.verdicts = new Verdicts(id, recover.skipAllowed(), setup, failures, attempts);
         this.request = recover.request();
         this.replyTo = recover.replyTo();
         this.beganAt = setup.ticker().nanos();
@@ -57,6 +55,10 @@ public final class SupervisedRecovery<R> implements TrackedRecovery<R> {
 
     Attempts attempts() {
         return attempts;
+    }
+
+    void allowSkips() {
+        verdicts.allowSkips();
     }
 
     void beginAttempt() {
@@ -103,6 +105,8 @@ public final class SupervisedRecovery<R> implements TrackedRecovery<R> {
             onProgressed(progressed.progress());
         } else if (report instanceof RecoveryReport.Waiting waiting) {
             onWaiting(waiting);
+        } else if (report instanceof RecoveryReport.Parked parked) {
+            onParked(parked);
         } else if (report instanceof RecoveryReport.Skipped skipped) {
             replayed = replayed.with(skipped.gap());
             setup.observer().skipped(id, skipped.gap());
@@ -242,7 +246,7 @@ public final class SupervisedRecovery<R> implements TrackedRecovery<R> {
                         ? timeLeft.estimate(replayed.progress(), setup.ticker().nanos())
                         : null,
                 failures.isSkippable(),
-                skipAllowed,
+                verdicts.isSkipAllowed(),
                 gate.isIn(RecoveryPhase.RECOVERING) ? waitingFor : null);
     }
 
@@ -251,6 +255,12 @@ public final class SupervisedRecovery<R> implements TrackedRecovery<R> {
         if (report.queued()) {
             setup.permits().queued(id);
         }
+        setup.observer().waiting(id, report.storage(), report.queued());
+    }
+
+    private void onParked(RecoveryReport.Parked report) {
+        waitingFor = report.storage();
+        setup.permits().park(id);
         setup.observer().waiting(id, report.storage(), report.queued());
     }
 

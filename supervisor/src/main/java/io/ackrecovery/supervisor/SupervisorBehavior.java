@@ -2,6 +2,7 @@ package io.ackrecovery.supervisor;
 
 import io.ackrecovery.supervisor.RecoverySupervisor.Accepted;
 import io.ackrecovery.supervisor.RecoverySupervisor.AllClosed;
+import io.ackrecovery.supervisor.RecoverySupervisor.AllowSkips;
 import io.ackrecovery.supervisor.RecoverySupervisor.BackoffPassed;
 import io.ackrecovery.supervisor.RecoverySupervisor.Close;
 import io.ackrecovery.supervisor.RecoverySupervisor.CloseAll;
@@ -62,6 +63,7 @@ final class SupervisorBehavior<R> extends AbstractBehavior<Command> {
                 .onMessage(CloseAll.class, this::onCloseAll)
                 .onMessage(Status.class, this::onStatus)
                 .onMessage(Find.class, this::onFind)
+                .onMessage(AllowSkips.class, allow -> toSupervised(allow.id(), SupervisedRecovery::allowSkips))
                 .onMessage(EndBackoff.class, end -> toAttempts(end.id(), Attempts::endBackoff))
                 .onMessage(Retry.class, retry -> command(retry.id(), retry.replyTo(), SupervisedRecovery::retry))
                 .onMessage(

@@ -8,10 +8,10 @@ import java.util.Optional;
 /** Records each failure of one recovery and gives it the policy's verdict, or a stop if that cannot be carried out. */
 final class Verdicts {
     private final String id;
-    private final boolean skipAllowed;
     private final SupervisorSetup<?> setup;
     private final FailureRecord failures;
     private final Attempts attempts;
+    private boolean skipAllowed;
     private boolean hadFreshStart;
 
     /** The cause is that of the failure, or wraps it to say why the recovery stops. */
@@ -23,6 +23,14 @@ final class Verdicts {
         this.setup = setup;
         this.failures = failures;
         this.attempts = attempts;
+    }
+
+    boolean isSkipAllowed() {
+        return skipAllowed;
+    }
+
+    void allowSkips() {
+        skipAllowed = true;
     }
 
     /** A recovery that is {@code finishing} has been told to complete, or has done so. Any failure stops it. */

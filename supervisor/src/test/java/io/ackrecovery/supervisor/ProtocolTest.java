@@ -43,12 +43,13 @@ class ProtocolTest {
                 new RecoveryReport.Failed("a", 1, new Unlisted(), false, false),
                 new RecoveryReport.Recovered("a", 1, some, List.of()),
                 new RecoveryReport.Waiting("a", 1, "bookie", true),
+                new RecoveryReport.Parked("a", 1, "bucket", true),
                 new RecoveryReport.Answered("a", 1),
                 new RecoveryReport.TrimBlocked("a", 1, true));
         assertThat(reports.stream().map(Object::getClass)).containsExactlyInAnyOrder(permitted(RecoveryReport.class));
-        // Waiting has a visible effect only during a replay, Answered after its attempt has stalled, and TrimBlocked
-        // only for observers of a recovered log.
-        for (RecoveryReport report : reports.subList(0, reports.size() - 3)) {
+        // Waiting and Parked have a visible effect only during a replay, Answered after its attempt has stalled, and
+        // TrimBlocked only for observers of a recovered log.
+        for (RecoveryReport report : reports.subList(0, reports.size() - 4)) {
             SupervisorHarness fresh = SupervisorHarness.open();
             fresh.recover("a");
             RecoveryStatus before = fresh.status("a");
@@ -100,6 +101,7 @@ class ProtocolTest {
                         replies.getRef().narrow()),
                 new RecoverySupervisor.TellUse(replies.getRef().narrow()),
                 new RecoverySupervisor.EndBackoff("x"),
+                new RecoverySupervisor.AllowSkips("x"),
                 new RecoverySupervisor.StorageReturned(Set.of("x")),
                 new RecoverySupervisor.WakeUpDue(new WakeUps.Evidence(Set.of("x"), true)),
                 new RecoverySupervisor.PermitsDue(),

@@ -92,6 +92,21 @@ class RecoverySupervisorIsolationTest {
     }
 
     @Test
+    void aParkedAttemptLendsItsPermitUntilItMakesProgress() {
+        IntStream.range(0, 4).forEach(i -> supervisor.recover("r" + i));
+        supervisor.open("r0", 1);
+        supervisor.report(new RecoveryReport.Parked("r0", 1, "bucket", true));
+        assertThat(supervisor.status("r0").waitingFor()).isEqualTo("bucket");
+        assertThat(supervisor.commandsTo("r2")).containsExactly(new BeginAttempt(1, false));
+
+        supervisor.progress("r0", 1, 1);
+        supervisor.recovered("r2", 1);
+        assertThat(supervisor.commandsTo("r3")).isEmpty();
+        supervisor.recovered("r0", 1);
+        assertThat(supervisor.commandsTo("r3")).containsExactly(new BeginAttempt(1, false));
+    }
+
+    @Test
     void anUrgentRecoveryDoesNotWaitForThePermitsOfQueuedAttempts() {
         IntStream.range(0, 3).forEach(i -> supervisor.recover("r" + i));
         supervisor.open("r0", 1);

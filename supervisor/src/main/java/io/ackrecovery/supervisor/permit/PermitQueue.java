@@ -34,6 +34,9 @@ public final class PermitQueue {
     /** The holders that wait for their turn at a server, without the urgent ones. Each makes room for an urgent one. */
     private final Set<String> queued = new HashSet<>();
 
+    /** Former holders whose attempts go on. Each holds a permit again when its log responds, even beyond the limit. */
+    private final Set<String> parked = new HashSet<>();
+
     private final LeaseLimit leased;
     private final long stalledAfter;
     private final LongSupplier openStalledAfter;
@@ -95,6 +98,7 @@ public final class PermitQueue {
     /** Returns whether the recovery was waiting or held a permit. */
     public boolean remove(String id) {
         urgent.remove(id);
+        parked.remove(id);
         queued.remove(id);
         Waiting waited = waiting.remove(id);
         if (waited != null) {
@@ -106,7 +110,15 @@ public final class PermitQueue {
     /** The log is open and has responded. */
     void responded(String id) {
         queued.remove(id);
-        held.computeIfPresent(id, (same, before) -> new Holder(ticker.nanos(), false));
+        if (parked.remove(id) || held.containsKey(id)) {
+            held.put(id, new Holder(ticker.nanos(), false));
+        }
+    }
+
+    /** Returns whether this has freed a permit. */
+    boolean park(String id) {
+        queued.remove(id);
+        return held.remove(id) != null && parked.add(id);
     }
 
     /** The holder only waits for its turn at a server that keeps answering. */

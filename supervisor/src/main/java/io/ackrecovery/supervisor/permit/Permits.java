@@ -108,6 +108,13 @@ public final class Permits {
         }
     }
 
+    /** The attempt needs no permit until its log has {@link #responded}. */
+    public void park(String id) {
+        if (first.park(id) || retries.park(id)) {
+            notifySupervisor();
+        }
+    }
+
     /** Limits how many retries that have not stalled may run at the same time. */
     void limitRetries(int most) {
         retries.setActiveLimit(most);

@@ -68,14 +68,15 @@ public final class FailurePolicy {
      */
     public Verdict decide(Throwable failure, FailureHistory history, boolean maySkip, Pacing pacing, double random) {
         Rule rule = ruleFor(failure);
-        boolean isFinal = rule.kind() != Rule.Kind.RESTART && history.sameClassInARow() > rule.confirmations();
+        boolean restarts = rule.kind() == Rule.Kind.RESTART || (rule.kind() == Rule.Kind.RESTART_OR_SKIP && !maySkip);
+        boolean isFinal = !restarts && history.sameClassInARow() > rule.confirmations();
         if (!isFinal) {
             return pacing.exhausted(history) ? new Verdict.Stop() : pacing.restart(history, random);
         }
         if (rule.kind() == Rule.Kind.COMPLETE) {
             return new Verdict.Complete();
         }
-        return rule.kind() == Rule.Kind.STOP_OR_SKIP && maySkip ? new Verdict.Skip() : new Verdict.Stop();
+        return rule.kind() != Rule.Kind.STOP && maySkip ? new Verdict.Skip() : new Verdict.Stop();
     }
 
     /** Returns the rows in the order of their registration, then the default for all other classes. */

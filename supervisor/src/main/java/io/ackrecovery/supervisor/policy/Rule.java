@@ -16,7 +16,8 @@ public record Rule(Kind kind, int confirmations, boolean targetUnknown) {
         COMPLETE("complete (partial)"),
         RESTART("restart with backoff"),
         STOP("stop"),
-        STOP_OR_SKIP("stop; where skipping is allowed: skip, record the gap, continue");
+        STOP_OR_SKIP("stop; where skipping is allowed: skip, record the gap, continue"),
+        RESTART_OR_SKIP("restart with backoff; where skipping is allowed: skip, record the gap, continue");
 
         private final String text;
 
@@ -52,6 +53,11 @@ public record Rule(Kind kind, int confirmations, boolean targetUnknown) {
     /** Data is lost: skip it if skipping is allowed and the recovery supports it; otherwise stop. */
     public static Rule stopOrSkip() {
         return new Rule(Kind.STOP_OR_SKIP, 0, false);
+    }
+
+    /** Data is missing, but may return: like {@link #stopOrSkip}, but retries instead of stopping. Counts towards no outage. */
+    public static Rule restartOrSkip() {
+        return new Rule(Kind.RESTART_OR_SKIP, 0, false);
     }
 
     public Rule withConfirmations(int furtherFailures) {

@@ -17,6 +17,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -50,6 +51,18 @@ class FailurePolicyTest {
     @Test
     void completesOnCompleteRule() {
         assertThat(verdictAfter(new Fenced(), 1, true)).isEqualTo(new Verdict.Complete());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, true, Restart", "2, true, Skip", "2, false, Restart", "1000, false, Restart"})
+    void dataThatMayReturnIsRetriedUnlessItMayBeSkipped(int failures, boolean maySkip, String verdict) {
+        FailurePolicy policy = POLICY.with(Lost.class, Rule.restartOrSkip().withConfirmations(1), "may return");
+        FailureHistory history = new FailureHistory(failures, failures, failures, Lost.class);
+
+        assertThat(policy.decide(new Lost(), history, maySkip, new Pacing(BACKOFF, 0), 0)
+                        .getClass()
+                        .getSimpleName())
+                .isEqualTo(verdict);
     }
 
     @Test
