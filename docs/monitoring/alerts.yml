@@ -55,7 +55,7 @@ groups:
       - alert: AckRecoveryUnforeseenFailure
         expr: >-
           sum by (instance, error_type) (
-            ack_recovery_failures_total{ack_recovery_verdict="stop",error_type!~"LedgerLost|EntryLost|DigestMismatch|MalformedEntry|LogRefused|LogUnavailable"} > 0
+            ack_recovery_failures_total{ack_recovery_verdict="stop",error_type!~"LedgerLost|ObjectMissing|EntryLost|DigestMismatch|MalformedEntry|LogRefused|LogUnavailable"} > 0
             and (
               increase(ack_recovery_failures_total[15m]) > 0
               or (ack_recovery_failures_total unless last_over_time(ack_recovery_failures_total[1h] offset 15m))

@@ -1,7 +1,7 @@
 package io.ackrecovery.log;
 
 /** A ledger after the mark-delete position is missing from the metadata, or from all bookies of one of its fragments. */
-public final class LedgerLost extends LogLoss {
+public sealed class LedgerLost extends LogLoss permits ObjectMissing {
     private static final long serialVersionUID = 1L;
 
     public LedgerLost(String message, LogGap gap, Throwable cause) {

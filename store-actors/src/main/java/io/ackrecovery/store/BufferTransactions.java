@@ -43,7 +43,7 @@ public final class BufferTransactions implements RecordHandler<MessageRecord> {
     }
 
     @Override
-    public CompletionStage<Void> apply(List<MessageRecord> records) {
+    public synchronized CompletionStage<Void> apply(List<MessageRecord> records) {
         for (MessageRecord record : records) {
             if (record.txnId() != null) {
                 apply(record);
@@ -91,6 +91,11 @@ public final class BufferTransactions implements RecordHandler<MessageRecord> {
     /** The first message of each transaction that has not ended, in log order. */
     public Map<TxnId, LogPosition> open() {
         return Collections.unmodifiableMap(open);
+    }
+
+    /** The keys of {@link #open} between two batches. Any thread may call this during the replay. */
+    public synchronized List<TxnId> openSoFar() {
+        return List.copyOf(open.keySet());
     }
 
     /** The abort marker of each transaction that was aborted since the snapshot, in log order. */

@@ -8,6 +8,7 @@ import io.ackrecovery.log.LogCorrupted;
 import io.ackrecovery.log.LogFenced;
 import io.ackrecovery.log.LogRefused;
 import io.ackrecovery.log.LogUnavailable;
+import io.ackrecovery.log.ObjectMissing;
 import io.ackrecovery.store.replay.ReplayTargetBusy;
 import io.ackrecovery.store.replay.ReplayTargetFailed;
 import io.ackrecovery.supervisor.policy.FailurePolicy;
@@ -43,6 +44,10 @@ public final class PendingAckFailurePolicy {
                         EntryLost.class,
                         Rule.stopOrSkip().withConfirmations(1),
                         "as for a ledger; the entries around the gap are read one at a time, so that only the lost one is skipped")
+                .on(
+                        ObjectMissing.class,
+                        Rule.restartOrSkip().withConfirmations(1),
+                        "tiered storage can deny an object that it still has")
                 .on(
                         DigestMismatch.class,
                         unreadable.withConfirmations(2),

@@ -11,6 +11,7 @@ import io.ackrecovery.log.LogFenced;
 import io.ackrecovery.log.LogRefused;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.MalformedEntry;
+import io.ackrecovery.log.ObjectMissing;
 import io.ackrecovery.store.replay.ReplayTargetFailed;
 import io.ackrecovery.supervisor.policy.FailurePolicy;
 import io.ackrecovery.supervisor.policy.Rule;
@@ -31,6 +32,8 @@ class PendingAckFailurePolicyTest {
         return List.of(
                 Arguments.of(new LogUnavailable("", null), Rule.restart()),
                 Arguments.of(new LedgerLost("", null, null), Rule.stopOrSkip().withConfirmations(1)),
+                Arguments.of(
+                        new ObjectMissing("", null, null), Rule.restartOrSkip().withConfirmations(1)),
                 Arguments.of(new EntryLost("", null, null), Rule.stopOrSkip().withConfirmations(1)),
                 Arguments.of(new DigestMismatch("", null, null), Rule.stop().withConfirmations(2)),
                 Arguments.of(new MalformedEntry("", null, null, null), Rule.stop()),

@@ -17,6 +17,8 @@ import io.ackrecovery.log.internal.bookie.EntrySource;
 import io.ackrecovery.log.internal.bookie.FailedRange;
 import io.ackrecovery.log.internal.bookie.LedgerSkip;
 import io.ackrecovery.log.internal.loss.Losses;
+import io.ackrecovery.log.internal.offload.OffloaderCalls;
+import io.ackrecovery.log.internal.offload.TieredStorage;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Ledger;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Offloaded;
 import java.time.Duration;
@@ -51,6 +53,9 @@ abstract class BookKeeperLog implements PendingAckLog {
     private final LedgerReader.Lane lane;
     private final Set<Long> abandoned;
     private final ReaderSlot slot = new ReaderSlot();
+
+    /** Null unless the latest read was from tiered storage. */
+    private final AtomicReference<OffloadedLedger> offloaded = new AtomicReference<>();
 
     /** Offloaded copies of ledgers that the bookies have deleted since the log was opened. */
     private final Map<Long, Offloaded> offloadedSinceOpen = new ConcurrentHashMap<>();
@@ -201,17 +206,26 @@ abstract class BookKeeperLog implements PendingAckLog {
 
     @Override
     public final Optional<String> awaitedStorage() {
-        return Optional.ofNullable(awaited.get()).flatMap(LedgerRead::bookie);
+        return Optional.ofNullable(offloaded.get())
+                .filter(ledger -> ledger.awaited().isPresent())
+                .map(OffloadedLedger::storage)
+                .or(() -> Optional.ofNullable(awaited.get()).flatMap(LedgerRead::bookie));
+    }
+
+    private Optional<OffloaderCalls.Call<List<LogEntry>>> awaitedCall() {
+        return Optional.ofNullable(offloaded.get()).flatMap(OffloadedLedger::awaited);
     }
 
     @Override
     public final boolean isQueued() {
-        return Optional.ofNullable(awaited.get()).filter(LedgerRead::isQueued).isPresent();
+        return Optional.ofNullable(awaited.get()).filter(LedgerRead::isQueued).isPresent()
+                || awaitedCall().filter(OffloaderCalls.Call::isQueued).isPresent();
     }
 
     @Override
     public final boolean isHeldBack() {
-        return Optional.ofNullable(awaited.get()).filter(LedgerRead::isHeldBack).isPresent();
+        return Optional.ofNullable(awaited.get()).filter(LedgerRead::isHeldBack).isPresent()
+                || awaitedCall().filter(OffloaderCalls.Call::isHeldBack).isPresent();
     }
 
     @Override
@@ -272,7 +286,8 @@ abstract class BookKeeperLog implements PendingAckLog {
     /** The offloaded copy, if it has priority or the bookies no longer have the ledger. */
     private Optional<Offloaded> offloadedCopy(Ledger ledger) {
         return Optional.ofNullable(offloadedSinceOpen.get(ledger.id()))
-                .or(() -> opener.preferredCopy(ledger).filter(copy -> !lostCopies.contains(ledger.id())));
+                .or(() -> TieredStorage.preferredCopy(ledger, opener.config())
+                        .filter(copy -> !lostCopies.contains(ledger.id())));
     }
 
     private CompletableFuture<LogBatch> readLedger(
@@ -281,11 +296,13 @@ abstract class BookKeeperLog implements PendingAckLog {
         long number = reads.incrementAndGet();
         LogGap rest = chain.restOf(ledger, start);
         latest = FailedRange.whole(rest);
-        CompletableFuture<LedgerReader> reader = slot.reader(key(ledger, copy), () -> open(ledger, copy));
-        boolean offloaded = copy.isPresent();
-        return Stages.classified(
-                        reader, FailureContext.openingLedger(name(), rest).offloaded(offloaded))
-                .thenCompose(open -> readEntries(open, offloaded, start, rest, limits))
+        if (copy.isPresent()) {
+            return readOffloaded(ledger, copy.get(), rest, limits);
+        }
+        replaceOffloaded(null);
+        CompletableFuture<LedgerReader> reader = slot.reader(ledger.id(), () -> opener.open(ledger, lane));
+        return Stages.classified(reader, FailureContext.openingLedger(name(), rest))
+                .thenCompose(open -> readEntries(open, start, rest, limits))
                 .whenComplete((batch, failure) -> {
                     // A later read may be using the reader.
                     if (failure != null && reads.get() == number) {
@@ -294,19 +311,47 @@ abstract class BookKeeperLog implements PendingAckLog {
                 });
     }
 
-    private static ReaderSlot.Key key(Ledger ledger, Optional<Offloaded> copy) {
-        return new ReaderSlot.Key(ledger.id(), copy.isPresent());
+    private CompletableFuture<LogBatch> readOffloaded(Ledger ledger, Offloaded copy, LogGap rest, Limits limits) {
+        String storage = TieredStorage.nameOf(copy);
+        if (!TieredStorage.hasOffloader(opener.config())) {
+            return CompletableFuture.failedFuture(new LogRefused(
+                    "ledger " + ledger.id() + " is in tiered storage only, and there is no offloader here for "
+                            + storage,
+                    TieredStorage.cause(storage, null)));
+        }
+        OffloadedLedger reader = offloaded.get();
+        if (reader == null || reader.id() != ledger.id()) {
+            reader = new OffloadedLedger(opener, name(), ledger, copy, lane.priority(), OffloaderCalls.OF_PROCESS);
+            replaceOffloaded(reader);
+            if (closed.get() != null) {
+                replaceOffloaded(null);
+            }
+        }
+        awaited.set(null);
+        LogPosition start = rest.first();
+        long end = Math.min(start.entryId() + rest.entries(), omitted.get().nextGone(start));
+        LedgerRead read = reader.read(start.entryId(), end, limits.entries(), limits.bytes());
+        LogGap requested = new LogGap(start, chain.nextValid(new LogPosition(ledger.id(), read.end())), read.count());
+        return read.entries()
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        FailureClassifier.classifyOffloaded(failure, name(), storage, rest, requested)))
+                .thenApply(entries -> batchOf(start, entries));
     }
 
-    private CompletableFuture<LedgerReader> open(Ledger ledger, Optional<Offloaded> copy) {
-        return copy.map(offloaded -> opener.openOffloaded(name(), ledger, offloaded, lane))
-                .orElseGet(() -> opener.open(ledger, lane));
+    /** @param next may be null */
+    private void replaceOffloaded(OffloadedLedger next) {
+        Optional.ofNullable(offloaded.getAndSet(next)).ifPresent(OffloadedLedger::close);
+    }
+
+    /** To be called when a replay has read all that it needs, so that an idle log keeps no entries. */
+    final void releaseOffloaded() {
+        replaceOffloaded(null);
     }
 
     private CompletableFuture<LogBatch> readEntries(
-            LedgerReader reader, boolean offloaded, LogPosition start, LogGap rest, Limits limits) {
-        failoverTime = offloaded ? Duration.ZERO : opener.batches().failoverTime(reader.metadata());
-        latest = offloaded ? FailedRange.whole(rest) : reader.ifFailed(rest);
+            LedgerReader reader, LogPosition start, LogGap rest, Limits limits) {
+        failoverTime = opener.batches().failoverTime(reader.metadata());
+        latest = reader.ifFailed(rest);
         long nextLost = reader.omit(unneededIn(start.ledgerId()))
                 ? Long.MAX_VALUE
                 : omitted.get().nextGone(start);
@@ -320,11 +365,9 @@ abstract class BookKeeperLog implements PendingAckLog {
         if (count == rest.entries() || reader.pipeline().reaches(end)) {
             openInAdvance(chain.ledger(rest.resumeAt().ledgerId()));
         }
-        return Stages.classified(
-                        read.entries(),
-                        FailureContext.reading(name(), rest, requested).offloaded(offloaded))
+        return Stages.classified(read.entries(), FailureContext.reading(name(), rest, requested))
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                        failure instanceof LogUnavailable unavailable && !offloaded
+                        failure instanceof LogUnavailable unavailable
                                 ? new LogUnavailable(
                                                 unavailable.getMessage(),
                                                 unavailable.gap(),
@@ -332,15 +375,16 @@ abstract class BookKeeperLog implements PendingAckLog {
                                                 unavailable.getCause())
                                         .at(start)
                                 : failure))
-                .thenApply(entries -> {
-                    List<LogEntry> needed = entries.stream()
-                            .filter(entry -> entry != EntrySource.OMITTED
-                                    && skipDeleted(entry.position()).equals(entry.position()))
-                            .toList();
-                    return new LogBatch(
-                            needed,
-                            chain.nextValid(new LogPosition(start.ledgerId(), start.entryId() + entries.size())));
-                });
+                .thenApply(entries -> batchOf(start, entries));
+    }
+
+    private LogBatch batchOf(LogPosition start, List<LogEntry> entries) {
+        List<LogEntry> needed = entries.stream()
+                .filter(entry -> entry != EntrySource.OMITTED
+                        && skipDeleted(entry.position()).equals(entry.position()))
+                .toList();
+        return new LogBatch(
+                needed, chain.nextValid(new LogPosition(start.ledgerId(), start.entryId() + entries.size())));
     }
 
     /**
@@ -354,9 +398,8 @@ abstract class BookKeeperLog implements PendingAckLog {
 
     /** @param next may be null */
     private void openInAdvance(Ledger next) {
-        if (next != null && next.entries() > 0) {
-            Optional<Offloaded> copy = offloadedCopy(next);
-            slot.prepare(key(next, copy), () -> open(next, copy));
+        if (next != null && next.entries() > 0 && offloadedCopy(next).isEmpty()) {
+            slot.prepare(next.id(), () -> opener.open(next, lane));
         }
     }
 
@@ -391,6 +434,7 @@ abstract class BookKeeperLog implements PendingAckLog {
         if (!closed.compareAndSet(null, answer)) {
             return closed.get();
         }
+        replaceOffloaded(null);
         List<Supplier<CompletableFuture<Void>>> closing = new ArrayList<>();
         closing.add(slot::close);
         closing.addAll(partsToClose());

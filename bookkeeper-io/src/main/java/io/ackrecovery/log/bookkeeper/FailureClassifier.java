@@ -1,7 +1,10 @@
 package io.ackrecovery.log.bookkeeper;
 
 import io.ackrecovery.log.LogException;
+import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogRefused;
+import io.ackrecovery.log.ObjectMissing;
+import io.ackrecovery.log.internal.offload.TieredStorage;
 import io.netty.util.internal.OutOfDirectMemoryError;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -75,6 +78,31 @@ public final class FailureClassifier {
             return LogRefused.unexpected(context.what() + ": unexpected " + describe(cause), cause);
         }
         return kind.exception(context, context.what() + ": " + describe(cause), cause);
+    }
+
+    /**
+     * Classifies the failure of a call to an offloader.
+     *
+     * @param rest from the first requested entry to the end of its ledger
+     */
+    static LogException classifyOffloaded(
+            Throwable failure, String log, String storage, LogGap rest, LogGap requested) {
+        Throwable cause = unwrap(failure);
+        String what = "log " + log + ": cannot read ledger " + rest.first().ledgerId() + " in " + storage;
+        Throwable named = TieredStorage.cause(storage, cause);
+        FailureKind kind = kindOfOffloaded(cause);
+        // The jclouds offloader reports any 404 as "No such ledger exists on Bookies".
+        return kind == FailureKind.LEDGER_LOST
+                ? new ObjectMissing(what + ": object not found", rest, named)
+                : kind.exception(
+                        new FailureContext(what, rest, requested, true),
+                        what + " from entry " + requested.first().entryId() + ": " + describeWithCause(cause),
+                        named);
+    }
+
+    /** The jclouds offloader wraps the server's answer in "Error reading from BlobStore". */
+    private static String describeWithCause(Throwable failure) {
+        return describe(failure) + (failure.getCause() == null ? "" : ": " + describe(failure.getCause()));
     }
 
     static Throwable unwrap(Throwable failure) {

@@ -16,10 +16,6 @@ public record FailureContext(String what, LogGap ledger, LogGap entries, boolean
         this(what, ledger, entries, false);
     }
 
-    FailureContext offloaded(boolean isOffloaded) {
-        return new FailureContext(what, ledger, entries, isOffloaded);
-    }
-
     /** For operations that read no ledger of the log. */
     public static FailureContext of(String log, String operation) {
         return new FailureContext("log " + log + ": cannot " + operation, null, null);

@@ -1,37 +1,25 @@
 package io.ackrecovery.log.bookkeeper;
 
 import io.ackrecovery.log.LogEntry;
-import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.internal.Read;
 import io.ackrecovery.log.internal.ReadWindows;
 import io.ackrecovery.log.internal.bookie.EntrySource;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import org.apache.bookkeeper.client.api.LedgerEntries;
-import org.apache.bookkeeper.client.api.LedgerEntry;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.bookkeeper.client.api.ReadHandle;
 
 /**
- * Reads through a handle whose servers are unknown, such as one of tiered storage. All its reads count against one
- * destination. Copies the payloads and releases the buffers in the callback of the read, on every path.
+ * Reads through a handle whose servers are unknown, such as one of a custom BookKeeper client. All its reads count
+ * against one destination.
  *
  * @param copy returns the needed bytes of an entry
  */
 record HandleSource(ReadHandle handle, String destination, Function<ByteBuf, byte[]> copy) implements EntrySource {
     static final String UNKNOWN_BOOKIES = "bookies";
-
-    /** Each bucket is a destination, so that a bucket that hangs does not hold up the others. */
-    static String tieredStorage(Map<String, String> driverMetadata) {
-        return driverMetadata.containsKey("bucket")
-                ? "tiered-storage/" + driverMetadata.get("bucket")
-                : "tiered-storage";
-    }
 
     @Override
     public int entriesPerRead(long first, ReadWindows windows) {
@@ -43,7 +31,7 @@ record HandleSource(ReadHandle handle, String destination, Function<ByteBuf, byt
         return false;
     }
 
-    /** Tiered storage has its own buffer, so larger reads would only take memory. */
+    /** Nothing limits the bytes of such a read, so a larger one could take much memory. */
     @Override
     public boolean gainsFromLargerReads() {
         return false;
@@ -88,10 +76,7 @@ record HandleSource(ReadHandle handle, String destination, Function<ByteBuf, byt
         }
 
         private CompletionStage<Result> send() {
-            long last = first + count - 1;
-            return Stages.call(() -> last > handle.getLastAddConfirmed()
-                            ? handle.readUnconfirmedAsync(first, last)
-                            : handle.readAsync(first, last))
+            return HandleEntries.read(handle, first, count, copy)
                     .thenApply(this::onRead)
                     .exceptionally(failed -> {
                         failure = mayHideAnIntactCopy(failed)
@@ -111,26 +96,9 @@ record HandleSource(ReadHandle handle, String destination, Function<ByteBuf, byt
             return metadata == null || metadata.getWriteQuorumSize() > 1;
         }
 
-        private Result onRead(LedgerEntries read) {
-            List<LogEntry> copies = new ArrayList<>(count);
-            long bytes = 0;
-            try (read) {
-                for (LedgerEntry entry : read) {
-                    long expected = first + copies.size();
-                    if (entry.getEntryId() != expected) {
-                        throw new IllegalStateException(
-                                "expected entry " + expected + ", received " + entry.getEntryId());
-                    }
-                    bytes += entry.getEntryBuffer().readableBytes();
-                    copies.add(new LogEntry(
-                            new LogPosition(handle.getId(), expected), copy.apply(entry.getEntryBuffer())));
-                }
-            }
-            if (copies.isEmpty()) {
-                throw new IllegalStateException("expected entry " + first + ", received none");
-            }
-            averageBytes = bytes / copies.size();
-            entries = copies;
+        private Result onRead(HandleEntries read) {
+            averageBytes = read.averageBytes();
+            entries = read.entries();
             return Result.COMPLETE;
         }
 

@@ -1,7 +1,6 @@
 package io.ackrecovery.log.bookkeeper;
 
 import io.ackrecovery.log.LogKind;
-import io.ackrecovery.log.LogRefused;
 import io.ackrecovery.log.bookkeeper.LedgerReader.Lane;
 import io.ackrecovery.log.internal.ReadWindows;
 import io.ackrecovery.log.internal.bookie.BookieSource;
@@ -19,12 +18,8 @@ import org.apache.bookkeeper.client.api.BookKeeper;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.bookkeeper.client.api.OpenBuilder;
 import org.apache.bookkeeper.client.api.ReadHandle;
-import org.apache.bookkeeper.mledger.LedgerOffloader;
 import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
-import org.apache.bookkeeper.mledger.impl.NullLedgerOffloader;
 import org.apache.bookkeeper.proto.checksum.DigestManager;
-import org.apache.pulsar.common.policies.data.OffloadPolicies;
-import org.apache.pulsar.common.policies.data.OffloadedReadPriority;
 import org.apache.pulsar.common.protocol.Commands;
 
 /**
@@ -77,7 +72,7 @@ record LedgerOpener(BookKeeper client, ManagedLedgerConfig config, BatchReads ba
 
     CompletableFuture<LedgerReader> open(Ledger ledger, Lane lane) {
         return Stages.call(() -> handle(client, config, ledger.id()))
-                .thenApply(handle -> reader(ledger, handle, source(ledger, handle), lane, batches.budget()));
+                .thenApply(handle -> reader(ledger, handle, source(ledger, handle), lane));
     }
 
     /** Any other handle than BookKeeper's own may do more than read from bookies, so it is not bypassed. */
@@ -101,7 +96,7 @@ record LedgerOpener(BookKeeper client, ManagedLedgerConfig config, BatchReads ba
         return new HandleSource(handle, HandleSource.UNKNOWN_BOOKIES, this::copy);
     }
 
-    private byte[] copy(ByteBuf entry) {
+    byte[] copy(ByteBuf entry) {
         byte[] payload = new byte[keepsHeaders ? headerBytes(entry) : entry.readableBytes()];
         entry.getBytes(entry.readerIndex(), payload);
         return payload;
@@ -129,44 +124,15 @@ record LedgerOpener(BookKeeper client, ManagedLedgerConfig config, BatchReads ba
                 .withPassword(config.getPassword());
     }
 
-    /** The copy in tiered storage, if a managed ledger would read it instead of the bookies. */
-    Optional<Offloaded> preferredCopy(Ledger ledger) {
-        return ledger.offloaded().filter(copy -> copy.only() || prefersTieredStorage());
-    }
-
-    private boolean prefersTieredStorage() {
-        LedgerOffloader offloader = config.getLedgerOffloader();
-        if (offloader == null || offloader == NullLedgerOffloader.INSTANCE) {
-            return false;
-        }
-        OffloadPolicies policies = offloader.getOffloadPolicies();
-        return policies == null
-                || policies.getManagedLedgerOffloadedReadPriority() != OffloadedReadPriority.BOOKKEEPER_FIRST;
-    }
-
-    CompletableFuture<LedgerReader> openOffloaded(String log, Ledger ledger, Offloaded copy, Lane lane) {
-        if (config.getLedgerOffloader() == NullLedgerOffloader.INSTANCE) {
-            return CompletableFuture.failedFuture(new LogRefused(
-                    "ledger " + ledger.id()
-                            + " is in tiered storage only, and there is no offloader here: read it on a broker with an offloader",
-                    null));
-        }
+    CompletableFuture<ReadHandle> openOffloaded(String log, Ledger ledger, Offloaded copy) {
         Map<String, String> metadata = new HashMap<>(copy.driverMetadata());
         metadata.put("ManagedLedgerName", log);
-        return Stages.call(() -> config.getLedgerOffloader().readOffloaded(ledger.id(), copy.id(), metadata))
-                // Such a handle reads a stream, and has its own buffer for reading ahead.
-                .thenApply(handle -> reader(
-                        ledger,
-                        handle,
-                        new HandleSource(handle, HandleSource.tieredStorage(metadata), this::copy),
-                        lane,
-                        new ReadBudget(0)));
+        return Stages.call(() -> config.getLedgerOffloader().readOffloaded(ledger.id(), copy.id(), metadata));
     }
 
-    private static LedgerReader reader(
-            Ledger ledger, ReadHandle handle, EntrySource source, Lane lane, ReadBudget budget) {
+    private LedgerReader reader(Ledger ledger, ReadHandle handle, EntrySource source, Lane lane) {
         long average = ledger.entries() > 0 ? (ledger.bytes() + ledger.entries() - 1) / ledger.entries() : 0;
-        return new LedgerReader(handle, source, average, lane, budget);
+        return new LedgerReader(handle, source, average, lane, batches.budget());
     }
 
     /** Omits the configuration, which contains the ledger password. */

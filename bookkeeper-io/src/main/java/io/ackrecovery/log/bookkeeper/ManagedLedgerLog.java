@@ -171,6 +171,7 @@ public final class ManagedLedgerLog extends BookKeeperLog {
      */
     @Override
     public CompletionStage<Void> confirmOwned() {
+        releaseOffloaded();
         return whileOpen("confirm its ownership", topicStart == null ? parts::confirmOwned : parts::confirmOpen);
     }
 

@@ -10,15 +10,12 @@ import org.apache.bookkeeper.mledger.ManagedLedgerException.CursorAlreadyClosedE
  */
 final class ReaderSlot {
 
-    /** A ledger, read either from the bookies or from tiered storage. */
-    record Key(long ledger, boolean offloaded) {}
+    private record Opened(long ledger, CompletableFuture<LedgerReader> reader) {
 
-    private record Opened(Key key, CompletableFuture<LedgerReader> reader) {
+        static final Opened NOTHING = new Opened(-1, null);
 
-        static final Opened NOTHING = new Opened(null, null);
-
-        boolean hasKey(Key other) {
-            return other.equals(key);
+        boolean isOf(long other) {
+            return other == ledger;
         }
 
         /**
@@ -45,7 +42,7 @@ final class ReaderSlot {
      * reader is still opening, its caller has timed out, since callers make one request after the other. A new one
      * replaces it, and the old one is closed once it is open.
      */
-    CompletableFuture<LedgerReader> reader(Key key, Supplier<CompletableFuture<LedgerReader>> open) {
+    CompletableFuture<LedgerReader> reader(long ledger, Supplier<CompletableFuture<LedgerReader>> open) {
         Opened previous;
         Opened skipped;
         CompletableFuture<LedgerReader> reader;
@@ -54,13 +51,13 @@ final class ReaderSlot {
             if (closed) {
                 return CompletableFuture.failedFuture(new CursorAlreadyClosedException("the log is closed"));
             }
-            if (current.hasKey(key) && current.reader.isDone()) {
+            if (current.isOf(ledger) && current.reader.isDone()) {
                 return current.reader;
             }
             previous = current;
-            prepared = next.hasKey(key);
+            prepared = next.isOf(ledger);
             skipped = prepared ? Opened.NOTHING : next;
-            current = prepared ? next : new Opened(key, new CompletableFuture<>());
+            current = prepared ? next : new Opened(ledger, new CompletableFuture<>());
             next = Opened.NOTHING;
             reader = current.reader;
         }
@@ -73,15 +70,15 @@ final class ReaderSlot {
     }
 
     /** Starts to open the next ledger, unless this was done already. {@link #reader} reports a failure. */
-    void prepare(Key key, Supplier<CompletableFuture<LedgerReader>> open) {
+    void prepare(long ledger, Supplier<CompletableFuture<LedgerReader>> open) {
         Opened previous;
         Opened opening;
         synchronized (this) {
-            if (closed || next.hasKey(key) || current.hasKey(key)) {
+            if (closed || next.isOf(ledger) || current.isOf(ledger)) {
                 return;
             }
             previous = next;
-            opening = new Opened(key, new CompletableFuture<>());
+            opening = new Opened(ledger, new CompletableFuture<>());
             next = opening;
         }
         previous.close();

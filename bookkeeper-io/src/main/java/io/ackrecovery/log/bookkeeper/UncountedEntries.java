@@ -1,6 +1,7 @@
 package io.ackrecovery.log.bookkeeper;
 
 import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.internal.offload.TieredStorage;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Ledger;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -30,7 +31,7 @@ record UncountedEntries(ManagedLedger topic, LedgerOpener opener) {
     }
 
     private boolean isOnBookies(Ledger ledger) {
-        return opener.preferredCopy(ledger).isEmpty();
+        return TieredStorage.preferredCopy(ledger, opener.config()).isEmpty();
     }
 
     /** Never lowers the count: a loss is reported by the read that needs the entries. */

@@ -18,9 +18,11 @@
  *       {@code io.ackrecovery.log.internal}, which limit the load on each bookie and choose the copy.
  *   <li>An {@code EntrySource} makes the requests. That of {@code io.ackrecovery.log.internal.bookie} reads from
  *       single bookies through a {@code ClientLedger}.
- *       {@code HandleSource} reads through any other handle, such as one of tiered storage.
+ *       {@code HandleSource} reads through any other handle.
  * </ol>
  *
+ * Tiered storage bypasses that path: {@code OffloadedLedger} calls the offloader, within the limit of
+ * {@code io.ackrecovery.log.internal.offload}.
  * {@code BatchReads} decides which bookies get batch reads, and keeps a {@code LazyClient} for those reads.
  * {@code ReadSettings} and {@code Failover} hold the settings.
  *

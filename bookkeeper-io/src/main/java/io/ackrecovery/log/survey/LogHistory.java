@@ -12,6 +12,7 @@ import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogLoss;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.LogUnavailable;
+import io.ackrecovery.log.ObjectMissing;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.internal.EntrySet;
 import io.ackrecovery.log.internal.ReadLoop;
@@ -83,7 +84,10 @@ record LogHistory(
         if (rest.isPresent()) {
             return completedFuture(at.moveTo(rest.get().resumeAt()));
         }
-        return failure instanceof LogLoss loss ? onLoss(loss, at) : onUnavailable(failure, gap, at);
+        // A missing object can return with what the caller is looking for.
+        return failure instanceof LogLoss loss && !(loss instanceof ObjectMissing)
+                ? onLoss(loss, at)
+                : onUnavailable(failure, gap, at);
     }
 
     private CompletionStage<Optional<Next>> onLoss(LogLoss loss, Next at) {

@@ -14,7 +14,7 @@ import org.apache.bookkeeper.client.BKException;
 import org.apache.bookkeeper.client.api.LedgerEntries;
 import org.junit.jupiter.api.Test;
 
-/** Reads through a handle, as from tiered storage. {@link BookieRangeTest} covers the reads from bookies. */
+/** Reads through a handle. {@link BookieRangeTest} covers the reads from bookies. */
 class LedgerReaderTest {
     private static final long LEDGER = 7;
     private static final List<byte[]> PAYLOADS =

@@ -7,23 +7,40 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.bookkeeper.client.BKException;
 import org.apache.bookkeeper.client.api.LedgerEntries;
 import org.apache.bookkeeper.client.api.LedgerEntry;
 import org.apache.bookkeeper.client.api.ReadHandle;
 import org.apache.bookkeeper.mledger.LedgerOffloader;
-import org.apache.pulsar.common.policies.data.OffloadPolicies;
+import org.apache.bookkeeper.mledger.ManagedLedgerException.OffloadReadHandleClosedException;
 import org.apache.pulsar.common.policies.data.OffloadPoliciesImpl;
 
-/** Tiered storage in memory. */
+/** Tiered storage in memory, as {@link OffloaderContract} describes it. */
 public final class MemoryOffloader implements LedgerOffloader {
     final List<Map<String, String>> reads = new CopyOnWriteArrayList<>();
     private final Map<UUID, List<byte[]>> stored = new ConcurrentHashMap<>();
+
+    final List<FakeHandle> handles = new CopyOnWriteArrayList<>();
+    private final List<Long> entriesPerCall = new CopyOnWriteArrayList<>();
+    private final OffloadPoliciesImpl policies = new OffloadPoliciesImpl();
+
+    /** Reads are answered when this completes. */
+    volatile CompletableFuture<Void> answering = CompletableFuture.completedFuture(null);
 
     /** The failure of opening a ledger; null for success. */
     volatile Throwable failure;
 
     /** The failure of reading an entry; null for success. */
     volatile Throwable readFailure;
+
+    public List<Long> entriesPerCall() {
+        return List.copyOf(entriesPerCall);
+    }
+
+    @Override
+    public Map<String, String> getOffloadDriverMetadata() {
+        return Map.of("bucket", OffloaderContract.BUCKET);
+    }
 
     @Override
     public String getOffloadDriverName() {
@@ -49,12 +66,30 @@ public final class MemoryOffloader implements LedgerOffloader {
         if (failure != null) {
             return CompletableFuture.failedFuture(failure);
         }
-        return CompletableFuture.completedFuture(new FakeHandle(ledger, stored.get(id)) {
+        if (!stored.containsKey(id)) {
+            return CompletableFuture.failedFuture(new BKException.BKNoSuchLedgerExistsException());
+        }
+        FakeHandle handle = new FakeHandle(ledger, stored.get(id)) {
             @Override
             CompletableFuture<LedgerEntries> entries(long first, long last) {
-                return readFailure == null ? super.entries(first, last) : CompletableFuture.failedFuture(readFailure);
+                entriesPerCall.add(last - first + 1);
+                Throwable refusal = refusal(last);
+                return answering.thenCompose(
+                        now -> refusal == null ? super.entries(first, last) : CompletableFuture.failedFuture(refusal));
             }
-        });
+
+            private Throwable refusal(long last) {
+                if (isClosed()) {
+                    return new OffloadReadHandleClosedException();
+                }
+                if (last > getLastAddConfirmed()) {
+                    return new BKException.BKIncorrectParameterException();
+                }
+                return stored.containsKey(id) ? readFailure : new BKException.BKNoSuchLedgerExistsException();
+            }
+        };
+        handles.add(handle);
+        return CompletableFuture.completedFuture(handle);
     }
 
     @Override
@@ -64,8 +99,8 @@ public final class MemoryOffloader implements LedgerOffloader {
     }
 
     @Override
-    public OffloadPolicies getOffloadPolicies() {
-        return new OffloadPoliciesImpl();
+    public OffloadPoliciesImpl getOffloadPolicies() {
+        return policies;
     }
 
     @Override

@@ -3,9 +3,10 @@ package io.ackrecovery.log.bookkeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ackrecovery.log.Answers;
-import io.ackrecovery.log.LedgerLost;
+import io.ackrecovery.log.ApprovedGaps;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.LogUnavailable;
+import io.ackrecovery.log.ObjectMissing;
 import io.ackrecovery.log.PendingAckLog;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -13,9 +14,12 @@ import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.bookkeeper.client.BKException;
+import org.apache.bookkeeper.client.BookKeeper;
+import org.apache.bookkeeper.mledger.LedgerOffloader;
 import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -39,6 +43,19 @@ class OffloaderFailureTest {
             writer.managedLedger().offloadPrefix(Positions.toManagedLedger(writer.append(new byte[100])));
         }
         logs.client.deleteLedger(written.get(0).ledgerId());
+    }
+
+    @Nested
+    class Contract extends OffloaderContract {
+        @Override
+        protected LedgerOffloader offloader() {
+            return offloader;
+        }
+
+        @Override
+        protected BookKeeper client() {
+            return logs.client;
+        }
     }
 
     /** The name of the exception in jclouds. Only the class loader of the offloader has the original class. */
@@ -65,11 +82,15 @@ class OffloaderFailureTest {
 
     @ParameterizedTest
     @MethodSource("missingObjects")
-    void aMissingObjectIsALostLedger(Throwable failure) {
+    void aMissingObjectIsNamedWithItsBucket(Throwable failure) {
         PendingAckLog log = logs.open(LOG, config, RealLogs.READS);
         offloader.failure = failure;
         try {
-            Answers.failure(log.read(written.get(0), 1, 1_000), LedgerLost.class);
+            ObjectMissing missing = Answers.failure(log.read(written.get(0), 1, 1_000), ObjectMissing.class);
+            assertThat(missing).hasMessageEndingWith("in tiered-storage/ledgers: object not found");
+            assertThat(ApprovedGaps.of(missing).toText())
+                    .as("as earlier releases have stored its skip")
+                    .isEqualTo("1 " + written.get(0).ledgerId());
         } finally {
             offloader.failure = null;
             Answers.of(log.close());

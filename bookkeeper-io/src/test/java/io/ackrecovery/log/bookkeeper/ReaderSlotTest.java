@@ -8,8 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class ReaderSlotTest {
-    private static final ReaderSlot.Key ONE = new ReaderSlot.Key(1, false);
-    private static final ReaderSlot.Key TWO = new ReaderSlot.Key(2, false);
+    private static final long ONE = 1;
+    private static final long TWO = 2;
 
     private final ReaderSlot slot = new ReaderSlot();
     private final FakeHandle first = new FakeHandle(1, List.of());

@@ -241,6 +241,11 @@ final class BufferLoadRequest implements LoadRequest {
     }
 
     @Override
+    public Optional<List<TxnId>> openSoFar() {
+        return Optional.of(transactions.openSoFar());
+    }
+
+    @Override
     public List<TxnId> doubtful() {
         return buffer.getTransactionBufferFuture().isDone()
                 ? buffer.inDoubt().stream().map(TxnIds::fromPulsar).sorted().toList()

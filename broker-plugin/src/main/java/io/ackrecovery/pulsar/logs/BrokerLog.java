@@ -76,7 +76,7 @@ public abstract class BrokerLog extends ExtensibleBehavior<BrokerLog.Command> {
     /** Asks for {@link LoadRequest#doubtful}. */
     record TellDoubtful(CompletableFuture<List<TxnId>> answer) implements Command {}
 
-    /** Asks what a skip would leave in doubt. Empty unless the recovery has stopped: a replay's state is not thread-safe. */
+    /** Asks what a skip would leave in doubt. Empty if the recovery is running, and its state is not thread-safe. */
     record TellOpenAtGap(CompletableFuture<Optional<List<TxnId>>> answer) implements Command {}
 
     /** An operator ends a transaction that is in doubt. */

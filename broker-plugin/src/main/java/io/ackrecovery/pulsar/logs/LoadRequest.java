@@ -77,6 +77,11 @@ public interface LoadRequest {
         return List.of();
     }
 
+    /** During the replay, the transactions that a skip would put in doubt; empty if unknown. */
+    default Optional<List<TxnId>> openSoFar() {
+        return Optional.empty();
+    }
+
     /** An operator ends a transaction that is in doubt. Fails with the reason if that is not possible. */
     default CompletionStage<Void> end(TxnId transaction, boolean commit) {
         return CompletableFuture.failedFuture(new IllegalStateException("the transaction is not in doubt"));

@@ -58,6 +58,10 @@ final class Loading extends BrokerLog.WithRecovery {
         if (message instanceof Ended ended) {
             return onEnded(ended.outcome());
         }
+        if (message instanceof TellOpenAtGap tell) {
+            tell.answer().complete(load.openSoFar());
+            return this;
+        }
         if (message instanceof TellAwaitsSnapshot tell) {
             tell.answer().complete(load.awaitsSnapshot());
             return this;
@@ -68,6 +72,9 @@ final class Loading extends BrokerLog.WithRecovery {
                 load.skipSnapshot();
             }
             return this;
+        }
+        if (message instanceof Check) {
+            setup.followAutoSkip(load);
         }
         Optional<Exception> reason = message instanceof Check ? load.closedReason() : Optional.empty();
         return reason.isPresent() ? unload(reason.get()) : super.onMessage(message);

@@ -113,6 +113,13 @@ public final class LogContext {
         return skipAllowed;
     }
 
+    /** A recovery that retries a missing object never stops, so no reload would apply a changed setting to it. */
+    void followAutoSkip(LoadRequest load) {
+        if (!skipAllowed && load.isAutoSkipEnabled()) {
+            shared.supervisor().tell(new RecoverySupervisor.AllowSkips(log));
+        }
+    }
+
     void endBackoff() {
         shared.supervisor().tell(new RecoverySupervisor.EndBackoff(log));
     }

@@ -3,12 +3,14 @@ package io.ackrecovery.pulsar.runtime;
 import io.ackrecovery.admin.internal.ReadMetrics;
 import io.ackrecovery.admin.internal.ReadMetrics.Reads;
 import io.ackrecovery.log.internal.ReadWindows;
+import io.ackrecovery.log.internal.offload.OffloaderCalls;
 import io.ackrecovery.pulsar.logs.StockBatchReads;
 import io.opentelemetry.api.metrics.Meter;
 import io.opentelemetry.api.metrics.ObservableDoubleGauge;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.common.util.DirectMemoryUtils;
 import org.slf4j.Logger;
@@ -33,6 +35,7 @@ final class BrokerReads implements AutoCloseable {
     private final List<ObservableDoubleGauge> gauges = new ArrayList<>();
 
     BrokerReads(PulsarService broker, List<Meter> meters) {
+        OffloaderCalls.OF_PROCESS.matchStockThreads(broker.getConfiguration().getNumTransactionReplayThreadPoolSize());
         ReadWindows windows;
         try {
             windows = ReadWindows.of(broker.getBookKeeperClient());
@@ -44,9 +47,10 @@ final class BrokerReads implements AutoCloseable {
         windows.limitBytes(Math.min(
                 DirectMemoryUtils.jvmMaxDirectMemory() / PARTS_OF_DIRECT_MEMORY,
                 StockBatchReads.areOn(broker.getConfiguration()) ? MAX_BYTES_IF_STOCK_BATCHES : MAX_BYTES));
-        Supplier<List<Reads>> reads = () -> windows.use().stream()
-                .map(use -> new Reads(use.bookie(), use.inFlight(), use.waiting()))
-                .toList();
+        Supplier<List<Reads>> reads =
+                () -> Stream.concat(windows.use().stream(), OffloaderCalls.OF_PROCESS.use().stream())
+                        .map(use -> new Reads(use.bookie(), use.inFlight(), use.waiting()))
+                        .toList();
         meters.forEach(meter -> gauges.addAll(ReadMetrics.register(meter, reads)));
     }
 

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -38,6 +39,15 @@ class TransactionDoubtsTest {
 
         assertThat(preview.notes().get(0)).startsWith("The open transactions are not known");
         verify(load, never()).doubtful();
+    }
+
+    @Test
+    void aPreviewDuringARecoveryListsWhatItsLoadCanShare() {
+        when(load.openSoFar()).thenReturn(Optional.of(List.of(new TxnId(0, 7))));
+
+        assertThat(preview(LogKind.bufferOf("t/n/persistent/orders"), Loading.enter(context, load, mock()))
+                        .transactions())
+                .hasSize(1);
     }
 
     @ParameterizedTest

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The only table of what an operator should do, together with {@link BookieAdvice}, {@link CursorAdvice}, {@link
- * RepairAdvice}, {@link SnapshotAdvice} and {@link TopicAdvice}. This part is about logs, transactions and the Pulsar
+ * RepairAdvice}, {@link SnapshotAdvice}, {@link TieredStorageAdvice} and {@link TopicAdvice}. This part is about logs, transactions and the Pulsar
  * cluster. The command line, previews and {@code diagnose} present it, and print the text of a step before its command.
  *
  * @param steps in the order in which to consider them
@@ -82,7 +82,8 @@ public record Advice(List<Step> steps) {
             return new Log(kind, kind == LogKind.COORDINATOR ? LogNaming.coordinatorTopic(name) : topic, subscription);
         }
 
-        private @Nullable String command(String verb) {
+        @Nullable
+        String command(String verb) {
             if (topic == null) {
                 return null;
             }
@@ -91,7 +92,8 @@ public record Advice(List<Step> steps) {
                     : AdminCommands.onSubscription(verb, topic, subscription);
         }
 
-        private @Nullable String skip(String verb) {
+        @Nullable
+        String skip(String verb) {
             String command = command(verb);
             return command == null
                     ? null
@@ -195,8 +197,8 @@ public record Advice(List<Step> steps) {
         List<String> warnings = new ArrayList<>();
         if (mayReturn) {
             warnings.add(
-                    "The ledger is unavailable, not known to be lost: if its bookies come back, the recovery continues."
-                            + " Skip it only if they are gone for good.");
+                    "The ledger is unavailable, not known to be lost: if its storage comes back, the recovery continues."
+                            + " Skip it only if that is gone for good.");
         }
         warnings.addAll(
                 switch (kind) {
@@ -214,7 +216,7 @@ public record Advice(List<Step> steps) {
                 });
         if (mayReturn && kind == LogKind.TRANSACTION_BUFFER) {
             warnings.add(
-                    "The transactional messages in the gap stay hidden, also COMMITTED ones, even if the bookies return.");
+                    "The transactional messages in the gap stay hidden, also COMMITTED ones, even if the storage returns.");
         }
         return List.copyOf(warnings);
     }

@@ -20,7 +20,7 @@ public final class BookieAdvice {
 
     /** What is known about the bookies of unreadable data. */
     public enum Disks {
-        /** The data is in tiered storage, its ledger was deleted, or the failure names none. */
+        /** The ledger was deleted, or the failure names none. */
         UNKNOWN,
         /** The bookies are known, and none has shown that its disk is empty or faulty. */
         KNOWN,

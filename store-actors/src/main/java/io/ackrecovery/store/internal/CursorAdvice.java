@@ -5,6 +5,7 @@ import io.ackrecovery.store.internal.Advice.Step;
 import io.ackrecovery.store.internal.BookieAdvice.Disks;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The part of {@link Advice} about a cursor that stands at unreadable entries of its topic. */
 public record CursorAdvice(String topic, String cursor, Role role, boolean isTopicReplicated) {
@@ -59,6 +60,16 @@ public record CursorAdvice(String topic, String cursor, Role role, boolean isTop
             steps.add(Step.of("Restore the ledger if you can. The next steps do without it."));
         }
         steps.addAll(toPass(gap, backlogBefore));
+        return new Advice(steps);
+    }
+
+    /** @param gap null unless the object is missing, and the bookies have deleted the ledger */
+    public Advice forOffloaded(String storage, @Nullable Gap gap, long backlogBefore) {
+        List<Step> steps = new ArrayList<>(List.of(new TieredStorageAdvice(storage).toRestore()));
+        if (gap != null) {
+            steps.add(Step.of("Go on only if the objects are gone for good. The next steps do without them."));
+            steps.addAll(toPass(gap, backlogBefore));
+        }
         return new Advice(steps);
     }
 

@@ -3,6 +3,7 @@ package io.ackrecovery.store.internal;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.LogLoss;
 import io.ackrecovery.log.TopicNames;
+import io.ackrecovery.log.internal.offload.TieredStorage;
 import io.ackrecovery.store.hanging.AdminCommands;
 import java.util.Optional;
 
@@ -14,6 +15,12 @@ public final class OfflineAdvice {
     /** The advice for a failure as one text, without commands. */
     public static String of(Throwable cause, LogKind kind) {
         Problem problem = Problem.of(cause);
+        Optional<String> tiered = TieredStorage.of(cause);
+        if (tiered.isPresent()) {
+            return problem == Problem.REFUSED
+                    ? TieredStorageAdvice.WITHOUT_BROKER
+                    : new TieredStorageAdvice(tiered.get()).toRestore().text();
+        }
         Long ledger = cause instanceof LogLoss loss && loss.gap() != null
                 ? (Long) loss.gap().first().ledgerId()
                 : null;

@@ -7,6 +7,7 @@ import io.ackrecovery.log.LogLoss;
 import io.ackrecovery.log.LogRefused;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.MalformedEntry;
+import io.ackrecovery.log.ObjectMissing;
 import io.ackrecovery.supervisor.policy.AttemptGivenUp;
 
 /** The failures of a recovery that need different {@link Advice}. Brokers exchange these names as JSON. */
@@ -26,6 +27,9 @@ public enum Problem {
     public static Problem of(Throwable cause) {
         if (cause instanceof MalformedEntry) {
             return MALFORMED;
+        }
+        if (cause instanceof ObjectMissing) {
+            return UNAVAILABLE;
         }
         if (cause instanceof LogLoss) {
             return cause instanceof LogCorrupted ? DAMAGED : LOST;

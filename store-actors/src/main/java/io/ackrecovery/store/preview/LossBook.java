@@ -4,6 +4,7 @@ import io.ackrecovery.log.LogException;
 import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.LogUnavailable;
+import io.ackrecovery.log.ObjectMissing;
 import io.ackrecovery.supervisor.policy.Causes;
 import io.ackrecovery.supervisor.policy.Verdict;
 import io.ackrecovery.supervisor.status.Outcome;
@@ -41,7 +42,12 @@ public final class LossBook implements RecoveryObserver {
     @Override
     public void attemptFailed(String id, int attempt, RecoveryPhase phase, Throwable cause, Verdict verdict) {
         if (Causes.unwrap(cause) instanceof LogException loss && loss.gap() != null) {
-            lost.put(id, new Loss(loss.gap(), loss.scattered(), loss instanceof LogUnavailable));
+            lost.put(
+                    id,
+                    new Loss(
+                            loss.gap(),
+                            loss.scattered(),
+                            loss instanceof LogUnavailable || loss instanceof ObjectMissing));
         } else {
             lost.remove(id);
         }

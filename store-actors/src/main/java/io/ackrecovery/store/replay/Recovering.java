@@ -7,12 +7,14 @@ import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogLoss;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.PendingAckLog;
+import io.ackrecovery.log.internal.offload.TieredStorage;
 import io.ackrecovery.supervisor.RecoveryReport;
 import io.ackrecovery.supervisor.policy.AttemptGivenUp;
 import io.ackrecovery.supervisor.policy.Causes;
 import io.ackrecovery.supervisor.status.Gap;
 import io.ackrecovery.supervisor.status.RecoveryPhase;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.OptionalInt;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -26,6 +28,9 @@ final class Recovering<R> extends ReplayPhase {
 
     /** Well below the time after which an attempt counts as stalled. */
     static final Duration WAIT_REPORT_INTERVAL = Duration.ofMillis(200);
+
+    /** No permit limits how many recoveries wait for tiered storage. */
+    private static final Duration PARKED_REPORT_INTERVAL = Duration.ofSeconds(1);
 
     private final PendingAckLog log;
     private final RecordHandler<R> records;
@@ -159,7 +164,13 @@ final class Recovering<R> extends ReplayPhase {
             String read = "read of log " + setup.logName() + " from " + reads.from();
             heldBack = log.isHeldBack();
             String after = Setup.text(readTimeout) + (heldBack ? ", before it was sent" : "");
-            return failOnceApplied(new LogUnavailable(read + " timed out after " + after, null));
+            Optional<String> tiered = log.awaitedStorage().filter(TieredStorage::isName);
+            if (tiered.isPresent()) {
+                replay.onReadOutlivesAttempt();
+            }
+            return failOnceApplied(new LogUnavailable(
+                    read + tiered.map(" in "::concat).orElse("") + " timed out after " + after,
+                    tiered.map(storage -> TieredStorage.cause(storage, null)).orElse(null)));
         }
         if (what == Message.Awaited.APPLY && applying != null) {
             String late = "target did not apply entries of log " + setup.logName() + " within "
@@ -173,8 +184,13 @@ final class Recovering<R> extends ReplayPhase {
 
     private void reportWait() {
         boolean queued = extendWhileQueued();
-        log.awaitedStorage()
-                .ifPresent(storage -> setup.report(new RecoveryReport.Waiting(setup.id(), attempt, storage, queued)));
+        Optional<String> awaited = log.awaitedStorage();
+        if (awaited.filter(TieredStorage::isName).isPresent()) {
+            setup.report(new RecoveryReport.Parked(setup.id(), attempt, awaited.get(), queued));
+            setup.startDeadline(Message.Awaited.WAIT_REPORT, PARKED_REPORT_INTERVAL);
+            return;
+        }
+        awaited.ifPresent(storage -> setup.report(new RecoveryReport.Waiting(setup.id(), attempt, storage, queued)));
         setup.startDeadline(Message.Awaited.WAIT_REPORT, WAIT_REPORT_INTERVAL);
     }
 

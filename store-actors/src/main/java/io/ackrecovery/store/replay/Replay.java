@@ -8,6 +8,7 @@ import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogLoss;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.LogUnavailable;
+import io.ackrecovery.log.ObjectMissing;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.internal.EntrySet;
 import io.ackrecovery.log.internal.bookie.LedgerSkip;
@@ -42,6 +43,7 @@ final class Replay {
 
     private int attemptsWithoutProgress;
     private boolean progressed;
+    private boolean readOutlivesAttempt;
     private SkippableLoss skippable;
 
     /** What the latest failed read has found unavailable; null if that is not known. */
@@ -157,11 +159,17 @@ final class Replay {
 
     void beginAttempt() {
         progressed = false;
+        readOutlivesAttempt = false;
         suspectEntry.beginAttempt();
     }
 
+    /** The next attempt can wait for the same read. Reopening the log would start a slow read over, again and again. */
+    void onReadOutlivesAttempt() {
+        readOutlivesAttempt = true;
+    }
+
     void attemptFailed() {
-        attemptsWithoutProgress = progressed ? 0 : attemptsWithoutProgress + 1;
+        attemptsWithoutProgress = progressed || readOutlivesAttempt ? 0 : attemptsWithoutProgress + 1;
         suspectEntry.attemptFailed(progressed);
     }
 
@@ -210,7 +218,7 @@ final class Replay {
             return;
         }
         if (loss instanceof LedgerLost) {
-            skippable = SkippableLoss.range(gap, false);
+            skippable = SkippableLoss.range(gap, loss instanceof ObjectMissing);
             return;
         }
         // Even if the loss is known to be a single entry: a larger read would report a range again.

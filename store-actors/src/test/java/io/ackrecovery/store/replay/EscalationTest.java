@@ -10,12 +10,15 @@ import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.PendingAckLogs;
+import io.ackrecovery.log.internal.offload.TieredStorage;
 import io.ackrecovery.log.memory.Call;
 import io.ackrecovery.log.memory.Fault;
 import io.ackrecovery.log.memory.InMemoryLogs;
 import io.ackrecovery.store.replay.Message.Awaited;
 import io.ackrecovery.supervisor.RecoveryCommand;
+import io.ackrecovery.supervisor.RecoveryReport;
 import io.ackrecovery.supervisor.status.Gap;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -229,6 +232,31 @@ class EscalationTest {
                 .hasMessageEndingWith("before it was sent");
         assertThat(store.failed().skippable()).isFalse();
         assertThat(gatherings()).isZero();
+    }
+
+    @Test
+    void aSlowReadOfTieredStorageIsParkedAndItsLogStaysOpen() {
+        store = StoreDriver.create(
+                        "reopen-after = 1", new InMemoryLogs(), ApprovedGaps.NONE, EscalationTest::inTieredStorage)
+                .write(9);
+
+        for (int nth = 1; nth <= 3; nth++) {
+            store.logs.on(LOG, Call.READ, nth, Fault.stall());
+            store.begin().overdue(Awaited.WAIT_REPORT).overdue(Awaited.READ);
+        }
+
+        assertThat(store.reports(RecoveryReport.Parked.class)).hasSize(3);
+        assertThat(TieredStorage.of(store.failed().cause())).contains("tiered-storage/b");
+        assertThat(store.logs.calls(LOG, Call.OPEN)).isOne();
+    }
+
+    private static PendingAckLogs inTieredStorage(PendingAckLogs logs) {
+        return (name, abandoned) -> logs.open(name, abandoned).thenApply(opened -> new ForwardingLog(opened) {
+            @Override
+            public Optional<String> awaitedStorage() {
+                return Optional.of("tiered-storage/b");
+            }
+        });
     }
 
     private static PendingAckLogs holdingBack(PendingAckLogs logs) {

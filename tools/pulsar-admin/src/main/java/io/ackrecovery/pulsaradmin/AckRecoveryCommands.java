@@ -404,6 +404,11 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
                     + " stopped recoveries match; select one with --topic, and --subscription or --kind");
         }
         JsonNode recovery = stopped.get(0);
+        if (StoppedRecoveries.retriesMissingObject(recovery)) {
+            new SkipUnavailable(recoveries, out, RecoveryFilter.of(options), kind)
+                    .skip(() -> recovery, isSet(options, YES));
+            return;
+        }
         JsonNode preview = recoveries.preview(recovery);
         out.preview(recovery, preview);
         if (isSet(options, YES)) {

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import org.apache.pulsar.client.admin.PulsarAdminException;
 
 /**
@@ -24,10 +25,15 @@ record SkipUnavailable(Recoveries recoveries, Output out, RecoveryFilter filter,
         if (filter.isEmpty()) {
             throw refusal("Specify --topic, and --subscription or --kind");
         }
+        skip(this::find, confirmed);
+    }
+
+    /** @param current returns the recovery before each request */
+    void skip(Callable<JsonNode> current, boolean confirmed) throws Exception {
         JsonNode shown = null;
         String conflict = "";
         for (int poll = 0; poll < MAX_POLLS; poll++) {
-            JsonNode recovery = find();
+            JsonNode recovery = current.call();
             try {
                 JsonNode preview = recoveries.preview(recovery);
                 if (shown == null) {

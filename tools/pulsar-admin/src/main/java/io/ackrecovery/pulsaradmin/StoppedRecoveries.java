@@ -27,10 +27,19 @@ record StoppedRecoveries(PulsarAdmin admin, Recoveries recoveries, RecoveryFilte
     /** Returns at least one. */
     List<JsonNode> find() throws Exception {
         List<JsonNode> stopped = matching(recoveries.find(filter, "stopped"));
+        if (stopped.isEmpty() && filter.topic() == null) {
+            stopped = matching(recoveries.find(filter, "backing_off")).stream()
+                    .filter(StoppedRecoveries::retriesMissingObject)
+                    .toList();
+        }
         List<JsonNode> loadedBefore = List.of();
         if (stopped.isEmpty() && filter.topic() != null) {
             loadedBefore = matching(recoveries.find(filter, null));
-            stopped = isCoordinator() ? stopped : load();
+            stopped = isCoordinator()
+                    ? loadedBefore.stream()
+                            .filter(StoppedRecoveries::retriesMissingObject)
+                            .toList()
+                    : load();
         }
         if (stopped.isEmpty() && !recoveries.scope().missing().isEmpty()) {
             // The owner may have answered, with recoveries in other phases.
@@ -75,12 +84,11 @@ record StoppedRecoveries(PulsarAdmin admin, Recoveries recoveries, RecoveryFilte
             Thread.sleep(INTERVAL.toMillis());
             List<JsonNode> found = matching(recoveries.find(filter, null));
             List<JsonNode> stopped =
-                    found.stream().filter(recovery -> isIn("stopped", recovery)).toList();
+                    found.stream().filter(StoppedRecoveries::standsAtLoss).toList();
             if (found.isEmpty() && loaded.isDone()) {
                 requireSubscription(loaded);
             }
-            boolean ended =
-                    found.stream().allMatch(recovery -> isIn("stopped", recovery) || isIn("recovered", recovery));
+            boolean ended = found.stream().allMatch(recovery -> standsAtLoss(recovery) || isIn("recovered", recovery));
             quiet = ended && loaded.isDone() ? quiet + 1 : 0;
             if (quiet >= QUIET_POLLS || (ended && found.stream().anyMatch(this::isTheOnlyPossible))) {
                 return stopped;
@@ -140,6 +148,18 @@ record StoppedRecoveries(PulsarAdmin admin, Recoveries recoveries, RecoveryFilte
                 .filter(recovery -> kind.isEmpty()
                         || kind.get().equals(recovery.path("kind").asText()))
                 .toList();
+    }
+
+    private static boolean standsAtLoss(JsonNode recovery) {
+        return isIn("stopped", recovery) || retriesMissingObject(recovery);
+    }
+
+    /** Such a recovery never stops, because the object may return. A skip passes it like any lost ledger. */
+    static boolean retriesMissingObject(JsonNode recovery) {
+        // During an attempt, the last cause may be an object that was skipped or has returned.
+        return isIn("backing_off", recovery)
+                && recovery.path("skippable").asBoolean()
+                && recovery.path("lastCause").asText().startsWith("ObjectMissing:");
     }
 
     private static boolean isIn(String phase, JsonNode recovery) {

@@ -93,6 +93,7 @@ class AckRecoveryCommandsTest {
 
     @Test
     void skipSaysWhatToDoIfNothingHasStopped() {
+        broker.on("GET recoveries?scope=node&subscription=billing&phase=backing_off", 200, page("null"));
         broker.on("GET recoveries?scope=node&subscription=billing&phase=stopped", 200, page("null"));
 
         assertFails("unload its topic first", "skip", Map.of("--subscription", "billing"));

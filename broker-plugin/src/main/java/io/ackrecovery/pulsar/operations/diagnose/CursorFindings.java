@@ -14,7 +14,9 @@ import java.util.Objects;
 record CursorFindings(StorageFacts.StuckCursor cursor) {
     /** Another Pulsar cluster can still deliver the messages of a replicated subscription. */
     Cause cause() {
-        return cursor.entry().lost() && cursor.entry().role() != Role.REPLICATED_SUBSCRIPTION
+        return cursor.entry().lost()
+                        && cursor.entry().tieredStorage() == null
+                        && cursor.entry().role() != Role.REPLICATED_SUBSCRIPTION
                 ? Cause.MESSAGES_LOST
                 : Cause.MESSAGES_UNAVAILABLE;
     }
@@ -30,8 +32,10 @@ record CursorFindings(StorageFacts.StuckCursor cursor) {
         String loss = cause() == Cause.MESSAGES_LOST && !entry.topicReplicated()
                 ? "is lost."
                 : "this Pulsar cluster no longer has.";
+        String state = entry.lost() ? loss : "cannot be read now.";
         return subject + cursor.name() + " stands at entry " + entry.entry() + " of the topic's ledger "
-                + entry.ledger() + ", which " + (entry.lost() ? loss : "cannot be read now.");
+                + entry.ledger() + ", which "
+                + (entry.tieredStorage() == null ? state : "cannot be read from " + entry.tieredStorage() + ".");
     }
 
     Advice advice() {
@@ -45,6 +49,9 @@ record CursorFindings(StorageFacts.StuckCursor cursor) {
             return TopicAdvice.forFailedRead(cursor.topic());
         }
         CursorAdvice advice = new CursorAdvice(cursor.topic(), cursor.name(), entry.role(), entry.topicReplicated());
+        if (entry.tieredStorage() != null) {
+            return advice.forOffloaded(entry.tieredStorage(), entry.gap(), entry.backlogBefore());
+        }
         return entry.gap() == null
                 ? advice.forUnreadable(Disks.of(entry.copies()))
                 : advice.forGap(entry.gap(), entry.backlogBefore());
@@ -58,6 +65,9 @@ record CursorFindings(StorageFacts.StuckCursor cursor) {
     Draft inTopic(Observations seen) {
         TopicFacts.Unreadable entry = cursor.entry();
         Draft draft = new Draft(cause(), summary()).detail(entry.error()).steps(advice());
+        if (entry.tieredStorage() != null) {
+            return draft.ends("when the storage is back", null);
+        }
         if (hasCopy() && !entry.lost()) {
             return draft.copies(entry.copies());
         }

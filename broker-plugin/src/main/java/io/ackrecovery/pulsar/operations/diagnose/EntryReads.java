@@ -29,7 +29,11 @@ final class EntryReads {
     static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     /** A failed read, with what the bookies and the stored losses say about its entry. */
-    record Failure(Throwable cause, @Nullable CopyFacts copies, Losses losses) {}
+    record Failure(
+            Throwable cause,
+            @Nullable CopyFacts copies,
+            Losses losses,
+            @Nullable String tieredStorage) {}
 
     private record Header(long publishTime, boolean namesSchema) {}
 
@@ -73,8 +77,14 @@ final class EntryReads {
                                 .entry(Positions.fromManagedLedger(position))
                                 .thenCombine(
                                         checks.losses(topic.getName()),
-                                        (copies, losses) -> new Failure(cause, copies, losses)))
-                .exceptionally(unknown -> new Failure(cause, null, Losses.NONE));
+                                        (copies, losses) -> new Failure(cause, copies, losses, null)))
+                .exceptionally(unknown -> new Failure(cause, null, Losses.NONE, null))
+                .thenCombine(
+                        LedgerChecks.within(
+                                        LedgerChecks.TIMEOUT, () -> checks.tieredStorage(topic, position.getLedgerId()))
+                                .exceptionally(unknown -> Optional.empty()),
+                        (failure, tiered) ->
+                                new Failure(cause, failure.copies(), failure.losses(), tiered.orElse(null)));
     }
 
     boolean isBeyondLimit(Position position) {

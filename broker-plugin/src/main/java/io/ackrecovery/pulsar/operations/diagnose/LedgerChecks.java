@@ -16,6 +16,8 @@ import io.ackrecovery.log.internal.loss.CopyChecks;
 import io.ackrecovery.log.internal.loss.CopyFacts;
 import io.ackrecovery.log.internal.loss.Losses;
 import io.ackrecovery.log.internal.loss.StoredLosses;
+import io.ackrecovery.log.internal.offload.TieredStorage;
+import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Offloaded;
 import io.ackrecovery.pulsar.logs.BrokerPartitioning;
 import io.ackrecovery.pulsar.logs.SnapshotScans;
 import io.ackrecovery.pulsar.operations.hanging.evidence.TransactionLookup;
@@ -31,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.apache.bookkeeper.mledger.ManagedLedger;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.common.naming.TopicName;
 import org.jspecify.annotations.Nullable;
@@ -92,6 +95,7 @@ record LedgerChecks(PulsarService broker, TransactionLookup transactions, Unfini
     CompletableFuture<List<RecoveryFacts>> withCopies(List<RecoveryFacts> recoveries, int max) {
         List<RecoveryFacts> asked = recoveries.stream()
                 .filter(each -> each.failure() != null
+                        && each.failure().tieredStorage() == null
                         && Set.of(Problem.LOST, Problem.UNAVAILABLE)
                                 .contains(each.failure().problem()))
                 .limit(max)
@@ -111,6 +115,17 @@ record LedgerChecks(PulsarService broker, TransactionLookup transactions, Unfini
                         .thenApply(found -> found.map(recovery::with).orElse(recovery))
                         .exceptionally(unknown -> recovery))
                 .orElse(completedFuture(recovery));
+    }
+
+    /** The tiered storage from which the topic reads this ledger; empty if it reads the bookies. */
+    CompletableFuture<Optional<String>> tieredStorage(ManagedLedger topic, long ledger) {
+        return transactions
+                .storage()
+                .thenApply(stored -> stored.format().ledgers(topic).stream()
+                        .filter(each -> each.id() == ledger)
+                        .findFirst()
+                        .flatMap(found -> TieredStorage.preferredCopy(found, topic.getConfig()))
+                        .map(TieredStorage::nameOf));
     }
 
     CompletableFuture<Optional<CopyFacts>> obstacleToLoad(String topic) {
@@ -138,7 +153,10 @@ record LedgerChecks(PulsarService broker, TransactionLookup transactions, Unfini
         return stored.ledgers(log)
                 .thenCompose(all -> Stages.forEach(
                         all.stream()
-                                .filter(each -> each.id() >= from)
+                                .filter(each -> each.id() >= from
+                                        && each.offloaded()
+                                                .filter(Offloaded::only)
+                                                .isEmpty())
                                 .limit(MAX_LEDGERS)
                                 .toList(),
                         MAX_LEDGERS,

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param topic for a coordinator, the partition that assigns it; empty if the topic is not known
  * @param since milliseconds since 1970
  * @param entries the backlog that waits for the recovery
- * @param waitingFor the bookie for which its current read has waited noticeably
+ * @param waitingFor the bookie or tiered storage for which its current read has waited noticeably
  */
 record RecoveryFacts(
         String log,
@@ -33,6 +33,7 @@ record RecoveryFacts(
      *
      * @param bookies the bookies that store the unavailable entries, if known
      * @param copies null if the bookies were not asked
+     * @param tieredStorage null unless the read of an offloaded ledger has failed
      */
     record Failure(
             Problem problem,
@@ -40,9 +41,10 @@ record RecoveryFacts(
             @Nullable Long ledger,
             List<String> bookies,
             boolean skippable,
-            @Nullable CopyFacts copies) {
+            @Nullable CopyFacts copies,
+            @Nullable String tieredStorage) {
         Failure(Problem problem, String text, @Nullable Long ledger, List<String> bookies, boolean skippable) {
-            this(problem, text, ledger, bookies, skippable, null);
+            this(problem, text, ledger, bookies, skippable, null, null);
         }
 
         Disks disks() {
@@ -70,6 +72,7 @@ record RecoveryFacts(
                                 copies.ledger(),
                                 failure.bookies,
                                 failure.skippable,
-                                copies));
+                                copies,
+                                failure.tieredStorage));
     }
 }

@@ -9,6 +9,7 @@ import io.ackrecovery.store.internal.BookieAdvice;
 import io.ackrecovery.store.internal.BookieAdvice.Disks;
 import io.ackrecovery.store.internal.Problem;
 import io.ackrecovery.store.internal.SnapshotAdvice;
+import io.ackrecovery.store.internal.TieredStorageAdvice;
 import io.ackrecovery.supervisor.status.RecoveryPhase;
 import java.util.List;
 import org.apache.pulsar.common.naming.TopicName;
@@ -93,12 +94,11 @@ record RecoveryFindings(Observations seen, long now) {
                     .detail(failure.text())
                     .steps(advice(recovery, failure));
         }
-        return new TopicFindings(seen)
-                .withBookies(
-                        new Draft(Cause.STORAGE_UNAVAILABLE, subject + " cannot read its log, and keeps retrying.")
-                                .detail(failure.text()),
-                        failure.bookies(),
-                        failure.copies())
+        Draft draft = new Draft(Cause.STORAGE_UNAVAILABLE, subject + " cannot read its log, and keeps retrying.")
+                .detail(failure.text());
+        return (failure.tieredStorage() == null
+                        ? new TopicFindings(seen).withBookies(draft, failure.bookies(), failure.copies())
+                        : draft)
                 .ends("when the storage is back", null)
                 .steps(advice(recovery, failure));
     }
@@ -112,15 +112,13 @@ record RecoveryFindings(Observations seen, long now) {
     }
 
     static Advice advice(RecoveryFacts recovery, Failure failure) {
-        return Advice.of(
-                failure.problem(),
-                Advice.Log.of(
-                        recovery.log(), recovery.topic().isEmpty() ? null : recovery.topic(), recovery.subscription()),
-                new Advice.Known(
-                        recovery.phase() != RecoveryPhase.STOPPED,
-                        failure.skippable(),
-                        failure.ledger(),
-                        failure.disks()));
+        Advice.Log log = Advice.Log.of(
+                recovery.log(), recovery.topic().isEmpty() ? null : recovery.topic(), recovery.subscription());
+        Advice.Known known = new Advice.Known(
+                recovery.phase() != RecoveryPhase.STOPPED, failure.skippable(), failure.ledger(), failure.disks());
+        return failure.tieredStorage() == null
+                ? Advice.of(failure.problem(), log, known)
+                : new TieredStorageAdvice(failure.tieredStorage()).forRecovery(failure.problem(), log, known);
     }
 
     Draft damaged(LedgerChecks.Snapshots snapshots) {

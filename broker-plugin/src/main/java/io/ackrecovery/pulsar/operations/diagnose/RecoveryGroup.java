@@ -29,7 +29,8 @@ record RecoveryGroup(
 
     private static final Comparator<RecoveryGroup> WORST_FIRST = Comparator.comparing(
                     (RecoveryGroup group) -> !group.stopped)
-            .thenComparing(RecoveryGroup::problem, Comparator.nullsLast(Comparator.naturalOrder()));
+            .thenComparing(RecoveryGroup::problem, Comparator.nullsLast(Comparator.naturalOrder()))
+            .thenComparing(RecoveryGroup::failsInTieredStorage);
 
     static RecoveryGroup of(RecoveryFacts recovery) {
         RecoveryFacts.Failure failure = recovery.failure();
@@ -51,6 +52,12 @@ record RecoveryGroup(
 
     RecoveryGroup with(List<RecoveryFacts> sameExamples) {
         return new RecoveryGroup(stopped, problem, count, since, sameExamples, bookies);
+    }
+
+    private boolean failsInTieredStorage() {
+        return examples.stream()
+                .map(RecoveryFacts::failure)
+                .anyMatch(failure -> failure != null && failure.tieredStorage() != null);
     }
 
     private RecoveryGroup and(RecoveryGroup other) {

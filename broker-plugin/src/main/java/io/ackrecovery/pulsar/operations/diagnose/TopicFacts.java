@@ -92,6 +92,7 @@ record TopicFacts(
      * @param backlogBefore the entries of the cursor's backlog before the loss
      * @param role null from a broker of release 1.1.0 or earlier
      * @param gap null unless the entry will not return, and the end of the loss is known
+     * @param tieredStorage null if the entry is read from bookies
      */
     record Unreadable(
             long ledger,
@@ -104,7 +105,8 @@ record TopicFacts(
             @Nullable Role role,
             boolean topicReplicated,
             CursorAdvice.@Nullable Gap gap,
-            @Nullable CopyFacts copies) {}
+            @Nullable CopyFacts copies,
+            @Nullable String tieredStorage) {}
 
     static TopicFacts notLoaded(String topic, Owner owner) {
         return new TopicFacts(

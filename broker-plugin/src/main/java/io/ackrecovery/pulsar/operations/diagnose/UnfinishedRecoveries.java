@@ -5,6 +5,7 @@ import io.ackrecovery.log.LogException;
 import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.LogUnavailable;
+import io.ackrecovery.log.internal.offload.TieredStorage;
 import io.ackrecovery.store.internal.Problem;
 import io.ackrecovery.supervisor.policy.Causes;
 import io.ackrecovery.supervisor.policy.Verdict;
@@ -114,7 +115,9 @@ public final class UnfinishedRecoveries implements RecoveryObserver {
                 cause instanceof LogUnavailable unavailable
                         ? unavailable.bookies().stream().sorted().toList()
                         : List.of(),
-                status.skippable());
+                status.skippable(),
+                null,
+                TieredStorage.of(cause).orElse(null));
     }
 
     /** A broker reloads a log that has moved, and a broker of release 1.0.0 could not parse {@code MOVED}. */

@@ -81,14 +81,18 @@ record WaitingCursor(PersistentTopic topic, String name, Role role, ManagedCurso
                 entry.getLedgerId(),
                 entry.getEntryId(),
                 isLost || gap != null,
-                Causes.text(failure.cause()),
-                copies == null ? List.of() : List.copyOf(copies.bookies().keySet()),
+                // Pulsar reports a missing object as a ledger that the bookies lack.
+                isLost && failure.tieredStorage() != null ? "object not found" : Causes.text(failure.cause()),
+                copies == null || failure.tieredStorage() != null
+                        ? List.of()
+                        : List.copyOf(copies.bookies().keySet()),
                 role == Role.SUBSCRIPTION ? nextLedger : null,
                 new LoadedTopic(topic).entries(cursor.getMarkDeletedPosition(), lastReadable),
                 role,
                 topic.isReplicated(),
                 gap,
-                copies);
+                failure.tieredStorage() == null ? copies : null,
+                failure.tieredStorage());
     }
 
     /** Must agree with what the plug-in's transaction buffer acknowledges at a load. */

@@ -381,6 +381,7 @@ class ExplainerTest {
                 CursorAdvice.Role.SUBSCRIPTION,
                 false,
                 next == null ? null : new CursorAdvice.Gap("44:9", next + ":0", false, false),
+                null,
                 null);
         loaded(TOPIC, new Subscription("s", true, READY, 9, 9, "", entry, false));
         assertThat(commands(only(cause)))
@@ -391,7 +392,7 @@ class ExplainerTest {
     @Test
     void noResetIsAdvisedIfAnOlderOwnerDoesNotSayWhetherTheSubscriptionIsReplicated() {
         TopicFacts.Unreadable entry =
-                new TopicFacts.Unreadable(44, 0, true, "error", List.of(), 47L, 0, null, false, null, null);
+                new TopicFacts.Unreadable(44, 0, true, "error", List.of(), 47L, 0, null, false, null, null, null);
         loaded(TOPIC, new Subscription("s", true, READY, 9, 9, "", entry, false));
 
         assertThat(commands(only("messages_lost"))).isEmpty();

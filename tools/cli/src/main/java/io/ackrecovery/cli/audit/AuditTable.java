@@ -10,6 +10,7 @@ import io.ackrecovery.log.survey.LogFilter;
 import io.ackrecovery.store.internal.Advice;
 import io.ackrecovery.store.internal.BookieAdvice;
 import io.ackrecovery.store.internal.EmptiedBookieAdvice;
+import io.ackrecovery.store.internal.TieredStorageAdvice;
 import io.ackrecovery.supervisor.status.Gap;
 import java.io.PrintWriter;
 import java.util.HashSet;
@@ -296,8 +297,12 @@ final class AuditTable {
     }
 
     private static String whyUnknown(LogReport log) {
+        if (log.cause() != null
+                && TieredStorageAdvice.WITHOUT_BROKER.equals(log.cause().remedy())) {
+            return "only a broker can read tiered storage";
+        }
         if (log.cause() != null && log.cause().isRefusal()) {
-            return "access was refused, as with a wrong managedLedgerPassword or a ledger in tiered storage";
+            return "access was refused, as with a wrong managedLedgerPassword";
         }
         return log.cause() != null && log.cause().is(LogUnavailable.class)
                 ? "bookies or metadata are unreachable"

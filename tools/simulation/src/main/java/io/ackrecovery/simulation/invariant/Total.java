@@ -9,6 +9,7 @@ import io.ackrecovery.log.LogException;
 import io.ackrecovery.log.LogFenced;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.MalformedEntry;
+import io.ackrecovery.log.ObjectMissing;
 import io.ackrecovery.simulation.world.CrashingRecoveries;
 import io.ackrecovery.simulation.world.Event;
 import io.ackrecovery.simulation.world.World;
@@ -36,6 +37,7 @@ final class Total extends LogWatcher<Total.State> {
     private static final FailurePolicy STANDARD = FailurePolicy.builder()
             .on(LogUnavailable.class, Rule.restart(), "heals")
             .on(LedgerLost.class, Rule.stopOrSkip().withConfirmations(1), "lost")
+            .on(ObjectMissing.class, Rule.restartOrSkip().withConfirmations(1), "may return")
             .on(EntryLost.class, Rule.stopOrSkip().withConfirmations(1), "lost")
             .on(DigestMismatch.class, Rule.stop().withConfirmations(2), "corrupt")
             .on(LogFenced.class, Rule.complete(), "moved")
@@ -208,7 +210,15 @@ final class Total extends LogWatcher<Total.State> {
             }
         }
         Rule rule = expected.ruleFor(cause);
-        if (rule.kind() == Rule.Kind.RESTART || state.inARow <= rule.confirmations()) {
+        if (rule.kind() == Rule.Kind.RESTART_OR_SKIP
+                && !restarts
+                && state.inARow > rule.confirmations()
+                && world.scenario().isSkipAllowed(failed.log())) {
+            return stops || verdict instanceof Verdict.Skip;
+        }
+        if (rule.kind() == Rule.Kind.RESTART
+                || rule.kind() == Rule.Kind.RESTART_OR_SKIP
+                || state.inARow <= rule.confirmations()) {
             return restarts || stops && world.settings().supervisor().pacing().restartBudget() > 0;
         }
         if (rule.kind() == Rule.Kind.COMPLETE) {

@@ -37,12 +37,15 @@ import org.apache.bookkeeper.mledger.ManagedLedgerFactory;
 import org.apache.bookkeeper.mledger.impl.ManagedLedgerFactoryImpl;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.ServiceConfiguration;
+import org.apache.pulsar.broker.service.BrokerService;
+import org.apache.pulsar.broker.service.persistent.PersistentTopic;
+import org.apache.pulsar.common.naming.SystemTopicNames;
 import org.apache.pulsar.common.naming.TopicName;
 
 /** Reads topics, subscriptions and coordinators from the bookies, whether or not a broker has loaded them. */
 public record UnloadedLogs(PulsarService broker, Calls calls) {
 
-    /** Without the policies of a topic, whose lookup would load system topics. So tiered storage is unreadable. */
+    /** Without the policies of a topic, whose lookup would load system topics. Has no offloader. */
     public CompletableFuture<StoredLogs> open() {
         ServiceConfiguration conf = broker.getConfiguration();
         return open(
@@ -50,6 +53,22 @@ public record UnloadedLogs(PulsarService broker, Calls calls) {
                 new ManagedLedgerConfig()
                         .setPassword(conf.getManagedLedgerPassword())
                         .setDigestType(conf.getManagedLedgerDigestType()));
+    }
+
+    /** With the offloader of the topic if this broker has loaded it, otherwise with that of its namespace. */
+    public CompletableFuture<StoredLogs> openWithOffloader(FoundLog log) {
+        return calls.make(() -> configOf(TopicName.get(log.topic().orElseThrow())))
+                .thenCompose(config -> open(broker.getDefaultManagedLedgerFactory(), config));
+    }
+
+    private CompletableFuture<ManagedLedgerConfig> configOf(TopicName topic) {
+        BrokerService service = broker.getBrokerService();
+        if (service.getTopicReference(topic.toString()).orElse(null) instanceof PersistentTopic loaded) {
+            return CompletableFuture.completedFuture(loaded.getManagedLedger().getConfig());
+        }
+        // Pulsar looks up no topic policies for this system topic, so nothing is loaded.
+        return service.getManagedLedgerConfig(TopicName.get(
+                "persistent://" + topic.getNamespace() + "/" + SystemTopicNames.NAMESPACE_EVENTS_LOCAL_NAME));
     }
 
     /** With the storage class and the tiered storage of a loaded log. */

@@ -4,11 +4,14 @@ import io.ackrecovery.admin.hanging.Participant;
 import io.ackrecovery.admin.hanging.SearchProgress;
 import io.ackrecovery.log.LogEntry;
 import io.ackrecovery.log.LogKind;
+import io.ackrecovery.log.internal.offload.TieredStorage;
+import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Offloaded;
 import io.ackrecovery.log.survey.FoundLog;
 import io.ackrecovery.log.survey.StoredLogs;
 import io.ackrecovery.pulsar.operations.hanging.access.Calls;
 import io.ackrecovery.pulsar.operations.hanging.access.UnloadedLogs;
 import io.ackrecovery.store.hanging.Fact;
+import io.ackrecovery.store.internal.TieredStorageAdvice;
 import io.ackrecovery.store.record.TxnId;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.time.Duration;
@@ -54,6 +57,9 @@ final class FullSearch {
     private long progressedAt;
     private long askedAt;
 
+    /** Where the current log has ledgers that the bookies have deleted. */
+    private Optional<String> tieredStorage = Optional.empty();
+
     FullSearch(UnloadedLogs unloaded, InstantSource clock, Set<TxnId> transactions) {
         this.unloaded = unloaded;
         this.clock = clock;
@@ -90,7 +96,9 @@ final class FullSearch {
             return;
         }
         FoundLog log = all.get(searched);
-        unloaded.trace(log, found.keySet(), reader -> read(logs, log, reader), this::onEntry)
+        withStorageOf(log, logs)
+                .thenCompose(storage ->
+                        unloaded.trace(log, found.keySet(), reader -> read(storage, log, reader), this::onEntry))
                 .thenAcceptAsync(read -> onRead(log, read), thread())
                 .whenCompleteAsync(
                         (none, failure) -> {
@@ -98,9 +106,38 @@ final class FullSearch {
                                 onUnreadable(log, Causes.text(failure));
                             }
                             searched++;
+                            tieredStorage = Optional.empty();
                             readNext(logs);
                         },
                         thread());
+    }
+
+    /** Downloads cost time and money, so a topic without a sign of transactions gets no offloader. */
+    private CompletableFuture<StoredLogs> withStorageOf(FoundLog log, StoredLogs onBookies) {
+        return onBookies
+                .metadata()
+                .ledgers(LogKind.managedLedgerOf(log.name()))
+                .thenApplyAsync(
+                        ledgers -> {
+                            tieredStorage = ledgers.stream()
+                                    .flatMap(ledger -> ledger.offloaded().stream())
+                                    .filter(Offloaded::only)
+                                    .findFirst()
+                                    .map(TieredStorage::nameOf);
+                            return tieredStorage.isPresent();
+                        },
+                        thread())
+                .thenCompose(isOffloaded ->
+                        isOffloaded ? onBookies.mayHaveTransactions(log) : CompletableFuture.completedFuture(false))
+                .thenCompose(needsOffloader ->
+                        needsOffloader ? unloaded.openWithOffloader(log) : CompletableFuture.completedFuture(onBookies))
+                .exceptionally(reportedByTheRead -> onBookies);
+    }
+
+    private static String describe(Throwable failure) {
+        return TieredStorage.of(failure)
+                .map(storage -> new TieredStorageAdvice(storage).forSearch(Causes.text(failure)))
+                .orElse(Causes.text(failure));
     }
 
     /**
@@ -111,7 +148,7 @@ final class FullSearch {
         return logs.readLast(log.name(), Long.MAX_VALUE, reader, () -> thread().execute(() -> onGap(log)))
                 .thenCompose(isWhole -> isReplayable(logs, log, isWhole))
                 .thenApply(isReplayable -> isReplayable ? Optional.<String>empty() : Optional.of(LOST))
-                .exceptionally(failure -> Optional.of(Causes.text(failure)))
+                .exceptionally(failure -> Optional.of(describe(failure)))
                 .thenCompose(damage -> damage.isEmpty()
                         ? CompletableFuture.completedFuture(damage)
                         : logs.mayHaveTransactions(log).thenApply(mayHave -> damage.filter(any -> mayHave)))
@@ -199,7 +236,13 @@ final class FullSearch {
         askedAt = clock.millis();
         if (isLongAgo(progressedAt)) {
             giveUp("no answer from "
-                    + (searched < all.size() ? all.get(searched).asTopic() : "the metadata store"));
+                    + (searched < all.size() ? all.get(searched).asTopic() : "the metadata store")
+                    + tieredStorage
+                            .map(storage -> ", which has offloaded ledgers. "
+                                    + new TieredStorageAdvice(storage)
+                                            .toRestore()
+                                            .text())
+                            .orElse(""));
         }
         return done.copy()
                 .completeOnTimeout(null, wait.toMillis(), TimeUnit.MILLISECONDS)

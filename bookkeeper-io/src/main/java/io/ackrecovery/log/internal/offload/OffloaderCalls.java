@@ -1,0 +1,251 @@
+package io.ackrecovery.log.internal.offload;
+
+import io.ackrecovery.log.internal.Priority;
+import io.ackrecovery.log.internal.ReadWindows.Use;
+import io.ackrecovery.log.internal.Timing;
+import io.netty.util.internal.PlatformDependent;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets as many calls to offloaders run as a stock broker has replay threads, and one for each ledger. All offloaders of
+ * a broker read on the same few blocking threads, and a call cannot be cancelled. So each further call would only make
+ * consumers wait, and a call counts until it is answered, even if its caller has left.
+ *
+ * <p>The queue is bounded by the callers, each of which has one call. Thread-safe. Sends and completes calls without
+ * its monitor.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // The callbacks only keep the accounts.
+public final class OffloaderCalls {
+    /** Not one for each BookKeeper client: a broker can have several, and they share the offloaders' threads. */
+    public static final OffloaderCalls OF_PROCESS = new OffloaderCalls(
+            Timing.SYSTEM, Runtime.getRuntime().availableProcessors(), PlatformDependent.maxDirectMemory() / 4);
+
+    /** A healthy call can download over 100 MB. It can also wait behind consumers. After this time, it hangs. */
+    static final long MAX_SILENCE = TimeUnit.MINUTES.toNanos(2);
+
+    /** The jclouds offloader gives up a silent server after 100 timeouts of 25 s. */
+    static final long PRESUMED_LOST = TimeUnit.HOURS.toNanos(1);
+
+    /**
+     * What a call reads.
+     *
+     * @param storage see {@link TieredStorage}
+     * @param copy the id of the offloaded ledger
+     * @param bytes an estimate
+     */
+    public record Request(String storage, UUID copy, int entries, long bytes, Priority priority) {}
+
+    private final Timing timing;
+    private final long maxBytes;
+    private final NavigableSet<Call<?>> waiting = new TreeSet<>(Comparator.<Call<?>, Boolean>comparing(
+                    call -> !call.request.priority().urgent())
+            .thenComparingLong(call -> call.request.priority().entries())
+            .thenComparingLong(call -> call.request.priority().number())
+            .thenComparingLong(call -> call.number));
+
+    /** The oldest first. */
+    private final List<Call<?>> running = new ArrayList<>();
+
+    private int maxCalls;
+    private long lastNumber;
+    private boolean sending;
+    private boolean ticking;
+
+    /** @param maxBytes of all running calls; a larger call runs alone */
+    public OffloaderCalls(Timing timing, int maxCalls, long maxBytes) {
+        this.timing = timing;
+        this.maxCalls = maxCalls;
+        this.maxBytes = maxBytes;
+    }
+
+    public synchronized void matchStockThreads(int threads) {
+        maxCalls = Math.max(1, threads);
+    }
+
+    public long maxBytes() {
+        return maxBytes;
+    }
+
+    /** @param send must not block */
+    public <T> Call<T> submit(Request request, Supplier<CompletionStage<T>> send) {
+        Call<T> call;
+        synchronized (this) {
+            call = new Call<>(request, send, ++lastNumber);
+            waiting.add(call);
+        }
+        sendAdmitted();
+        return call;
+    }
+
+    /** The entries of the running and waiting calls, by storage. */
+    public synchronized List<Use> use() {
+        return Stream.concat(running.stream(), waiting.stream())
+                .map(call -> call.request.storage())
+                .distinct()
+                .map(storage -> new Use(storage, entries(running, storage), entries(waiting, storage)))
+                .toList();
+    }
+
+    private static long entries(Collection<Call<?>> calls, String storage) {
+        return calls.stream()
+                .filter(call -> call.request.storage().equals(storage))
+                .mapToLong(call -> call.request.entries())
+                .sum();
+    }
+
+    /** Only one thread loops: calls that end at once would otherwise recurse through the whole queue. */
+    private void sendAdmitted() {
+        synchronized (this) {
+            if (sending) {
+                return;
+            }
+            sending = true;
+        }
+        for (Call<?> next = admit(); next != null; next = admit()) {
+            next.send();
+        }
+    }
+
+    private synchronized @Nullable Call<?> admit() {
+        sending = false;
+        Call<?> next = waiting.stream()
+                .filter(this::isLedgerIdle)
+                .findFirst()
+                .filter(this::fits)
+                .orElse(null);
+        if (next != null) {
+            next.sentAt = timing.nanos();
+            next.advancedAt = next.sentAt;
+            waiting.remove(next);
+            running.add(next);
+            keepTicking();
+            sending = true;
+        }
+        return next;
+    }
+
+    private boolean isLedgerIdle(Call<?> call) {
+        return running.stream().noneMatch(other -> other.request.copy().equals(call.request.copy()));
+    }
+
+    private boolean fits(Call<?> call) {
+        long bytes = running.stream().mapToLong(other -> other.request.bytes()).sum();
+        return running.isEmpty() || (running.size() < maxCalls && bytes + call.request.bytes() <= maxBytes);
+    }
+
+    private void keepTicking() {
+        if (!ticking && !running.isEmpty()) {
+            ticking = true;
+            timing.after(MAX_SILENCE, this::failLostCalls);
+        }
+    }
+
+    private void failLostCalls() {
+        List<Call<?>> lost;
+        synchronized (this) {
+            ticking = false;
+            keepTicking();
+            lost = running.stream()
+                    .filter(call -> timing.nanos() - call.sentAt >= PRESUMED_LOST)
+                    .toList();
+        }
+        lost.forEach(call -> call.end(null, new TimeoutException("the offloader has not answered for an hour")));
+    }
+
+    /** A call from its submission to its answer. */
+    public final class Call<T> {
+        private final Request request;
+        private final Supplier<CompletionStage<T>> send;
+        private final long number;
+        private final CompletableFuture<T> answer = new CompletableFuture<>();
+        private long sentAt;
+
+        /** When the call was sent, or an earlier one has ended, which may have had the same thread. */
+        private long advancedAt;
+
+        private Call(Request request, Supplier<CompletionStage<T>> send, long number) {
+            this.request = request;
+            this.send = send;
+            this.number = number;
+        }
+
+        public CompletableFuture<T> answer() {
+            return answer;
+        }
+
+        /** Whether the call may only be waiting for its turn, here or at the offloader's thread. */
+        public boolean isQueued() {
+            synchronized (OffloaderCalls.this) {
+                return waiting.contains(this) ? hangingAhead().findAny().isEmpty() : running.contains(this) && !hangs();
+            }
+        }
+
+        /**
+         * Whether the call is unsent, and nothing is known about its storage. Behind a hanging call to the same storage, it
+         * counts as unanswered itself, so that its ledger can be skipped.
+         */
+        public boolean isHeldBack() {
+            synchronized (OffloaderCalls.this) {
+                return waiting.contains(this)
+                        && hangingAhead()
+                                .noneMatch(other -> other.request.storage().equals(request.storage()));
+            }
+        }
+
+        /** The hanging calls that keep this one from being sent. */
+        private Stream<Call<?>> hangingAhead() {
+            boolean allHang = running.stream().allMatch(Call::hangs);
+            return running.stream()
+                    .filter(other ->
+                            allHang || (other.hangs() && other.request.copy().equals(request.copy())));
+        }
+
+        private boolean hangs() {
+            return timing.nanos() - advancedAt >= MAX_SILENCE;
+        }
+
+        /** Fails the call, unless it was sent. */
+        public void withdraw() {
+            synchronized (OffloaderCalls.this) {
+                if (!waiting.remove(this)) {
+                    return;
+                }
+            }
+            answer.completeExceptionally(new RejectedExecutionException("the read was abandoned"));
+            sendAdmitted();
+        }
+
+        private void send() {
+            CompletableFuture.completedFuture(send).thenCompose(Supplier::get).whenComplete(this::end);
+        }
+
+        private void end(@Nullable T result, @Nullable Throwable failure) {
+            synchronized (OffloaderCalls.this) {
+                running.stream()
+                        .dropWhile(other -> other.number != number)
+                        .forEach(later -> later.advancedAt = timing.nanos());
+                running.remove(this);
+            }
+            if (failure == null) {
+                answer.complete(result);
+            } else {
+                answer.completeExceptionally(failure);
+            }
+            sendAdmitted();
+        }
+    }
+}

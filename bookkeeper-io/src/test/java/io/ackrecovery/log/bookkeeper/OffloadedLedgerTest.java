@@ -1,0 +1,123 @@
+package io.ackrecovery.log.bookkeeper;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ackrecovery.log.Answers;
+import io.ackrecovery.log.LogEntry;
+import io.ackrecovery.log.internal.Priority;
+import io.ackrecovery.log.internal.Timing;
+import io.ackrecovery.log.internal.offload.OffloaderCalls;
+import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Ledger;
+import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Offloaded;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
+import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class OffloadedLedgerTest {
+    private static final int ENTRIES = 250;
+    private static final int ENTRY_BYTES = 10;
+    private static final int PLENTY = 1 << 20;
+
+    private final MemoryOffloader offloader = new MemoryOffloader();
+
+    @ParameterizedTest
+    @CsvSource({"1000, 1000000, 100", "7, 1000000, 7", "1000, 35, 3", "1000, 1, 1"})
+    void callsAsAStockBrokerWhateverTheCallersLimits(int maxEntries, int maxBytes, int largestBatch) {
+        OffloadedLedger ledger = ledger(PLENTY);
+        List<Long> read = new ArrayList<>();
+        while (read.size() < ENTRIES) {
+            List<LogEntry> batch = Answers.of(
+                    ledger.read(read.size(), ENTRIES, maxEntries, maxBytes).entries());
+            assertThat(batch).hasSizeBetween(1, largestBatch);
+            batch.forEach(entry -> read.add(entry.position().entryId()));
+        }
+
+        assertThat(read).isEqualTo(LongStream.range(0, ENTRIES).boxed().toList());
+        assertThat(offloader.entriesPerCall()).containsExactly(100L, 100L, 50L);
+        assertReleased(1);
+    }
+
+    @Test
+    void aCallIsBoundedInBytes() {
+        ledger(30 * ENTRY_BYTES).read(0, ENTRIES, 1_000, PLENTY);
+
+        assertThat(offloader.entriesPerCall()).containsExactly(30L);
+    }
+
+    @Test
+    void aRepeatedReadUsesTheSameCallBeforeAndAfterItsAnswer() {
+        OffloadedLedger ledger = ledger(PLENTY);
+        offloader.answering = new CompletableFuture<>();
+        ledger.read(0, ENTRIES, 1_000, PLENTY);
+        LedgerRead repeated = ledger.read(0, ENTRIES, 1_000, PLENTY);
+        offloader.answering.complete(null);
+
+        assertThat(Answers.of(repeated.entries())).hasSize(100);
+        assertThat(Answers.of(ledger.read(0, ENTRIES, 1_000, PLENTY).entries())).hasSize(100);
+        assertThat(offloader.entriesPerCall()).hasSize(1);
+    }
+
+    @Test
+    void callsForSingleEntriesEndWithTheRangeThatHasFailed() {
+        OffloadedLedger ledger = ledger(PLENTY);
+        offloader.readFailure = new IOException("reset");
+        ledger.read(0, 2, 1_000, PLENTY);
+        offloader.readFailure = null;
+        LongStream.range(0, ENTRIES).forEach(entry -> ledger.read(entry, ENTRIES, 1, PLENTY));
+
+        assertThat(offloader.entriesPerCall()).containsExactly(2L, 1L, 1L, 100L, 100L, 48L);
+    }
+
+    @Test
+    void aFailedHandleIsReplaced() {
+        OffloadedLedger ledger = ledger(PLENTY);
+        offloader.readFailure = new IOException("reset");
+        assertThat(ledger.read(0, ENTRIES, 1_000, PLENTY).entries()).isCompletedExceptionally();
+        offloader.readFailure = null;
+
+        assertThat(Answers.of(ledger.read(0, ENTRIES, 1_000, PLENTY).entries())).hasSize(100);
+        ledger.close();
+        assertReleased(2);
+    }
+
+    @Test
+    void aCallThatOutlivesItsReaderReleasesEverything() {
+        OffloadedLedger ledger = ledger(PLENTY);
+        offloader.answering = new CompletableFuture<>();
+        ledger.read(0, ENTRIES, 1_000, PLENTY);
+        ledger.close();
+        offloader.answering.complete(null);
+
+        assertReleased(1);
+    }
+
+    private void assertReleased(int handles) {
+        assertThat(offloader.handles).hasSize(handles).allMatch(FakeHandle::isClosed);
+        assertThat(offloader.handles.stream().flatMap(handle -> handle.buffers.stream()))
+                .isNotEmpty()
+                .allMatch(buffer -> buffer.refCnt() == 0);
+    }
+
+    private OffloadedLedger ledger(long maxBytes) {
+        Offloaded copy = new Offloaded(UUID.randomUUID(), Map.of(), true);
+        Answers.of(offloader.offload(
+                new FakeHandle(7, Collections.nCopies(ENTRIES, new byte[ENTRY_BYTES])), copy.id(), Map.of()));
+        return new OffloadedLedger(
+                new LedgerOpener(null, new ManagedLedgerConfig().setLedgerOffloader(offloader), null),
+                "log",
+                new Ledger(7, ENTRIES, ENTRIES * ENTRY_BYTES, 0, Optional.of(copy)),
+                copy,
+                new Priority(false, ENTRIES, 1),
+                new OffloaderCalls(Timing.SYSTEM, 2, maxBytes));
+    }
+}

@@ -1,0 +1,52 @@
+package io.ackrecovery.store.internal;
+
+import io.ackrecovery.log.LogKind;
+import io.ackrecovery.store.internal.Advice.Step;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The part of {@link Advice} about offloaded ledgers.
+ *
+ * @param storage as {@code tiered-storage/BUCKET}
+ */
+public record TieredStorageAdvice(String storage) {
+    /** For the command line. */
+    public static final String WITHOUT_BROKER = "Only a broker can read tiered storage, so this is no sign of damage."
+            + " To check the log, let a broker load it, and diagnose its topic.";
+
+    public Step toRestore() {
+        return Step.of("Restore access to " + storage + ": check the offloader's endpoint and credentials, and that the"
+                + " ledger's objects exist.");
+    }
+
+    public Advice forRecovery(Problem problem, Advice.Log log, Advice.Known known) {
+        List<Step> steps = new ArrayList<>();
+        if (known.isRetrying()) {
+            steps.add(Step.of(toRestore().action() + " No retry is needed."));
+        } else {
+            String action = problem == Problem.REFUSED
+                    ? "Give the brokers or the namespace an offloader that can read " + storage + "."
+                    : toRestore().action();
+            steps.add(new Step(
+                    action + " Then retry.",
+                    log.kind() == LogKind.PENDING_ACKS ? List.of(Advice.RECONNECT) : List.of(),
+                    log.command("retry")));
+        }
+        if (known.isSkippable()) {
+            steps.add(new Step(
+                    "If the objects are gone for good, skip their entries.",
+                    Advice.beforeSkip(log.kind(), known.isRetrying()),
+                    log.skip(known.isRetrying() ? "skip --unavailable" : "skip")));
+        }
+        return new Advice(steps);
+    }
+
+    /** Why a search is incomplete, and how to complete it. */
+    public String forSearch(String failure) {
+        return "its offloaded ledgers and all later entries were left out (" + failure + "). "
+                + toRestore().action() + " If only the topic has offload policies, set them for its namespace too,"
+                + " but with the thresholds at -1, so that no other topic is offloaded."
+                + " Then search again.";
+    }
+}
