@@ -59,6 +59,61 @@
     </dependency>
   </dependencies>
 
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- For TieredStorageIT. Neither is on the class path. -->
+            <id>tiered-storage</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/tiered-storage</outputDirectory>
+              <artifactItems>
+                <artifactItem>
+                  <!-- This jar is the archive of Pulsar's offloader distribution. -->
+                  <groupId>org.apache.pulsar</groupId>
+                  <artifactId>tiered-storage-jcloud</artifactId>
+                  <version>4.0.8</version>
+                  <destFileName>jcloud.nar</destFileName>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.gaul</groupId>
+                  <artifactId>s3proxy</artifactId>
+                  <version>2.6.0</version>
+                  <classifier>jar-with-dependencies</classifier>
+                  <destFileName>s3proxy.jar</destFileName>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <systemPropertyVariables>
+            <ackrecovery.it.tiered>${project.build.directory}/tiered-storage</ackrecovery.it.tiered>
+            <!-- Otherwise the gateway adds up to 40 ms to each answer. -->
+            <sun.net.httpserver.nodelay>true</sun.net.httpserver.nodelay>
+          </systemPropertyVariables>
+          <environmentVariables>
+            <ACCESS_KEY_ID>test-key</ACCESS_KEY_ID>
+            <ACCESS_KEY_SECRET>test-secret</ACCESS_KEY_SECRET>
+            <AWS_EC2_METADATA_DISABLED>true</AWS_EC2_METADATA_DISABLED>
+            <AWS_CSM_ENABLED>false</AWS_CSM_ENABLED>
+          </environmentVariables>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
+
   <profiles>
     <profile>
       <id>test-4.0</id>
