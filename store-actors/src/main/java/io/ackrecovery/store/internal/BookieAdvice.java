@@ -68,7 +68,7 @@ public final class BookieAdvice {
                         "Start the bookies that are down. If all run, check the network to them and to the metadata store. No retry or restart is needed. "
                                 + EMPTY_DISK;
                     case EMPTY ->
-                        "A bookie runs with an empty disk. Start any other bookie of this data that is down. "
+                        "A bookie may have an empty disk. Start any other bookie of this data that is down. "
                                 + EMPTY_DISK;
                     case FAULTY ->
                         "A running bookie cannot read its copy. Check its log and its disks, and bring back any other copy.";

@@ -55,6 +55,12 @@ public record EmptiedBookieAdvice(EmptiedBookies found) {
                     + " If a mount is missing, stop that bookie now, and do NOT repair."
                     + " Follow docs/lost-disk.md#if-a-mount-was-missing instead of the next steps."));
         }
+        if (toStop.size() > found.unprotected().size()) {
+            steps.add(
+                    Step.of(
+                            "This bookie may be running the data integrity check, and can cut open ledgers after a restart."
+                                    + " Take the next steps only if you can keep it down. Under a StatefulSet, leave it running."));
+        }
         if (!toStop.isEmpty()) {
             steps.add(
                     Step.of(
@@ -71,7 +77,7 @@ public record EmptiedBookieAdvice(EmptiedBookies found) {
         if (!toStop.isEmpty()) {
             steps.add(Step.of(
                     "Let BookKeeper restore the copies on other bookies. Add a bookie first if too few remain for an"
-                            + " ensemble. Start the stopped ones only after this command has succeeded.",
+                            + " ensemble. Start the stopped ones only after this command has succeeded, and with their disks in place.",
                     "bookkeeper shell recover --force " + (mayHaveLost ? "--skipUnrecoverableLedgers " : "")
                             + quoted(String.join(",", toStop))));
         }

@@ -10,7 +10,7 @@ public final class RepairAdvice {
 
     public static final String MAY_BE_CUT =
             "MORE TOPICS than these may have lost messages. A named bookie runs with an empty disk."
-                    + " Unless its data integrity check was on, ledgers that were open may have been cut.";
+                    + " Ledgers that were open may have been cut.";
 
     public static final String LOST_MESSAGES =
             "The lost messages stay LOST, even if the bookies return. A compacted ledger keeps its copies of them."
