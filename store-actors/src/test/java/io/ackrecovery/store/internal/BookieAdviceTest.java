@@ -25,8 +25,8 @@ class BookieAdviceTest {
     @Test
     void oneEmptyBookieGetsTheSameStepsWithAndWithoutTheIntegrityCheck() {
         assertThat(emptied(List.of("a"), List.of(), 0))
-                .isEqualTo(emptied(List.of("a"), List.of("a"), 0))
-                .containsSubsequence("Stop a now", "recover --force a")
+                .endsWith(emptied(List.of("a"), List.of("a"), 0))
+                .containsSubsequence("only if you can keep it down", "Stop a now", "recover --force a")
                 .doesNotContain("repair");
     }
 
