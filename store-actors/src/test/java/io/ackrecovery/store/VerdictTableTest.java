@@ -184,6 +184,20 @@ class VerdictTableTest {
                 .hasCause(own);
     }
 
+    @Test
+    void aStopNamesTheClassWithoutARow() {
+        assertThat(causeOfStop(STANDARD, handler(Way.RETURNED, "b")))
+                .isInstanceOf(ReplayTargetFailed.class)
+                .hasMessage("the policy has no row for Own; target failed to apply entries of log log: Own")
+                .hasCause(own);
+    }
+
+    @Test
+    void advisesPartlyAppliedBeforeARepeatedBatch() {
+        assertThat(Causes.text(causeOfStop(policy(Rule.restart()), atomic(own))))
+                .containsSubsequence("Fail with PartlyApplied", "If batches are atomic", "Cause: Own");
+    }
+
     /** With 1.1.0, the last one stopped with a {@link ReplayTargetFailed}, and the others repeated the batch. */
     static Stream<Arguments> policiesOfRelease110() {
         FailurePolicy catchAll = FailurePolicy.builder()

@@ -14,12 +14,14 @@ import java.util.Set;
  * returned it. The other components are those of {@link RecoveryReport.Failed}.
  *
  * @param cause the exception whose class selects the rule
+ * @param own the exception without our wrappers; empty if there is none, as after a timeout
  * @param obstacle why the recovery can neither continue nor complete; empty if it can
  * @param batchInDoubt the failure as reported, if the target has not said how much of its batch it has applied
  * @param unlistedCrash whether the actor has ended, and no row applies
  */
 record Failure(
         Throwable cause,
+        Optional<Throwable> own,
         Optional<String> obstacle,
         Optional<TargetFailure> batchInDoubt,
         boolean unlistedCrash,
@@ -34,6 +36,7 @@ record Failure(
         }
         return new Failure(
                 report.cause(),
+                Optional.ofNullable(report.cause()),
                 Optional.empty(),
                 Optional.empty(),
                 false,
@@ -58,6 +61,7 @@ record Failure(
         boolean mayGoOn = target.isPositionKnown() || (ownRuleApplies ? repeatsBatches : wrapperListed);
         return new Failure(
                 ownRuleApplies ? own : wrapper,
+                Optional.ofNullable(wrapper.getCause()),
                 mayGoOn ? Optional.empty() : Optional.of("the target did not say how much of its batch it had applied"),
                 target.isPositionKnown() ? Optional.empty() : Optional.of(target),
                 false,
@@ -70,20 +74,25 @@ record Failure(
     static Failure thrown(Throwable thrown, Optional<String> obstacle, FailurePolicy policy) {
         Throwable own = thrown instanceof FatalErrorGuard.Caught caught ? caught.error() : thrown;
         if (policy.listedClassOf(own).isPresent()) {
-            return crash(own, obstacle, false);
+            return crash(own, Optional.of(own), obstacle, false);
         }
         Throwable shown = thrown instanceof FatalErrorGuard.Caught
                 ? new IllegalStateException("the recovery's actor failed: " + Causes.text(own), own)
                 : thrown;
-        return crash(shown, obstacle, true);
+        return crash(shown, Optional.of(own), obstacle, true);
     }
 
     static Failure actorStopped(Optional<String> obstacle) {
-        return crash(new IllegalStateException("the recovery's actor stopped unexpectedly"), obstacle, true);
+        return crash(
+                new IllegalStateException("the recovery's actor stopped unexpectedly"),
+                Optional.empty(),
+                obstacle,
+                true);
     }
 
-    private static Failure crash(Throwable cause, Optional<String> obstacle, boolean unlisted) {
-        return new Failure(cause, obstacle, Optional.empty(), unlisted, false, false, false, Set.of());
+    private static Failure crash(
+            Throwable cause, Optional<Throwable> own, Optional<String> obstacle, boolean unlisted) {
+        return new Failure(cause, own, obstacle, Optional.empty(), unlisted, false, false, false, Set.of());
     }
 
     /** Returns the cause with which the recovery stops if it cannot carry out this verdict; empty if it can. */
@@ -97,16 +106,29 @@ record Failure(
             return Optional.of(new IllegalStateException(reason + ": " + Causes.text(cause), cause));
         }
         TargetFailure target = batchInDoubt.get();
-        return Optional.of(
-                explain(target, reason, restarts ? rowToRepeat(target.getClass()) : "Fail with PartlyApplied"));
+        return Optional.of(explain(
+                target, reason, "Fail with PartlyApplied" + (restarts ? ". " + rowToRepeat(target.getClass()) : "")));
+    }
+
+    /** Returns the class of the actor's or the target's own exception, if no row applies to it. */
+    Optional<Class<?>> classWithoutRow(FailurePolicy policy) {
+        return own.map(Causes::unwrap)
+                .filter(failure -> policy.listedClassOf(failure).isEmpty())
+                .map(Throwable::getClass);
     }
 
     /**
-     * Returns the cause to show when the policy stops the recovery. It names the missing row if the policy repeats
-     * batches, and a general row has kept it from repeating this one.
+     * Returns the cause to show when the policy stops the recovery. It names the missing row if the target's exception
+     * has none, or if the policy repeats batches and a general row has kept it from repeating this one.
      */
     Throwable causeOfStop(FailurePolicy policy) {
-        if (batchInDoubt.isEmpty() || obstacle.isPresent() || cause instanceof TargetFailure) {
+        if (cause instanceof TargetFailure target) {
+            return classWithoutRow(policy)
+                    .map(type -> target.withMessage(
+                            "the policy has no row for " + Causes.nameOf(type) + "; " + cause.getMessage()))
+                    .orElse(cause);
+        }
+        if (batchInDoubt.isEmpty() || obstacle.isPresent()) {
             return cause;
         }
         Class<?> row = policy.listedClassOf(cause).orElseThrow();

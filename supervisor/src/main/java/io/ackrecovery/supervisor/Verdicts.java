@@ -60,6 +60,10 @@ final class Verdicts {
                     .rowDecided(
                             id, setup.policy().listedClassOf(failure.cause()).orElse(Throwable.class));
         }
+        if (!finishing && verdict instanceof Verdict.Stop) {
+            failure.classWithoutRow(setup.policy())
+                    .ifPresent(type -> setup.observer().rowMissing(id, type));
+        }
         return new Decision(
                 verdict, verdict instanceof Verdict.Stop ? failure.causeOfStop(setup.policy()) : failure.cause());
     }

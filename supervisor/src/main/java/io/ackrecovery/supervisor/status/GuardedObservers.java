@@ -62,6 +62,11 @@ record GuardedObservers(List<RecoveryObserver> observers) implements RecoveryObs
     }
 
     @Override
+    public void rowMissing(String id, Class<?> type) {
+        forEach(observer -> observer.rowMissing(id, type));
+    }
+
+    @Override
     public void skipped(String id, Gap gap) {
         forEach(observer -> observer.skipped(id, gap));
     }

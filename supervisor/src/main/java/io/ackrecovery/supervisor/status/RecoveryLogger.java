@@ -1,10 +1,13 @@
 package io.ackrecovery.supervisor.status;
 
+import io.ackrecovery.supervisor.internal.TargetFailure;
 import io.ackrecovery.supervisor.policy.AttemptGivenUp;
 import io.ackrecovery.supervisor.policy.Causes;
 import io.ackrecovery.supervisor.policy.Ticker;
 import io.ackrecovery.supervisor.policy.Verdict;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,6 +18,7 @@ import org.slf4j.LoggerFactory;
 public class RecoveryLogger implements RecoveryObserver {
     private final Logger log;
     private final LineLimit limit;
+    private final Map<String, Class<?>> missingRows = new HashMap<>();
     private boolean outage;
 
     /**
@@ -47,12 +51,18 @@ public class RecoveryLogger implements RecoveryObserver {
     }
 
     @Override
+    public void rowMissing(String id, Class<?> type) {
+        missingRows.put(id, type);
+    }
+
+    @Override
     public void skipped(String id, Gap gap) {
         log.debug("Recovery skipped a gap: id={}, gap={}", id, gap);
     }
 
     @Override
     public void ended(String id, Outcome outcome, int attempts, Duration took) {
+        Class<?> withoutRow = missingRows.remove(id);
         if (outcome instanceof Outcome.Complete complete) {
             log.info(
                     "Recovery complete: id={}, entries={}, attempts={}, duration={}",
@@ -73,12 +83,16 @@ public class RecoveryLogger implements RecoveryObserver {
                     text(took),
                     partial.cause() == null ? "skipped gaps" : Causes.text(partial.cause()));
         } else if (outcome instanceof Outcome.Stopped stopped) {
+            // The failure of a target names its missing row itself.
             log.error(
-                    "Recovery stopped: id={}, entries={}, attempts={}, cause={}. Retry or skip it",
+                    "Recovery stopped: id={}, entries={}, attempts={}, cause={}.{} Retry or skip it",
                     id,
                     stopped.progress().applied(),
                     attempts,
-                    Causes.text(stopped.cause()));
+                    Causes.text(stopped.cause()),
+                    withoutRow == null || stopped.cause() instanceof TargetFailure
+                            ? ""
+                            : " The policy has no row for " + Causes.nameOf(withoutRow) + ".");
         } else {
             log.debug("Recovery ended: id={}, attempts={}, outcome={}", id, attempts, outcome);
         }

@@ -62,6 +62,9 @@ public interface RecoveryObserver {
      */
     default void rowDecided(String id, Class<?> row) {}
 
+    /** The recovery stops next, after an exception of this class, to which no row of the policy applies. */
+    default void rowMissing(String id, Class<?> type) {}
+
     default void skipped(String id, Gap gap) {}
 
     /**

@@ -134,6 +134,18 @@ class RecoveryLoggerTest {
                 .containsExactly("WARN", "WARN", "ERROR", "INFO");
     }
 
+    @Test
+    void aStopNamesTheClassWithoutARow() {
+        SupervisorHarness supervisor = SupervisorHarness.open("restart-budget = 1", log);
+        supervisor.recover("a");
+        supervisor.fail("a", 1, new ArithmeticException("overflow"));
+        supervisor.retry("a");
+        supervisor.fail("a", 2, new Unavailable());
+
+        assertThat(logged().get(0)).contains("overflow. The policy has no row for ArithmeticException. Retry");
+        assertThat(logged().get(1)).startsWith("ERROR").doesNotContain("no row");
+    }
+
     private void failTimes(int times) {
         for (int i = 0; i < times; i++) {
             log.attemptFailed("r" + i, 1, RecoveryPhase.RECOVERING, new Unavailable(), restart);
