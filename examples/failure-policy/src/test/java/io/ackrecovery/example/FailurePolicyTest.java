@@ -17,18 +17,23 @@ import io.ackrecovery.supervisor.RecoverySupervisor.Recover;
 import io.ackrecovery.supervisor.policy.FailurePolicy;
 import io.ackrecovery.supervisor.policy.Rule;
 import io.ackrecovery.supervisor.status.Outcome;
+import io.ackrecovery.supervisor.status.RecoveryPhase;
+import io.ackrecovery.supervisor.status.SupervisorStatus;
 import java.time.Duration;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests a failure policy with real actors and logs in memory. */
+/** Tests a failure policy with real actors, logs in memory, and timers that only the test advances. */
 class FailurePolicyTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    private final ActorTestKit kit = ActorTestKit.create();
+    private final ActorTestKit kit = ActorTestKit.create(ManualTime.config());
+    private final ManualTime time = ManualTime.get(kit.system());
     private final InMemoryLogs logs = new InMemoryLogs();
 
     @AfterEach
@@ -46,10 +51,25 @@ class FailurePolicyTest {
 
         PendingAckRecovery request = new PendingAckRecovery("orders", new FoldingTarget());
         StoreSettings settings = StoreSettings.create(ConfigFactory.load());
-        kit.spawn(RecoverySupervisor.create(LogRecovery.factory(logs, settings), policy))
-                .tell(Recover.of("orders", request, outcomes.ref()));
+        var supervisor = kit.spawn(RecoverySupervisor.create(LogRecovery.factory(logs, settings), policy));
+        supervisor.tell(Recover.of("orders", request, outcomes.ref()));
 
+        awaitBackoff(supervisor);
+        time.expectNoMessageFor(Duration.ofMillis(40), outcomes); // the first backoff lasts 50 to 100 ms
+        assertEquals(1, logs.calls("orders", Call.OPEN));
+        time.timePasses(Duration.ofMillis(70));
         outcomes.expectMessageClass(Outcome.Stopped.class, TIMEOUT);
         assertEquals(2, logs.calls("orders", Call.OPEN));
+    }
+
+    /** The actors still run on their own threads, and time that passes before a timer is set does not count for it. */
+    private void awaitBackoff(ActorRef<RecoverySupervisor.Command> supervisor) {
+        TestProbe<SupervisorStatus> replies = kit.createTestProbe();
+        replies.awaitAssert(TIMEOUT, () -> {
+            supervisor.tell(new RecoverySupervisor.Status("", 1, replies.ref()));
+            SupervisorStatus status = replies.receiveMessage(TIMEOUT);
+            assertEquals(RecoveryPhase.BACKING_OFF, status.recoveries().get(0).phase());
+            return status;
+        });
     }
 }

@@ -28,7 +28,7 @@ class OwnHandlerTest {
                 .with(Disaster.BookiesDown.refusing(0, 3, Duration.ofMillis(20), Duration.ofMinutes(15)))
                 .run();
 
-        result.requireRecovered();
+        result.verify().requireRecovered();
         assertEquals(3, result.decisionsOf(SQLException.class));
         assertEquals(4950, sums[7]); // 0 + 1 + ... + 99, each once
     }

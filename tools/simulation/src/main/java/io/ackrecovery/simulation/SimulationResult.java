@@ -1,5 +1,6 @@
 package io.ackrecovery.simulation;
 
+import io.ackrecovery.store.replay.ReplayTargetFailed;
 import io.ackrecovery.supervisor.policy.Causes;
 import io.ackrecovery.supervisor.status.Outcome;
 import java.time.Duration;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -25,6 +27,9 @@ import java.util.stream.IntStream;
  * @param outcomes by the number of the log, its latest outcome when the scenario ended; none if it was still recovering
  * @param decisions by the class of a row of the failure policy, how many failed attempts got their verdict from it.
  *     {@code Throwable.class} stands for "any other Throwable". A verdict that could not be carried out does not count
+ * @param unfired the disasters that no recovery has met, such as an outage after the last read. A {@link
+ *     Disaster.Throws} has fired after its first failure; a command, a late start or a node's death when its time came
+ * @param failedAssertions by the number of the log, the first assertion that has failed in its handler
  */
 public record SimulationResult(
         Scenario scenario,
@@ -37,13 +42,35 @@ public record SimulationResult(
         long events,
         String traceHash,
         Map<Integer, Outcome> outcomes,
-        Map<Class<?>, Integer> decisions) {
+        Map<Class<?>, Integer> decisions,
+        List<Disaster> unfired,
+        Map<Integer, AssertionError> failedAssertions) {
 
-    private static final int LOGS_SHOWN = 10;
+    private static final int LINES_SHOWN = 10;
 
     public SimulationResult {
         outcomes = Collections.unmodifiableMap(new TreeMap<>(outcomes));
         decisions = Collections.unmodifiableMap(new LinkedHashMap<>(decisions));
+        unfired = List.copyOf(unfired);
+        failedAssertions = Collections.unmodifiableMap(new TreeMap<>(failedAssertions));
+    }
+
+    /** A result without unfired disasters and failed assertions. */
+    public SimulationResult(
+            Scenario scenario,
+            Breach breach,
+            Set<String> broken,
+            Figures figures,
+            boolean finished,
+            Duration ended,
+            long steps,
+            long events,
+            String traceHash,
+            Map<Integer, Outcome> outcomes,
+            Map<Class<?>, Integer> decisions) {
+        this(
+                scenario, breach, broken, figures, finished, ended, steps, events, traceHash, outcomes, decisions,
+                List.of(), Map.of());
     }
 
     /** A result without outcomes and decisions. */
@@ -83,6 +110,28 @@ public record SimulationResult(
     }
 
     /**
+     * Fails if an assertion of a handler has failed, an invariant was violated, or a disaster has {@linkplain #unfired
+     * never fired}. Accepts any outcomes; add {@link #requireRecovered} if no log may stop.
+     */
+    public SimulationResult verify() {
+        if (!failedAssertions.isEmpty()) {
+            int log = Collections.min(failedAssertions.keySet());
+            AssertionError first = failedAssertions.get(log);
+            throw new AssertionError(
+                    "the handler of log " + log + " failed with seed " + scenario.seed() + ": " + Causes.text(first),
+                    first);
+        }
+        requireIntact("the same scenario");
+        if (!unfired.isEmpty()) {
+            throw new AssertionError(
+                    unfired.size() + " of " + scenario.disasters().size()
+                            + " disasters never fired with seed " + scenario.seed()
+                            + ". Move them to a time or step that a recovery reaches:" + firstLines(unfired));
+        }
+        return this;
+    }
+
+    /**
      * Fails unless the run is {@linkplain #requireIntact intact} and the outcome of every log is {@link Outcome.Complete}.
      *
      * @throws AssertionError with the first logs that have another outcome or none, and their causes
@@ -94,19 +143,32 @@ public record SimulationResult(
                 .mapToObj(this::describe)
                 .toList();
         if (!others.isEmpty()) {
-            String shown = String.join("\n  ", others.subList(0, Math.min(LOGS_SHOWN, others.size())));
-            throw new AssertionError(
-                    others.size() + " of " + scenario.logs() + " logs did not recover completely with seed "
-                            + scenario.seed() + ":\n  " + shown + (others.size() > LOGS_SHOWN ? "\n  ..." : ""));
+            throw new AssertionError(others.size() + " of " + scenario.logs()
+                    + " logs did not recover completely with seed " + scenario.seed() + ":" + firstLines(others));
         }
         return this;
+    }
+
+    private static String firstLines(List<?> lines) {
+        return lines.stream().limit(LINES_SHOWN).map(line -> "\n  " + line).collect(Collectors.joining())
+                + (lines.size() > LINES_SHOWN ? "\n  ..." : "");
+    }
+
+    /** Leaves out the exception with which the supervisor wraps a failure whose verdict it cannot carry out. */
+    private String missingRow(Throwable cause) {
+        boolean wraps = cause.getClass() == IllegalStateException.class && cause.getCause() != null;
+        return wraps
+                        || cause instanceof ReplayTargetFailed
+                        || scenario.failurePolicy().listedClassOf(cause).isPresent()
+                ? ""
+                : ". The policy has no row for " + Causes.nameOf(cause.getClass());
     }
 
     private String describe(int log) {
         Outcome outcome = outcomes.get(log);
         String prefix = "log " + log + ": ";
         if (outcome instanceof Outcome.Stopped stopped) {
-            return prefix + "Stopped by " + Causes.text(stopped.cause());
+            return prefix + "Stopped by " + Causes.text(stopped.cause()) + missingRow(Causes.unwrap(stopped.cause()));
         }
         if (outcome instanceof Outcome.Partial partial) {
             return prefix + "Partial, "
@@ -135,14 +197,26 @@ public record SimulationResult(
     @Override
     public String toString() {
         return ("SimulationResult[scenario=%s, breach=%s, broken=%s, figures=%s, finished=%s, ended=%s, steps=%s,"
-                        + " events=%s, traceHash=%s, outcomes=%s, decisions=%s]")
+                        + " events=%s, traceHash=%s, outcomes=%s, decisions=%s, unfired=%s, failedAssertions=%s]")
                 .formatted(values().toArray());
     }
 
     private List<Object> values() {
         List<String> texts = outcomes.keySet().stream().map(this::describe).toList();
         return Arrays.asList(
-                scenario, breach, broken, figures, finished, ended, steps, events, traceHash, texts, decisions);
+                scenario,
+                breach,
+                broken,
+                figures,
+                finished,
+                ended,
+                steps,
+                events,
+                traceHash,
+                texts,
+                decisions,
+                unfired,
+                failedAssertions.toString());
     }
 
     /** @deprecated use {@link #finished} */

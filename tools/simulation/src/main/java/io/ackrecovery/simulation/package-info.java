@@ -19,7 +19,7 @@
  *                 new OperatorCommand(7, Command.SKIP, Duration.ofMinutes(30)))
  *         .until(Duration.ofHours(1))
  *         .run()
- *         .requireIntact("mvn test -Dtest=GuideTest");
+ *         .verify();
  *
  * assertThat(night.finished()).isTrue();
  * assertThat(night.figures().recovered()).isEqualTo(60);
@@ -28,7 +28,8 @@
  *
  * <p><b>Your own code.</b> {@link io.ackrecovery.simulation.Scenario#replaying} takes your records and handlers, and {@link
  * io.ackrecovery.simulation.Disaster.Throws} your exceptions. {@link io.ackrecovery.simulation.SimulationResult#requireRecovered}
- * fails unless every log has recovered completely.
+ * fails unless every log has recovered completely. {@link io.ackrecovery.simulation.SimulationResult#verify} fails if a
+ * disaster has never fired, or an assertion of a handler has failed.
  *
  * <p><b>Determinism.</b> The seed determines the order of tasks, the duration of each call and the jitter. Runs of equal scenarios
  * are identical. A run stops when it violates an invariant. {@link io.ackrecovery.simulation.SimulationResult#requireIntact} then

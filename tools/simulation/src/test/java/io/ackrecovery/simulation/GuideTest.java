@@ -30,7 +30,7 @@ class GuideTest {
                         new OperatorCommand(7, Command.SKIP, Duration.ofMinutes(30)))
                 .until(Duration.ofHours(1))
                 .run()
-                .requireIntact("mvn test -Dtest=GuideTest");
+                .verify();
 
         assertThat(night.finished()).isTrue();
         assertThat(night.figures().recovered()).isEqualTo(60);

@@ -92,7 +92,7 @@ class OwnHandlerSimulationTest {
                 .failurePolicy(PATIENT)
                 .until(Duration.ofMinutes(1))
                 .with(
-                        new Throws(0, Step.OPEN, 1, 1, new ArithmeticException("no row")),
+                        new Throws(0, Step.OPEN, 1, 1, new ArithmeticException("overflow")),
                         new Throws(1, Step.APPLY, 5, Integer.MAX_VALUE, new IOException()),
                         new Throws(2, Step.READ, 1, 1, new LogFenced("moved", null)))
                 .run()
@@ -102,7 +102,7 @@ class OwnHandlerSimulationTest {
         assertThat(tables.get(1)).as("untouched by the final checks").hasSize(4);
         assertThatThrownBy(result::requireRecovered).hasMessage("""
                 3 of 4 logs did not recover completely with seed 1:
-                  log 0: Stopped by ArithmeticException: no row
+                  log 0: Stopped by ArithmeticException: overflow. The policy has no row for ArithmeticException
                   log 1: no outcome after PT1M
                   log 2: Partial, ended by LogFenced: moved""");
     }

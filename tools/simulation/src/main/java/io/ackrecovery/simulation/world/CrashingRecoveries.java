@@ -27,17 +27,17 @@ public final class CrashingRecoveries implements RecoveryFactory<PendingAckRecov
             String id, PendingAckRecovery request, ActorRef<RecoveryReport> supervisor) {
         Behavior<RecoveryCommand> behavior = recoveries.create(id, request, supervisor);
         Disaster.Crash crash = world.takeCrash(SimulatedLog.numberOf(id));
-        return crash == null ? behavior : Behaviors.intercept(() -> new Crashing(crash.nth()), behavior);
+        return crash == null ? behavior : Behaviors.intercept(() -> new Crashing(crash), behavior);
     }
 
-    private static final class Crashing extends BehaviorInterceptor<RecoveryCommand, RecoveryCommand> {
+    private final class Crashing extends BehaviorInterceptor<RecoveryCommand, RecoveryCommand> {
 
-        private final int nth;
+        private final Disaster.Crash crash;
         private int received;
 
-        Crashing(int nth) {
+        Crashing(Disaster.Crash crash) {
             super(RecoveryCommand.class);
-            this.nth = nth;
+            this.crash = crash;
         }
 
         @Override
@@ -45,7 +45,8 @@ public final class CrashingRecoveries implements RecoveryFactory<PendingAckRecov
                 TypedActorContext<RecoveryCommand> context,
                 RecoveryCommand command,
                 ReceiveTarget<RecoveryCommand> target) {
-            if (++received == nth) {
+            if (++received == crash.nth()) {
+                world.unfired().onFired(crash);
                 throw new SimulatedCrash();
             }
             return target.apply(context, command);

@@ -61,7 +61,10 @@ final class DisasterScript {
         } else if (disaster instanceof Disaster.OperatorCommand operatorCommand) {
             schedule(operatorCommand.at(), () -> send(operatorCommand));
         } else if (disaster instanceof Disaster.StartsLate late) {
-            world.at(late.at(), () -> world.recover(world.log(late.log())));
+            world.at(late.at(), () -> {
+                world.unfired().onFired(late);
+                world.recover(world.log(late.log()));
+            });
         } else {
             schedule(disaster.at(), () -> begin(disaster));
         }
@@ -79,12 +82,14 @@ final class DisasterScript {
     private void send(Disaster.OperatorCommand operatorCommand) {
         SimulatedLog log = world.log(operatorCommand.log());
         boolean skip = world.scenario().isSkipAllowed(operatorCommand.log());
+        world.unfired().onFired(operatorCommand);
         world.operator().command(operatorCommand.command(), world.nodeOf(log), log, skip);
     }
 
     private void begin(Disaster disaster) {
         int log = disaster instanceof Disaster.OfLog one ? one.log() : Event.NONE;
         world.trace().add(new Event.DisasterBegan(world.loop().nanos(), Event.NONE, log, disaster));
+        world.unfired().onBegan(disaster);
         if (disaster instanceof Disaster.BookiesDown down) {
             SimulatedBookies.State state =
                     down.hanging() ? SimulatedBookies.State.HANGING : SimulatedBookies.State.REFUSING;
@@ -115,6 +120,7 @@ final class DisasterScript {
         } else if (disaster instanceof Disaster.Fenced fenced) {
             world.logs().fence(world.log(fenced.log()).name());
         } else if (disaster instanceof Disaster.NodeDies dies) {
+            world.unfired().onFired(dies);
             world.replaceNode(dies.node(), TAKEOVER);
         }
     }

@@ -9,10 +9,12 @@ import io.ackrecovery.log.internal.Reply;
 import io.ackrecovery.log.memory.Call;
 import io.ackrecovery.log.memory.Fault;
 import io.ackrecovery.log.memory.FaultPlan;
+import io.ackrecovery.simulation.Disaster;
 import io.ackrecovery.simulation.Disaster.BadCall;
 import io.ackrecovery.simulation.Disaster.Step;
 import io.ackrecovery.simulation.time.EventLoop;
 import io.ackrecovery.store.replay.StoreSettings;
+import io.ackrecovery.supervisor.policy.Causes;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -44,18 +46,26 @@ final class Network implements FaultPlan {
     private final Latencies latencies;
     private final StoreSettings deadlines;
     private final ScriptedFailures failures;
+    private final UnfiredDisasters unfired;
     private final Map<NthCall, BadCall> script = new HashMap<>();
     private final Map<Integer, Duration> hanging = new HashMap<>();
     private boolean metadataLost;
     private CallSite currentCall;
     private int nth;
 
-    Network(EventLoop loop, Trace trace, SimulatedBookies bookies, StoreSettings deadlines, ScriptedFailures failures) {
+    Network(
+            EventLoop loop,
+            Trace trace,
+            SimulatedBookies bookies,
+            StoreSettings deadlines,
+            ScriptedFailures failures,
+            UnfiredDisasters unfired) {
         this.loop = loop;
         this.trace = trace;
         this.bookies = bookies;
         this.deadlines = deadlines;
         this.failures = failures;
+        this.unfired = unfired;
         this.latencies = new Latencies(loop);
     }
 
@@ -106,6 +116,7 @@ final class Network implements FaultPlan {
 
     private void answered(CallSite site, int number, Object value, Throwable failure) {
         if (site.node().isAlive()) {
+            unfired.onAnswered(site, value, Causes.unwrap(failure));
             trace.add(new Event.Answered(
                     loop.nanos(), site.node().number(), site.log().number(), site.call(), number, value, failure));
         }
@@ -127,16 +138,41 @@ final class Network implements FaultPlan {
         }
         BadCall bad = script.remove(new NthCall(log, call, number));
         if (bad != null) {
+            unfired.onFired(bad);
             return fault(site, bad);
         }
         if (hanging.containsKey(log) && call != Call.CLOSE) {
+            unfired.onMet(Disaster.Hangs.class, hangs -> hangs.log() == log);
             return failing(site, hanging.get(log).toNanos(), unavailable(site));
         }
-        return switch (reached(site)) {
+        SimulatedBookies.State state = reached(site);
+        if (state == SimulatedBookies.State.UP) {
+            unfired.onMet(Disaster.Slowness.class, any -> true);
+        } else {
+            onUnreachable(site);
+        }
+        return switch (state) {
             case UP -> call == Call.READ ? throughWindows(site) : later(site, latencies.of(call));
             case REFUSING -> failing(site, latencies.ofFailure(), unavailable(site));
             case HANGING -> failing(site, CLIENT_TIMEOUT, unavailable(site));
         };
+    }
+
+    private void onUnreachable(CallSite site) {
+        if (site.call() == Call.READ || site.call() == Call.EVIDENCE) {
+            bookies.copiesOf(site.from().ledgerId()).forEach(bookie -> onAsked(site, bookie));
+        } else if (metadataLost) {
+            unfired.onMet(Disaster.MetadataLost.class, any -> true);
+        } else {
+            unfired.onMet(Disaster.BookiesDown.class, any -> true);
+        }
+    }
+
+    private void onAsked(CallSite site, String bookie) {
+        unfired.onMet(Disaster.BookiesDown.class, down -> bookies.affects(down, bookie));
+        unfired.onMet(
+                Disaster.StuckReadThread.class,
+                stuck -> bookies.affects(stuck, bookie, site.from().ledgerId()));
     }
 
     private Fault throughWindows(CallSite site) {
@@ -185,6 +221,7 @@ final class Network implements FaultPlan {
 
     /** Sends a read to one bookie. */
     CompletableFuture<Response> request(CallSite site, String bookie, int entries) {
+        onAsked(site, bookie);
         return switch (bookies.stateOf(bookie, site.from().ledgerId())) {
             case UP -> enqueue(site, bookie, entries);
             case REFUSING -> respond(latencies.ofFailure(), Response.DISCONNECTED);
@@ -193,6 +230,7 @@ final class Network implements FaultPlan {
     }
 
     private CompletableFuture<Response> enqueue(CallSite site, String bookie, int entries) {
+        unfired.onMet(Disaster.BusyBookies.class, any -> true);
         OptionalLong wait = bookies.accept(bookie, entries, loop.nanos());
         if (wait.isEmpty()) {
             trace.add(new Event.ReadRefused(

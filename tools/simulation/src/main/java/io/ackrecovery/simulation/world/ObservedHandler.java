@@ -15,6 +15,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,9 +57,31 @@ final class ObservedHandler<R> implements RecordHandler<ObservedHandler.Decoded<
         return isActive() ? own : acceptingAll();
     }
 
+    private <T> T call(Function<RecordHandler<R>, T> method) {
+        try {
+            return method.apply(handler());
+        } catch (RuntimeException | AssertionError failure) {
+            noted(failure);
+            throw failure;
+        }
+    }
+
+    private void run(Consumer<RecordHandler<R>> method) {
+        call(handler -> {
+            method.accept(handler);
+            return handler;
+        });
+    }
+
+    /** The replay gives a failed assertion a verdict like any other failure, which would hide it from the test. */
+    private Throwable noted(Throwable failure) {
+        world.outcomes().onHandlerFailed(log.number(), failure);
+        return failure;
+    }
+
     @Override
     public Decoder<Decoded<R>> decoder() {
-        Decoder<R> decoder = handler().decoder();
+        Decoder<R> decoder = call(RecordHandler::decoder);
         return entry -> new Decoded<>(traced(entry), isActive() ? decode(decoder, entry) : null);
     }
 
@@ -76,7 +100,11 @@ final class ObservedHandler<R> implements RecordHandler<ObservedHandler.Decoded<
             if (failure instanceof MalformedRecord) {
                 log.onDamaged(entry.position(), false);
             }
-            world.trace().add(new Event.DecodeFailed(world.loop().nanos(), node.number(), log.number(), failure));
+            world.trace()
+                    .add(new Event.DecodeFailed(world.loop().nanos(), node.number(), log.number(), noted(failure)));
+            throw failure;
+        } catch (AssertionError failure) {
+            noted(failure);
             throw failure;
         }
     }
@@ -84,7 +112,8 @@ final class ObservedHandler<R> implements RecordHandler<ObservedHandler.Decoded<
     @Override
     public CompletionStage<Void> apply(List<Decoded<R>> records) {
         return target.apply(
-                records.stream().map(Decoded::traced).toList(), count -> applyAndWait(records.subList(0, count)));
+                records.stream().map(Decoded::traced).toList(),
+                count -> applyAndWait(records.subList(0, count)).map(this::noted));
     }
 
     /**
@@ -123,17 +152,17 @@ final class ObservedHandler<R> implements RecordHandler<ObservedHandler.Decoded<
 
     @Override
     public void onApplied(List<Decoded<R>> records) {
-        handler().onApplied(values(records));
+        run(handler -> handler.onApplied(values(records)));
     }
 
     @Override
     public void onSkipped(LogGap gap, boolean mayReturn) {
-        handler().onSkipped(gap, mayReturn);
+        run(handler -> handler.onSkipped(gap, mayReturn));
     }
 
     @Override
     public Optional<LogPosition> trimmable() {
-        Optional<LogPosition> upTo = handler().trimmable();
+        Optional<LogPosition> upTo = call(RecordHandler::trimmable);
         upTo.ifPresent(position ->
                 world.trace().add(new Event.Settled(world.loop().nanos(), node.number(), log.number(), position)));
         return upTo;
@@ -141,16 +170,16 @@ final class ObservedHandler<R> implements RecordHandler<ObservedHandler.Decoded<
 
     @Override
     public boolean isTrimBlocked() {
-        return handler().isTrimBlocked();
+        return call(RecordHandler::isTrimBlocked);
     }
 
     @Override
     public void onTrimmed(LogPosition upTo) {
-        handler().onTrimmed(upTo);
+        run(handler -> handler.onTrimmed(upTo));
     }
 
     @Override
     public void onLogReleased() {
-        handler().onLogReleased();
+        run(RecordHandler::onLogReleased);
     }
 }

@@ -5,12 +5,18 @@ import io.ackrecovery.supervisor.status.RecoveryPhase;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 
-/** Keeps the latest outcome of each log, and counts the decisions of each row of the policy. */
+/** Keeps the latest outcome and the first failed assertion of each log, and counts the decisions of each row of the policy. */
 final class OutcomeCollector implements Trace.Watcher {
+
+    /** A chain of causes can be a cycle. */
+    private static final int MOST_CAUSES = 16;
 
     private final Map<Integer, Outcome> outcomes = new HashMap<>();
     private final Map<Class<?>, Integer> decisions = new LinkedHashMap<>();
+    private final Map<Integer, AssertionError> failedAssertions = new HashMap<>();
 
     @Override
     public void on(Event event) {
@@ -27,6 +33,17 @@ final class OutcomeCollector implements Trace.Watcher {
 
     void onDecided(Class<?> row) {
         decisions.merge(row, 1, Integer::sum);
+    }
+
+    void onHandlerFailed(int log, Throwable failure) {
+        Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(MOST_CAUSES)
+                .filter(AssertionError.class::isInstance)
+                .forEach(error -> failedAssertions.putIfAbsent(log, (AssertionError) error));
+    }
+
+    Map<Integer, AssertionError> failedAssertions() {
+        return Map.copyOf(failedAssertions);
     }
 
     Map<Integer, Outcome> outcomes() {

@@ -15,6 +15,11 @@ final class ScriptedFailures {
 
     private final Map<Site, List<Throws>> script = new HashMap<>();
     private final Map<Site, Long> taken = new HashMap<>();
+    private final UnfiredDisasters unfired;
+
+    ScriptedFailures(UnfiredDisasters unfired) {
+        this.unfired = unfired;
+    }
 
     void add(Throws fault) {
         script.computeIfAbsent(new Site(fault.log(), fault.step()), none -> new ArrayList<>())
@@ -25,8 +30,8 @@ final class ScriptedFailures {
         script.clear();
     }
 
-    /** Returns the failure of the step that follows after {@code ahead} further ones, and counts nothing. */
-    Optional<Throwable> peek(int log, Step step, int ahead) {
+    /** Returns the fault of the step that follows after {@code ahead} further ones, and counts nothing. */
+    Optional<Throws> peek(int log, Step step, int ahead) {
         Site site = new Site(log, step);
         List<Throws> faults = script.get(site);
         if (faults == null) {
@@ -35,8 +40,12 @@ final class ScriptedFailures {
         long nth = taken.getOrDefault(site, 0L) + ahead + 1;
         return faults.stream()
                 .filter(fault -> nth >= fault.nth() && nth - fault.nth() < fault.times())
-                .map(Throws::failure)
                 .findFirst();
+    }
+
+    Throwable fire(Throws fault) {
+        unfired.onFired(fault);
+        return fault.failure();
     }
 
     void count(int log, Step step, long steps) {
@@ -45,7 +54,7 @@ final class ScriptedFailures {
 
     /** Counts one step, and returns its failure. */
     Optional<Throwable> take(int log, Step step) {
-        Optional<Throwable> failure = peek(log, step, 0);
+        Optional<Throwable> failure = peek(log, step, 0).map(this::fire);
         count(log, step, 1);
         return failure;
     }

@@ -2,6 +2,7 @@ package io.ackrecovery.simulation.world;
 
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.internal.Reply;
+import io.ackrecovery.simulation.Disaster.BookiesDown;
 import io.ackrecovery.simulation.Disaster.StuckReadThread;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -89,9 +90,16 @@ final class SimulatedBookies {
     /** The state of a bookie for the reads of one ledger. */
     State stateOf(String name, long ledger) {
         int bookie = numberOf(name);
-        boolean isStuck = stuck.stream()
-                .anyMatch(one -> one.bookie() == bookie && one.thread() == ledger % StuckReadThread.THREADS);
+        boolean isStuck = stuck.stream().anyMatch(one -> affects(one, name, ledger));
         return isStuck && bookies[bookie] == State.UP ? State.HANGING : bookies[bookie];
+    }
+
+    boolean affects(StuckReadThread thread, String name, long ledger) {
+        return thread.bookie() == numberOf(name) && thread.thread() == ledger % StuckReadThread.THREADS;
+    }
+
+    boolean affects(BookiesDown down, String name) {
+        return Math.floorMod(numberOf(name) - down.first(), bookies.length) < down.count();
     }
 
     /** Returns the nanoseconds until the bookie has read the entries; empty if its queue is full. */

@@ -3,6 +3,7 @@ package io.ackrecovery.simulation.world;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.internal.Read;
 import io.ackrecovery.log.internal.Reply;
+import io.ackrecovery.simulation.Disaster.CorruptCopy;
 import io.ackrecovery.simulation.world.Network.Response;
 import java.util.Arrays;
 import java.util.List;
@@ -63,6 +64,14 @@ final class SimulatedRead implements Read.OfLedger {
         for (int offset = 0; offset < replies.length; offset++) {
             LogPosition entry = new LogPosition(ledger(), site.from().entryId() + offset);
             Reply reply = response.reply(world.bookies().copyOn(copy, entry));
+            if (reply == Reply.WRONG_DIGEST) {
+                world.unfired()
+                        .onMet(
+                                CorruptCopy.class,
+                                corrupt -> world.log(corrupt.log())
+                                        .at(corrupt.where())
+                                        .equals(entry));
+            }
             if (reply.outweighs(replies[offset])) {
                 replies[offset] = reply;
             }

@@ -1,8 +1,10 @@
 package io.ackrecovery.simulation.world;
 
 import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.simulation.Disaster.BadTarget;
 import io.ackrecovery.simulation.Disaster.Step;
 import io.ackrecovery.simulation.Disaster.TargetFault;
+import io.ackrecovery.simulation.Disaster.Throws;
 import io.ackrecovery.simulation.time.EventLoop;
 import io.ackrecovery.store.PendingAckEntry;
 import io.ackrecovery.store.PendingAckTarget;
@@ -90,6 +92,7 @@ public final class SimulatedTarget implements PendingAckTarget {
             world.scenario().policy().work(node, loop, work, () -> complete(answer, null));
             return answer;
         }
+        onFired(given, fault);
         switch (fault) {
             case FAILS -> loop.after(work, () -> complete(answer, UnexpectedFailures.failure(loop.random())));
             case SLOW -> loop.after(SLOW, () -> complete(answer, null));
@@ -108,13 +111,19 @@ public final class SimulatedTarget implements PendingAckTarget {
         return answer;
     }
 
+    private void onFired(int nth, TargetFault fault) {
+        world.unfired().onFired(new BadTarget(log.number(), nth, fault));
+    }
+
     /** Applies the entries before the first that a disaster makes fail. Returns the failure of the batch. */
     private Optional<Throwable> applyUntilFailure(int size, IntFunction<Optional<Throwable>> effect) {
         for (int index = 0; index < size; index++) {
-            Optional<Throwable> scripted = world.failures().peek(log.number(), Step.APPLY, index);
+            Optional<Throws> scripted = world.failures().peek(log.number(), Step.APPLY, index);
             if (scripted.isPresent()) {
                 Optional<Throwable> earlier = index == 0 ? Optional.empty() : effect.apply(index);
-                return earlier.isPresent() ? earlier : Optional.of(new PartlyApplied(index, scripted.get()));
+                return earlier.isPresent()
+                        ? earlier
+                        : Optional.of(new PartlyApplied(index, world.failures().fire(scripted.get())));
             }
         }
         return effect.apply(size);
@@ -167,6 +176,11 @@ public final class SimulatedTarget implements PendingAckTarget {
     @Override
     public Optional<TopicPosition> settled() {
         if (faults.containsValue(TargetFault.HIDES_SETTLED)) {
+            faults.forEach((nth, fault) -> {
+                if (fault == TargetFault.HIDES_SETTLED) {
+                    onFired(nth, fault);
+                }
+            });
             throw new IllegalStateException("simulated failure of settled()");
         }
         return Optional.of(settledAt(log, world.loop().nanos()));

@@ -49,7 +49,8 @@ public final class World implements AutoCloseable {
     private final FigureCollector figures;
     private final PhaseTracker phases = new PhaseTracker();
     private final OutcomeCollector outcomes = new OutcomeCollector();
-    private final ScriptedFailures failures = new ScriptedFailures();
+    private final ScriptedFailures failures;
+    private final UnfiredDisasters unfired;
     private int nodesMade;
     private boolean scenarioEnded;
     private @Nullable RuntimeException aborted;
@@ -67,7 +68,9 @@ public final class World implements AutoCloseable {
         this.trace = new Trace(hashing);
         this.logs = new InMemoryLogs(loop);
         this.bookies = new SimulatedBookies(scenario.bookies(), scenario.seed());
-        this.network = new Network(loop, trace, bookies, settings.store(), failures);
+        this.unfired = new UnfiredDisasters(scenario.disasters(), loop::nanos);
+        this.failures = new ScriptedFailures(unfired);
+        this.network = new Network(loop, trace, bookies, settings.store(), failures, unfired);
         this.figures = new FigureCollector(scenario, bookies);
         logs.faults(network);
         for (int i = 0; i < scenario.logs(); i++) {
@@ -104,6 +107,7 @@ public final class World implements AutoCloseable {
         Figures taken = figures.figures();
         Map<Integer, Outcome> reached = outcomes.outcomes();
         Map<Class<?>, Integer> decided = outcomes.decisions();
+        List<Disaster> missed = unfired.list();
         if (scenario.policy() == Policy.SUPERVISED && !isBroken()) {
             new HealAndClose(this).run();
         }
@@ -118,7 +122,9 @@ public final class World implements AutoCloseable {
                 trace.events(),
                 trace.hash(),
                 reached,
-                decided);
+                decided,
+                missed,
+                outcomes.failedAssertions());
     }
 
     void recover(SimulatedLog log) {
@@ -229,6 +235,10 @@ public final class World implements AutoCloseable {
 
     ScriptedFailures failures() {
         return failures;
+    }
+
+    UnfiredDisasters unfired() {
+        return unfired;
     }
 
     OutcomeCollector outcomes() {
