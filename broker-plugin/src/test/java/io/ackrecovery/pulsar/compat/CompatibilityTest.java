@@ -42,7 +42,7 @@ class CompatibilityTest {
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "STORE_WAITING_MESSAGE")
     void aRemovedOrRetypedMemberHasTheReactionThatTheManualStates(Member member) throws IOException {
         String row = Files.readAllLines(Path.of("../docs/development/corrections.md")).stream()
-                .filter(line -> line.startsWith("| " + member + " | " + member.feature + " |"))
+                .filter(line -> line.startsWith("| " + member.feature + " |"))
                 .findFirst()
                 .orElseThrow();
         String stated = row.endsWith("| no start |")
@@ -99,8 +99,8 @@ class CompatibilityTest {
     }
 
     @Test
-    void everyReleaseButThoseOfTheReadmeGetsAWarning() throws IOException {
-        assertThat(Files.readAllLines(Path.of("../README.md")).stream()
+    void everyReleaseButThoseOfTheManualGetsAWarning() throws IOException {
+        assertThat(Files.readAllLines(Path.of("../docs/install.md")).stream()
                         .filter(line -> line.endsWith(" or later |"))
                         .flatMap(row -> Stream.of(row.split(" \\| ", -1)[1].split(", ", -1))))
                 .containsExactlyElementsOf(UnsupportedPulsar.TESTED)

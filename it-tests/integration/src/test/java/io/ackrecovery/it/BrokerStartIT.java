@@ -109,7 +109,7 @@ class BrokerStartIT {
 
     @Test
     void aBrokerWithAnUnknownSettingAndTheServletDoesNotStart() throws Exception {
-        install(linesOfTheReadme());
+        install(linesOfTheManual());
         Files.writeString(conf(), "ackRecoveryStoreOpenTimout=7s", StandardOpenOption.APPEND);
 
         try (JavaProcess broker = JavaProcess.broker(home)) {
@@ -119,8 +119,8 @@ class BrokerStartIT {
     }
 
     @Test
-    void theDashboardRetriesForASuperuserAfterTheStepsOfTheReadme() throws Exception {
-        install(linesOfTheReadme());
+    void theDashboardRetriesForASuperuserAfterTheStepsOfTheManual() throws Exception {
+        install(linesOfTheManual());
 
         retriesOnTheDashboard("Ack Recovery is active: ");
     }
@@ -137,7 +137,7 @@ class BrokerStartIT {
 
     @Test
     void theFormerSettingsAndPathsWork() throws Exception {
-        List<String> lines = new ArrayList<>(linesOfTheReadme());
+        List<String> lines = new ArrayList<>(linesOfTheManual());
         lines.addAll(Files.readAllLines(Path.of("../../broker-plugin/src/test/resources/former-broker.conf")));
         lines.addAll(List.of(
                 "ackRecovery.supervisor.maxPermits=7",
@@ -224,9 +224,9 @@ class BrokerStartIT {
         browser.press("\uE007");
     }
 
-    /** What the README adds to broker.conf. */
-    private static List<String> linesOfTheReadme() throws IOException {
-        return Files.readAllLines(Path.of("../..", "README.md")).stream()
+    /** What the manual adds to broker.conf. */
+    private static List<String> linesOfTheManual() throws IOException {
+        return Files.readAllLines(Path.of("../..", "docs/install.md")).stream()
                 .filter(line -> line.matches("\\w+=\\S+"))
                 .toList();
     }

@@ -44,6 +44,17 @@ class DocumentationTest {
     }
 
     @Test
+    void theReadmeHasEachClassUnderItsVerdict() {
+        String readme = Project.read("README.md");
+
+        assertThat(PendingAckFailurePolicy.standard().describe()).allSatisfy(row -> {
+            String verdict = row.rule().text().replaceFirst("\\W.*", "");
+            assertThat(between(readme, "| **" + verdict + "** |", "|"))
+                    .contains(row.failure().replace(" Throwable", ""));
+        });
+    }
+
+    @Test
     void theConfigurationPageMatchesTheReferenceFiles() throws IOException {
         assertGenerated("docs/configuration.md", ConfigurationPage.forOperators());
         assertGenerated("docs/development/tuning.md", ConfigurationPage.forTuning());

@@ -26,7 +26,7 @@ class ExamplesTest {
 
     private static final Pattern BLOCK = Pattern.compile("(?s)```java\n(.*?)```");
     private static final Pattern EXCERPT =
-            Pattern.compile("(?s)From \\[[^]]*]\\((?:\\.\\./)+(examples/[^)]*)\\):\n\n```\\w+\n(.*?)```");
+            Pattern.compile("(?s)From \\[[^]]*]\\((?:\\.\\./)*(examples/[^)]*)\\):\n\n```\\w+\n(.*?)```");
 
     @TempDir
     private Path folder;
@@ -45,12 +45,23 @@ class ExamplesTest {
 
     @Test
     void excerptsAreInTheirFiles() {
-        assertThat(EXCERPT.matcher(Project.libraryManual()).results())
+        assertThat(EXCERPT.matcher(Project.read("README.md") + Project.libraryManual())
+                        .results())
                 .hasSizeGreaterThan(6)
                 .allSatisfy(excerpt -> assertThat(
                                 Project.read(excerpt.group(1)).lines().map(String::strip))
                         .containsSequence(
                                 excerpt.group(2).lines().map(String::strip).toList()));
+    }
+
+    /** The tests with brokers follow the manual. */
+    @Test
+    void theSetUpOfTheReadmeIsAPartOfTheManual() {
+        String manual = Project.read("docs/install.md") + Project.read("docs/cluster.md");
+
+        assertThat(Project.read("README.md").lines().filter(line -> line.matches("\\w+=\\S+|cp .*")))
+                .hasSizeGreaterThan(5)
+                .isSubsetOf(manual.lines().toList());
     }
 
     @Test

@@ -8,7 +8,7 @@ import java.util.List;
 import org.apache.pulsar.PulsarVersion;
 import org.junit.jupiter.api.Test;
 
-/** The table of supported versions in the README names what the other tests of this line run with. */
+/** The table of supported versions in the manual names what the other tests of this line run with. */
 class CompatibilityTableIT {
 
     @Test
@@ -16,7 +16,7 @@ class CompatibilityTableIT {
         String version = PulsarVersion.getVersion();
         String line = version.substring(0, version.lastIndexOf('.'));
 
-        List<String> row = Files.readAllLines(Path.of("../../../README.md")).stream()
+        List<String> row = Files.readAllLines(Path.of("../../../docs/install.md")).stream()
                 .filter(text -> text.startsWith("| " + line + " "))
                 .map(text -> List.of(text.split(" *\\| *")))
                 .findFirst()

@@ -99,10 +99,10 @@ class InstallationIT {
     }
 
     @Test
-    void checkFindsNothingToChangeInTheLinesOfTheReadme() throws Exception {
+    void checkFindsNothingToChangeInTheLinesOfTheManual() throws Exception {
         install(
                 UNUSED_METADATA,
-                Files.readAllLines(PROJECT.resolve("README.md")).stream()
+                Files.readAllLines(PROJECT.resolve("docs/install.md")).stream()
                         .filter(line -> line.matches("\\w+=\\S+"))
                         .toArray(String[]::new));
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The plug-in's main job, on a broker with the README's installation and the logs of a stock broker. */
+/** The plug-in's main job, on a broker with the manual's installation and the logs of a stock broker. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class InstalledRepairIT {
 

@@ -32,7 +32,7 @@ final class PulsarHost {
     private static final Path ADMIN = PROJECT.resolve("tools/pulsar-admin/target");
 
     /** The property selects the steps of another release. */
-    private static final Path README = PROJECT.resolve(System.getProperty("ackrecovery.it.readme", "README.md"));
+    private static final Path MANUAL = PROJECT.resolve(System.getProperty("ackrecovery.it.readme", "docs/install.md"));
 
     /** The ids need no account. */
     enum User {
@@ -122,7 +122,7 @@ final class PulsarHost {
                 .isTrue();
     }
 
-    /** Follows the README as root, with the broker's settings in this file of {@code conf}. */
+    /** Follows the manual as root, with the broker's settings in this file of {@code conf}. */
     void install(String conf) throws Exception {
         Path release = folder.resolve("release");
         PluginFiles.current().install(release.resolve("pulsar"));
@@ -131,7 +131,7 @@ final class PulsarHost {
                 cp '%s'/*.nar '%2$s'/cliextensions/* release/pulsar/cliextensions
                 cp -r '%2$s/broker-bin' release/bin
                 chmod -R a+rX release""".formatted(ADMIN, PROJECT.resolve("distribution/src/main")));
-        for (String line : Files.readAllLines(README)) {
+        for (String line : Files.readAllLines(MANUAL)) {
             if (line.matches("(cp|install) .*")) {
                 String command =
                         line.replace("/opt/pulsar", "../pulsar").replace("-o pulsar", "-o " + User.SERVICE.owner());

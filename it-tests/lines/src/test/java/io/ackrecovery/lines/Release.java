@@ -8,7 +8,7 @@ final class Release {
 
     private Release() {}
 
-    /** False if {@code .ci/pulsar} has chosen the release, which the README and the plug-in may not know yet. */
+    /** False if {@code .ci/pulsar} has chosen the release, which the manual and the plug-in may not know yet. */
     static boolean isDefault() {
         return System.getProperty("other.pulsar") == null;
     }

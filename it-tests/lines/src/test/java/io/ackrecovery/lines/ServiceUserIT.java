@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A broker with the README's installation under a service user, and two other users of {@code pulsar-admin}. */
+/** A broker with the manual's installation under a service user, and two other users of {@code pulsar-admin}. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @EnabledIfSystemProperty(named = "user.name", matches = "root")
 class ServiceUserIT {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A standalone with this line's defaults and the README's installation, under a service user. */
+/** A standalone with this line's defaults and the manual's installation, under a service user. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class StandaloneIT {
 

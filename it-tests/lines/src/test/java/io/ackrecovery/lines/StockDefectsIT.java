@@ -121,7 +121,7 @@ class StockDefectsIT {
 
     /** An untested release is compared with the last one before it. */
     private static String statedFor(LostLedger kind) throws IOException {
-        List<List<String>> table = Files.readAllLines(Path.of("../../../README.md")).stream()
+        List<List<String>> table = Files.readAllLines(Path.of("../../../docs/changes-to-pulsar.md")).stream()
                 .dropWhile(line -> !line.startsWith("| stock Pulsar |"))
                 .takeWhile(line -> line.startsWith("|"))
                 .map(line -> List.of(line.split(" *\\| *")))
