@@ -25,7 +25,7 @@ public record Copy(Reply reply, long entry, long confirmed, long length) {
         return reply == Reply.INTACT || reply == Reply.WRONG_DIGEST;
     }
 
-    /** Whether the bookie runs and lacks the entry. True also if it {@link #isUnknown does not know} that it had it. */
+    /** Whether the bookie has answered that it lacks the entry, or with {@link Reply#UNKNOWN} after a lost disk. */
     public boolean isMissing() {
         return reply.isDenial() || isUnknown();
     }

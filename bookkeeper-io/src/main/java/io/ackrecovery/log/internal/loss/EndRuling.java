@@ -9,8 +9,8 @@ import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.bookkeeper.net.BookieId;
 
 /**
- * Decides who may find the end of a ledger whose bookies may have come back empty: a pure function. BookKeeper's
- * recovery believes such a bookie that the ledger has no more entries.
+ * Decides how to find the last entry of a ledger whose bookies may have come back empty: a pure function. Such a
+ * bookie answers "no such entry", and BookKeeper's recovery then closes the ledger too early.
  *
  * @param younger see {@link LedgerCopies#isFormattedSince}
  * @param lastEntries the answers of the last ensemble, or of {@code younger} alone if those are simply new
@@ -22,9 +22,9 @@ public record EndRuling(LedgerMetadata ledger, List<BookieId> younger, Map<Booki
         TRUSTED,
         /** The bookies without a sign of a lost disk have each confirmed entry, so their copies show the end. */
         FROM_COPIES,
-        /** Entries may be cut off, and waiting would not save them. */
+        /** The ledger may lose its last entries, or has lost them. Waiting for a bookie would not prevent that. */
         DOUBTFUL,
-        /** BookKeeper would cut off entries that may have a copy, and the end is not known. */
+        /** BookKeeper's recovery would drop entries that another bookie may still store. The last entry is not known yet. */
         WAIT
     }
 

@@ -33,7 +33,7 @@ record ChecksAfterSkip(Brokers brokers, Caller caller) {
         });
     }
 
-    /** An all-clear needs one from each look. A broker of release 1.1.0 does not add its look to its facts. */
+    /** No findings count as healthy only if each broker's check agrees. Release 1.1.0 omits that check from its facts. */
     private static ClusterDiagnosis confirmed(ClusterDiagnosis found, Gathered looks) {
         boolean isClear =
                 looks.missing().isEmpty() && looks.answers().values().stream().allMatch(ChecksAfterSkip::isClear);

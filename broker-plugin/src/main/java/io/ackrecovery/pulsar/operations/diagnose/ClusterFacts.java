@@ -62,7 +62,7 @@ record ClusterFacts(
         return brokers.stream().flatMap(broker -> Stream.ofNullable(broker.storage()));
     }
 
-    /** The bookies to name to a repair. */
+    /** The bookies for {@code repair --bookies}. */
     Set<String> suspects() {
         Set<String> all = new HashSet<>(bookiesDown());
         all.addAll(emptied.bookies());

@@ -123,7 +123,7 @@ final class Draft {
         return this;
     }
 
-    /** Continues the chain with a finding that must end first. */
+    /** Appends the finding that causes this one, with its steps. */
     Draft because(Draft deeper) {
         suspects.addAll(deeper.suspects);
         details.add(deeper.summary);

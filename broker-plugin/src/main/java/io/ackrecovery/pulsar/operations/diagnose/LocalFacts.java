@@ -74,7 +74,7 @@ record LocalFacts(
     private CompletableFuture<TopicFacts> partition(
             String name, @Nullable String only, List<Log> logs, int max, EntryReads reads, boolean isChecked) {
         Owner self = Owner.answering(broker.getBrokerId());
-        // The partitions share the checks of bookies as they share the subscriptions.
+        // The limit of bookie checks, like that of subscriptions, applies to all partitions together.
         int maxChecks = Math.max(1, LedgerChecks.MAX_RECOVERIES * max / MAX_SUBSCRIPTIONS);
         List<Log> listed = logs.stream().limit(max + 1L).toList();
         CompletableFuture<?> load = broker.getBrokerService().getTopics().get(name);

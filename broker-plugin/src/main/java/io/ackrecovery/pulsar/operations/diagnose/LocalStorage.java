@@ -34,7 +34,7 @@ import org.apache.pulsar.broker.service.persistent.PersistentTopic;
 import org.apache.pulsar.common.naming.TopicName;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the {@link StorageFacts} of this broker. Concurrent requests share one look. Use it only on its thread. */
+/** Collects the {@link StorageFacts} of this broker. Concurrent requests share one result. Use it only on its thread. */
 final class LocalStorage {
     /** Below the default time for which another broker waits for the answer. */
     private static final Duration TIMEOUT = Duration.ofSeconds(7);

@@ -15,7 +15,7 @@ record TopicDamage(Kind kind, String error, @Nullable CopyFacts copies, long at)
     enum Kind {
         /** The last load has failed. A ledger that was deleted is one that deduplication must read. */
         LOAD,
-        /** A version of the schema has no copy. Without a ledger, the topic has no schema that its messages need. */
+        /** A version of the schema has no copy. If {@code copies} is null, the whole schema is missing. */
         SCHEMA,
         COMPACTED
     }

@@ -62,7 +62,7 @@ record TopicFacts(
      * @param unread the entries after the read position that no transaction holds back
      * @param progress changes whenever the subscription reads or delivers
      * @param unreadable null if the next entry can be read, or no consumer waits for it
-     * @param untried whether the limit of reads has left it open if the next entry can be read
+     * @param untried whether the next entry was not read, because the limit of reads was reached
      */
     record Subscription(
             String name,

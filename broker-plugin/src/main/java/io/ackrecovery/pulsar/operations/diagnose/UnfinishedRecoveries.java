@@ -105,7 +105,7 @@ public final class UnfinishedRecoveries implements RecoveryObserver {
 
     private static RecoveryFacts.Failure describe(Throwable cause, RecoveryStatus status) {
         LogGap gap = cause instanceof LogException failure ? failure.gap() : null;
-        // Without a gap, only a snapshot can be skipped.
+        // If the failure names no entries, only a snapshot can be skipped.
         boolean awaitsSnapshot =
                 gap == null && status.skippable() && LogKind.of(status.id()) == LogKind.TRANSACTION_BUFFER;
         return new RecoveryFacts.Failure(

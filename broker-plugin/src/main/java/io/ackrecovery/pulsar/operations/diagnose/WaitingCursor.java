@@ -23,7 +23,7 @@ import org.apache.pulsar.broker.transaction.buffer.impl.SupervisedTransactionBuf
 /**
  * A cursor of a loaded topic that could read now.
  *
- * @param readPosition at the time of the look
+ * @param readPosition when the cursor was examined
  */
 record WaitingCursor(PersistentTopic topic, String name, Role role, ManagedCursor cursor, Position readPosition) {
 

@@ -22,7 +22,7 @@ final class Account {
         operator.did(subject, change);
     }
 
-    /** Records a change, with only that part of a log's damage that it has given up. */
+    /** Records a change that loses data. {@code part} must list only what this change has lost, because the result sums all parts. */
     void gaveUp(Damage part, String change) {
         losses.add(part);
         did(part, change);

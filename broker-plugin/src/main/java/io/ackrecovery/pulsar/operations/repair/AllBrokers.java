@@ -15,7 +15,7 @@ import java.util.concurrent.CompletionException;
 /** The requests of a repair to the brokers. None assigns a bundle, which would load its topics. Waits for the answers. */
 record AllBrokers(Brokers brokers, Operator operator) {
 
-    /** Returns the facts of each broker. Stops the repair unless every broker would obey what it records. */
+    /** Returns the facts of each broker. Stops the repair unless every broker supports the losses that a repair stores. */
     Map<String, RepairFacts> facts() {
         Gathered gathered = Work.await(brokers.askAll(count -> request("GET", "facts", Map.of())));
         if (!gathered.missing().isEmpty()) {

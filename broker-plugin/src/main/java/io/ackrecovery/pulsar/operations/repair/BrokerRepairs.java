@@ -142,7 +142,7 @@ public final class BrokerRepairs implements Repairs, AutoCloseable {
             if (found.isEmpty() || found.get().lastCause() == null) {
                 return completedFuture(null);
             }
-            // Without the right cause, a skip applies only to a snapshot.
+            // This skip does not name the recovery's last failure, so it can skip only a snapshot, and no entries.
             return Boolean.parseBoolean(request.parameter("withoutSnapshot"))
                     ? recoveries.skip(log, "").thenCompose(reply -> recoveries.retry(log))
                     : recoveries.retry(log);

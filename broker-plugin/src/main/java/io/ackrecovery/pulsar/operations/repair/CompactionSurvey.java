@@ -18,7 +18,7 @@ record CompactionSurvey(Survey survey, Damage topic) {
         String name = topic.managedLedger();
         LedgerLoss cursor = topic.cursors().get(Compactor.COMPACTION_SUBSCRIPTION);
         if (cursor != null) {
-            // A cursor that only needs closing shows its pointer after that.
+            // If the cursor's ledger only needs closing, the id of the compacted ledger is readable afterwards.
             return cursor.hasLostLastEntry() ? adopt(Pointer.LOST, any -> true) : topic;
         }
         Optional<Long> pointer = Work.await(survey.stored().compactedLedger(name));

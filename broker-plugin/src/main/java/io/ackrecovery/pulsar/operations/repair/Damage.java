@@ -69,13 +69,13 @@ record Damage(
         LOST_BEFORE_HORIZON,
         /** Its newest entry is gone, and the brokers have an interceptor that reads it at each load. */
         NEEDS_LAST_ENTRY,
-        /** BookKeeper may have closed one of its ledgers too early, on the word of an emptied bookie. */
+        /** BookKeeper may have closed one of its ledgers too early, because an emptied bookie reported no entries. */
         MAY_BE_CUT,
         /** The retention or TTL of its namespace deletes messages. Known only for topic policies. */
         EXPIRING,
-        /** Its compactor has lost its pointer, and an operator must choose among the candidates. */
+        /** The compactor's cursor has lost the id of its compacted ledger, and an operator must choose one. */
         UNDECIDED,
-        /** A merge would meet messages of transactions. */
+        /** The entries that would be merged into its new compacted ledger include transactional messages. */
         TRANSACTIONAL,
         /** Its schema has more than one version, so a producer alone cannot restore it. */
         SEVERAL_SCHEMAS,
@@ -153,8 +153,8 @@ record Damage(
     }
 
     /**
-     * Leaves the ledgers that an operator has skipped whole to their skip. It begins at the first failed read, so without
-     * that read, the records that it has passed would come back.
+     * Omits the ledgers that an operator has skipped. A replay skips from its first failed read to the end of such a ledger.
+     * After a repair no read would fail, so the replay would apply records that it has skipped before.
      */
     Damage withoutSkipped(Set<Long> ledgers) {
         return withEntries(entries.stream()
@@ -226,7 +226,7 @@ record Damage(
         return compacted.filter(each -> each.ledger().isAny()).isPresent();
     }
 
-    /** Whether its compacted ledger and the entries which that replaces have each lost a part, and kept another. */
+    /** Whether its compacted ledger is partly readable, and the topic has also lost entries before the compaction horizon. */
     boolean needsMerge() {
         return kind() == Kind.TOPIC
                 && is(Trait.LOST_BEFORE_HORIZON)
@@ -278,7 +278,7 @@ record Damage(
         return hasDamagedLedgers() || hasLostCompacted() || !schemas.isEmpty() || is(Trait.UNDECIDED);
     }
 
-    /** Whether its readers can meet a loss, also one that needs no further change. */
+    /** Whether the log is damaged, or has lost data that needs no further repair. */
     boolean isAffected() {
         return isAny() || is(Trait.REPAIRED) || is(Trait.LOST_BEFORE_HORIZON) || is(Trait.LOADED_AFTER_LOSS);
     }

@@ -14,7 +14,7 @@ record LedgerLoss(long ledger, BitSet gone, long lastEntry, End end) {
     enum End {
         /** The ledger is closed, or its writer or BookKeeper can close it. */
         SAFE,
-        /** The ledger is closed, but perhaps too early, on the word of an emptied bookie. */
+        /** The ledger is closed, but perhaps too early, because an emptied bookie reported no entries. */
         MAY_BE_CUT,
         /** BookKeeper would fail to close it, or would cut off entries that have a copy. */
         UNRECOVERABLE,

@@ -48,7 +48,7 @@ record LedgerRepair(Survey survey, AllBrokers brokers, Account account) {
         survey.ifPermitted(stage, log, damage -> {
             mendCursors(damage);
             if (damage.cursors().containsKey(Compactor.COMPACTION_SUBSCRIPTION)) {
-                // The compactor's cursor may only now show its horizon.
+                // The compaction horizon may have been unreadable until this cursor was repaired.
                 survey.ifPermitted(stage, log, this::giveUpUnlessNeeded);
             } else {
                 giveUpUnlessNeeded(damage);
@@ -61,8 +61,8 @@ record LedgerRepair(Survey survey, AllBrokers brokers, Account account) {
                 .filter(Compacted::isUnlinked)
                 .ifPresent(compacted -> new CompactedRepair(survey, brokers, account)
                         .link(damage, compacted.ledger().ledger(), compacted.horizon()));
-        // A later stage replaces the cursor together with a lost compacted ledger. It must load the segments to delete
-        // them.
+        // A later stage replaces the compactor's cursor together with a lost compacted ledger. The topic of snapshot
+        // segments needs its cursor now, because Pulsar must load that topic to delete it.
         boolean isReplaced = damage.isUnlinked() || (damage.hasLostCompacted() && !damage.hasSegments());
         damage.cursors().forEach((cursor, loss) -> {
             Damage part = Damage.none(damage.log()).withCursor(cursor, loss);
@@ -75,7 +75,7 @@ record LedgerRepair(Survey survey, AllBrokers brokers, Account account) {
         });
     }
 
-    /** Lost snapshots must stay visible until their topics are marked, and lost policies until no message can expire. */
+    /** Leaves a snapshot topic damaged until the snapshot stage, and topic policies while retention or TTL can delete messages. */
     private void giveUpUnlessNeeded(Damage damage) {
         if (!damage.hasLostSnapshots() && !Unrepaired.of(damage).equals(Optional.of(Unrepaired.POLICIES))) {
             giveUpEntries(damage);
@@ -102,7 +102,7 @@ record LedgerRepair(Survey survey, AllBrokers brokers, Account account) {
         }
         Versioned<LedgerMetadata> fenced = fence(seen.ledger());
         LedgerLoss loss = examine(damage, fenced.getValue(), counted);
-        // BookKeeper may have closed it, on the word of an empty bookie.
+        // BookKeeper may have closed the ledger meanwhile, too early, because an emptied bookie reported no entries.
         record(
                 damage,
                 seen.end() == End.LOST && loss.lastEntry() <= seen.lastEntry() ? loss.withEnd(End.LOST) : loss,
@@ -116,7 +116,10 @@ record LedgerRepair(Survey survey, AllBrokers brokers, Account account) {
         return survey.ofListed(damage, ledger, counted, Work.await(losses().latest(damage.managedLedger())));
     }
 
-    /** Appends an empty ledger, of which the interceptor reads nothing, and leaves out the indexes of the lost entries. */
+    /**
+     * Appends an empty ledger, because Pulsar's entry metadata interceptor reads the last ledger's last entry at each load.
+     * Also raises the stored message index, so that no index of a lost message is used again.
+     */
     private void rollOver(Damage damage, Ledger last) {
         Versioned<LedgerMetadata> fenced = fence(last.id());
         LedgerMetadata closed = fenced.getValue().isClosed()

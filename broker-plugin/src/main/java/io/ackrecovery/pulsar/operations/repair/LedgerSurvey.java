@@ -173,7 +173,7 @@ final class LedgerSurvey {
             gone.set(Math.toIntExact(entry));
             bookies.forEach(named::onLacking);
         } else if (entry > confirmed && !isCorrupt) {
-            // It was never confirmed, and so were none after it.
+            // This entry was never confirmed, so no later entry was.
             lastEntry = Math.min(lastEntry, entry - 1);
         } else {
             throw new RepairStopped(
@@ -182,7 +182,7 @@ final class LedgerSurvey {
         }
     }
 
-    /** A cut leaves the last fragment empty, or later entries on another bookie. */
+    /** A ledger that was closed too early has an empty last fragment, or a bookie has confirmed entries after its end. */
     private End endOfClosedLedger() {
         List<BookieId> ensemble = ledger.getEnsembleAt(lastFragment());
         boolean mayBeCut = !recorded.concerns(ledger.getLedgerId())

@@ -133,7 +133,7 @@ record Plan(List<Damage> damaged) {
                 .toList();
     }
 
-    /** The choices for topics that have a pointer, as when a repair is repeated. */
+    /** Reports each --compacted choice for a topic that already has a compacted ledger, as when a repair is repeated. */
     List<Advice.Step> ignored(Map<String, Long> choices) {
         return where(each -> choices.containsKey(each.topic()) && !each.isUnlinked())
                 .flatMap(each ->

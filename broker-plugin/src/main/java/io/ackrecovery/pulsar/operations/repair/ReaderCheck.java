@@ -48,10 +48,10 @@ import org.apache.pulsar.compaction.Compactor;
  */
 record ReaderCheck(Survey survey, PulsarClient client, PulsarAdmin admin, Map<String, Advice.Step> unchecked) {
 
-    /** The holes of a striped ledger repeat, so a reader need not pass all of them. */
+    /** The gaps of a striped ledger repeat, so a reader need not pass all of them. */
     private static final int MESSAGES_PER_LOSS = 20;
 
-    /** Of the subscriptions of one topic. Each costs two readers. */
+    /** The limit of subscription positions that are tested in one topic. Each costs two readers. */
     private static final int MAX_POSITIONS = 20;
 
     /** How long a reader waits for a message before it asks whether the broker has sent all. */
@@ -66,7 +66,7 @@ record ReaderCheck(Survey survey, PulsarClient client, PulsarAdmin admin, Map<St
         }
     }
 
-    /** Fails with the reason if a reader cannot. */
+    /** Fails with the reason if a reader cannot read past a loss. */
     void run(Damage topic) {
         try {
             check(topic);

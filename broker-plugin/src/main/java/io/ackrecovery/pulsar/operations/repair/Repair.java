@@ -48,10 +48,10 @@ final class Repair {
     private Plan plan = new Plan(List.of());
     private final Account account;
 
-    /** The damage at the latest survey. */
+    /** The damage that remained when the logs were last examined. */
     private Plan rest = plan;
 
-    /** The damaged ledgers of other kinds, as sentences. */
+    /** One sentence for each damaged ledger whose kind of data the repair does not support. */
     private List<String> unknown = List.of();
 
     /** The topics that need more bookies than can write, as sentences. */
@@ -103,7 +103,7 @@ final class Repair {
         return report(id);
     }
 
-    /** The plan until the first change, and from then on the account. */
+    /** A preview or refusal reports the planned losses and steps. Once the repair has begun, it reports the actual ones. */
     private RepairReport report(String id) {
         boolean hasBegun = state == State.INCOMPLETE || state == State.REPAIRED;
         Plan lost = hasBegun ? new Plan(account.losses()) : plan;

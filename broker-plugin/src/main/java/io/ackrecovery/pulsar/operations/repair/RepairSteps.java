@@ -67,9 +67,9 @@ final class RepairSteps {
     /** Returns what has not loaded, as sentences. */
     List<String> run(Plan first, List<FoundLog> scope) {
         Plan plan = first;
-        // The unload of a namespace's policies can show that none is lost.
+        // Includes blocked namespaces, because unloading __change_events can show that no policy is lost.
         touched.putAll(first.step(Stage.LOAD, Set.of()).targets());
-        // Such a coordinator could send its low-water mark to a topic as soon as that is mended.
+        // A coordinator that has lost records earlier could send its low-water mark to a topic as soon as that loads.
         first.step(Stage.PROTECT).logs().stream()
                 .filter(each -> !each.isAny())
                 .forEach(each -> work.withRetries(() -> brokers.unload(each.topic())));

@@ -6,10 +6,10 @@ import java.util.Optional;
 
 /**
  * What a repair does about each kind of damage, in this order. The preview, the progress and the result all use this
- * table. docs/development/repair.md lists the readers behind it.
+ * table. docs/development/repair.md lists what reads each kind of data.
  *
- * <p>All ledgers are mended before any request to Pulsar's admin API. Such a request loads topics, and BookKeeper would
- * then believe an empty bookie that a ledger has no entries.
+ * <p>All ledgers are repaired before any request to Pulsar's admin API. Such a request loads topics, and BookKeeper would
+ * then close open ledgers too early, because an emptied bookie reports no entries.
  */
 enum Stage {
     /** First, because Pulsar deletes all versions of a schema when it misses one. */

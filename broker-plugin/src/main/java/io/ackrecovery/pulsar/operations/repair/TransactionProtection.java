@@ -75,7 +75,7 @@ final class TransactionProtection {
         return open.values().stream().flatMap(Set::stream).collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Omits those that the topic has in doubt, and so protects itself. */
+    /** Omits the transactions that are in doubt in the topic, because its buffer already keeps them open. */
     private Set<TxnId> inTopic(StoredLogs logs, FoundLog log) {
         BufferTransactions transactions = new BufferTransactions(aborted -> false);
         if (survey.isReplayed(logs, log)) {
@@ -89,7 +89,7 @@ final class TransactionProtection {
         return found;
     }
 
-    /** Omits those whose messages the cursor has acknowledged, because their end changes nothing. */
+    /** Omits the transactions whose messages the cursor has acknowledged, because their end changes nothing. */
     private Set<TxnId> inSubscription(StoredLogs logs, FoundLog log) {
         FoundLog.Subscription subscription = log.subscription().orElseThrow();
         StoredCursor cursor = Work.await(survey.stored().cursor(subscription.topicLog(), subscription.cursor()));
