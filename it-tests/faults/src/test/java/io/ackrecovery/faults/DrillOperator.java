@@ -71,6 +71,7 @@ final class DrillOperator {
         String diagnosis = shell.run(TOOL + "diagnose").output();
         List<String> repairs = commands(diagnosis, TOOL + "repair ");
         assertThat(repairs).as("printed repairs").isNotEmpty();
+        assertThat(diagnosis).containsOnlyOnce(repairs.get(0));
         assertThat(diagnosis.substring(0, diagnosis.indexOf(repairs.get(0)))).contains("mount");
         return repairs.get(0);
     }
@@ -142,14 +143,18 @@ final class DrillOperator {
         String output = shell.paste(repair + choices + " --yes");
         assertThat(output).doesNotContain("entries without a readable copy");
         int decisions = 0;
-        List<String> ends = commands(output, TOOL + "end-transaction ");
+        List<String> ends = output.contains(TOOL + "find-hanging") ? offeredEnds() : List.of();
         for (int round = 0; !ends.isEmpty(); round++) {
             assertThat(round).as("rounds of decisions").isLessThan(MAX_ROUNDS);
             decisions += decide(ends);
-            ends = commands(shell.run(TOOL + "find-hanging").output(), TOOL + "end-transaction ");
+            ends = offeredEnds();
         }
         say("Repaired. Decisions about transactions: %d.", decisions);
         return output;
+    }
+
+    private List<String> offeredEnds() throws Exception {
+        return commands(shell.run(TOOL + "find-hanging").output(), TOOL + "end-transaction ");
     }
 
     /** Runs BookKeeper's command from this output on the host of that bookie. */

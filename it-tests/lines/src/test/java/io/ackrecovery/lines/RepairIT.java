@@ -70,10 +70,15 @@ class RepairIT {
         String repair = "pulsar-admin ack-recovery repair --namespace public/written --bookies " + bookies.ids(DOOMED);
 
         assertThat(shell.paste(repair))
-                .containsPattern("1 +2 +0 +0 +0 +0 +public/written/orders")
+                .containsPattern("1 +2 +0 +0 +0 +0 +topic: public/written/orders")
                 .contains("Nothing was changed");
         bookies.commit(topic, 2);
-        assertThat(shell.paste(repair + " --yes")).contains("The repair is complete");
+        // The standard error has the progress.
+        assertThat(shell.paste(repair + " --yes 2>/dev/null"))
+                .startsWith("The repair is complete")
+                .containsSubsequence("Left to you", "bookkeeper shell recover", "Given up:", "public/written/orders")
+                .doesNotContain("Start them", "ack-recovery repair")
+                .satisfies(result -> assertThat(result.lines()).hasSizeLessThanOrEqualTo(25));
         bookies.commit(topic, 3);
 
         bookies.reload(topic);

@@ -135,18 +135,17 @@ public final class RepairAdvice {
     }
 
     public static Step forReplicated(String topic) {
-        return new Step(
+        return Step.of(
                 "The repair moves no subscription of " + topic
                         + ". Another Pulsar cluster may still have the lost messages. Diagnose the topic when its consumers stand still.",
-                List.of(),
                 AdminCommands.onTopic("ack-recovery diagnose", topic));
     }
 
     /** @param bookies ids that need no quotes in a shell */
-    public static Step toCopyTheRest(Collection<String> bookies) {
+    public static Step toCopyTheRest(Collection<String> bookies, boolean isAllRepaired) {
         return new Step(
-                "Some ledgers are readable, but lack a copy. Let BookKeeper restore it, unless its autorecovery does. Repair all namespaces first.",
-                List.of(),
+                "Let BookKeeper restore the missing copies, unless its autorecovery does.",
+                isAllRepaired ? List.of() : List.of("Repair all namespaces first."),
                 "bookkeeper shell recover --force --skipUnrecoverableLedgers " + String.join(",", bookies));
     }
 }

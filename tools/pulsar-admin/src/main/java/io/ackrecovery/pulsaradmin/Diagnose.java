@@ -2,6 +2,7 @@ package io.ackrecovery.pulsaradmin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -14,6 +15,9 @@ record Diagnose(BrokerApi api, Output out) {
     static final String FAIL_ON_FINDINGS = "--fail-on-findings";
 
     private static final String TOPIC = "TOPIC";
+
+    /** Brokers send this in place of a command that must not run twice. */
+    private static final String REFERENCE = "The steps above for the same cause also apply here.";
 
     static ParameterDescriptor topic() {
         return ParameterDescriptor.builder()
@@ -41,19 +45,10 @@ record Diagnose(BrokerApi api, Output out) {
                 + diagnosis.path("checkedAt").asText());
         JsonNode findings = diagnosis.path("findings");
         if (findings.isEmpty()) {
-            out.note("");
-            out.note(topic == null ? "Found nothing wrong." : "Found nothing that holds back its consumers.");
+            out.paragraph(topic == null ? "Found nothing wrong." : "Found nothing that holds back its consumers.");
             diagnosis.path("checked").forEach(line -> out.wrap("  ", line.asText()));
         }
-        boolean needsHeading = topic != null;
-        for (JsonNode finding : findings) {
-            if (needsHeading && finding.path("scope").asText().equals("cluster")) {
-                needsHeading = false;
-                out.note("");
-                out.note("The Pulsar cluster is NOT healthy, which can affect this topic and its clients:");
-            }
-            print(finding);
-        }
+        print(findings, topic != null);
         List<String> failures = new ArrayList<>();
         diagnosis.path("incomplete").forEach(line -> failures.add(line.asText()));
         if (Boolean.TRUE.equals(options.get(FAIL_ON_FINDINGS)) && !findings.isEmpty()) {
@@ -64,10 +59,29 @@ record Diagnose(BrokerApi api, Output out) {
         }
     }
 
-    private void print(JsonNode finding) {
-        out.note("");
-        out.note(finding.path("summary").asText());
-        finding.path("details").forEach(line -> out.wrap("  ", line.asText()));
-        finding.path("steps").forEach(out::step);
+    /** A step that findings share gets a number. Later findings refer to it in its place, because the order matters. */
+    private void print(JsonNode findings, boolean isOfTopic) {
+        List<JsonNode> steps = findings.findParents("text");
+        List<JsonNode> numbered = new ArrayList<>();
+        boolean needsHeading = isOfTopic;
+        for (JsonNode finding : findings) {
+            if (needsHeading && finding.path("scope").asText().equals("cluster")) {
+                needsHeading = false;
+                out.paragraph("The Pulsar cluster is NOT healthy, which can affect this topic and its clients:");
+            }
+            out.paragraph(finding.path("summary").asText());
+            finding.path("details").forEach(line -> out.wrap("  ", line.asText()));
+            for (JsonNode step : finding.path("steps")) {
+                if (numbered.contains(step)) {
+                    out.note("  - Step [" + (numbered.indexOf(step) + 1) + "] above.");
+                } else if (Collections.frequency(steps, step) > 1
+                        && !step.path("text").asText().equals(REFERENCE)) {
+                    numbered.add(step);
+                    out.step("[" + numbered.size() + "] ", step);
+                } else {
+                    out.step(step);
+                }
+            }
+        }
     }
 }

@@ -137,7 +137,11 @@ record Output(PrintStream out, boolean json) {
 
     /** A step of advice, with its command if it has one. */
     void step(JsonNode step) {
-        wrap("  - ", step.path("text").asText());
+        step("", step);
+    }
+
+    void step(String label, JsonNode step) {
+        wrap("  - " + label, step.path("text").asText());
         if (step.hasNonNull("command")) {
             note("      " + step.path("command").asText());
         }
@@ -194,6 +198,11 @@ record Output(PrintStream out, boolean json) {
         if (!json) {
             println(text);
         }
+    }
+
+    void paragraph(String firstLine) {
+        note("");
+        note(firstLine);
     }
 
     private static String entries(JsonNode gap) {

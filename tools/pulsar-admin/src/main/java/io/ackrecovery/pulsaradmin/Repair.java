@@ -2,6 +2,7 @@ package io.ackrecovery.pulsaradmin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -23,6 +24,8 @@ record Repair(BrokerApi api, Output out) {
 
     private static final int MAX_LISTED = 10;
     private static final int TOPICS_PER_KIND = 3;
+    private static final String TOOL = "pulsar-admin ack-recovery ";
+    private static final String INCOMPLETE = "The repair is NOT complete. It is safe to repeat it.";
     private static final String ROW = "%5s %9s %5s %8s %8s %10s  %s";
 
     /** Fails after its output if it has refused, or if something may not load after the repair. */
@@ -36,15 +39,14 @@ record Repair(BrokerApi api, Output out) {
                 // Earlier brokers refuse this parameter.
                 + (options.get(COMPACTED) instanceof String choices ? "&compacted=" + Recoveries.encode(choices) : "")
                 + "&confirmed=" + isConfirmed);
-        String state = report.path("state").asText();
-        if (!state.equals("refused")) {
-            printPlan(report);
+        switch (report.path("state").asText()) {
+            case "previewed" -> printPreview(report);
+            case "refused" -> {
+                out.document(report);
+                throw failure(report, "Nothing was changed.");
+            }
+            default -> printResult(report);
         }
-        if (state.equals("repaired") || state.equals("incomplete")) {
-            addFindings(report, state.equals("repaired"));
-        }
-        out.document(report);
-        conclude(state, report);
     }
 
     /** Prints the progress to the standard error, so that JSON stays valid. */
@@ -68,55 +70,89 @@ record Repair(BrokerApi api, Output out) {
         return (ObjectNode) report;
     }
 
-    private void printPlan(JsonNode report) {
-        boolean isPreview = report.path("state").asText().equals("previewed");
-        boolean hasLosses = !report.path("totals").isEmpty();
-        String some = isPreview ? " Found without a copy:" : " Given up:";
-        String none = isPreview ? " Found no further loss." : " Gave up nothing.";
-        out.note("Examined " + report.path("logs") + " logs."
-                + (hasLosses ? some : report.path("unrepaired").isEmpty() ? none : ""));
-        if (hasLosses) {
-            out.note(String.format(
-                    ROW,
-                    "LOGS",
-                    "ENTRIES",
-                    "ENDS",
-                    "CURSORS",
-                    "SCHEMAS",
-                    "COMPACTED",
-                    isPreview ? "KIND, AND ITS WORST TOPICS" : "KIND, AND ITS TOPICS"));
-            report.path("totals")
-                    .forEach(total ->
-                            printKind(total, report.path("losses"), isPreview ? TOPICS_PER_KIND : Integer.MAX_VALUE));
-            out.note("Each kind of log has a row with its totals, followed by its topics."
-                    + (isPreview ? " --json lists the other topics." : ""));
+    private void printPreview(JsonNode report) {
+        out.document(report);
+        printLosses(report, true);
+        printList("Steps, in this order:", report.path("steps"));
+        printList("The repair will NOT be complete:", report.path("unrepaired"));
+        if (!report.path("next").isEmpty()) {
+            out.paragraph("Left to you:");
+            report.path("next").forEach(out::step);
+        }
+        printList("Before the repair:", report.path("problems"));
+        out.paragraph("Nothing was changed."
+                + (report.path("steps").isEmpty()
+                        ? ""
+                        : " If the data of these bookies is gone for good, repeat the command with --yes."));
+    }
+
+    private void printResult(ObjectNode report) throws Exception {
+        boolean isComplete = report.path("state").asText().equals("repaired");
+        ArrayNode left = report.arrayNode();
+        report.path("next").forEach(left::add);
+        addHanging(report, left);
+        // The findings of an incomplete repair would only repeat its problems.
+        if (isComplete || out.json()) {
+            addDiagnosis(report, left);
+        }
+        out.document(report);
+        if (!isComplete) {
+            out.note(INCOMPLETE);
+            printList("Problems:", report.path("problems"));
+        } else if (report.path("steps").isEmpty()) {
+            out.note("The repair is complete. No log needed a change.");
+        } else {
+            out.note("The repair is complete. The damaged topics have loaded.");
+            out.note(
+                    "Test readers have read them, unless a step says otherwise. Your consumers and compaction were not tested.");
+        }
+        if (!left.isEmpty()) {
+            out.paragraph("Left to you, before you start the clients:");
+            left.forEach(out::step);
+        }
+        out.note("");
+        printLosses(report, false);
+        if (!isComplete) {
+            printList("Steps that are done:", report.path("steps"));
+            throw out.json() ? failure(report, INCOMPLETE) : AckRecoveryCommands.refusal(INCOMPLETE);
+        }
+    }
+
+    private void printLosses(JsonNode report, boolean isPreview) {
+        JsonNode totals = report.path("totals");
+        String examined = "Examined " + report.path("logs") + " logs.";
+        if (totals.isEmpty()) {
+            String none = isPreview ? " Found no further loss." : " Gave up nothing.";
+            out.note(examined + (report.path("unrepaired").isEmpty() ? none : ""));
+        } else {
+            out.note(examined + (isPreview ? " Found without a copy:" : " Given up:"));
+            out.note(ROW.formatted("LOGS", "ENTRIES", "ENDS", "CURSORS", "SCHEMAS", "COMPACTED", "KIND AND TOPICS"));
+            totals.forEach(
+                    total -> printKind(total, report.path("losses"), isPreview ? TOPICS_PER_KIND : Integer.MAX_VALUE));
             out.note(
                     "ENTRIES are messages or records. ENDS are open ledgers that have lost an unknown number of entries.");
-            out.note(
-                    "CURSORS store what was acknowledged. SCHEMAS counts versions, and COMPACTED counts compacted ledgers.");
+            if (isPreview) {
+                out.note(
+                        "CURSORS store what was acknowledged. SCHEMAS counts versions, and COMPACTED counts compacted ledgers.");
+                out.note("Each kind of log has its totals, followed by its worst topics. --json lists all topics.");
+            }
         }
         printList("These topics have a ledger that may have been cut:", report.path("mayBeCut"));
         printList("An earlier repair has given up entries of:", report.path("repairedEarlier"));
         printList("Consequences:", report.path("consequences"));
-        printList(isPreview ? "Steps, in this order:" : "Steps that are done:", report.path("steps"));
-        if (isPreview) {
-            printList("The repair will NOT be complete:", report.path("unrepaired"));
-        }
-        if (!report.path("next").isEmpty()) {
-            out.note("");
-            out.note("Left to you:");
-            report.path("next").forEach(out::step);
-        }
     }
 
-    private void printKind(JsonNode total, JsonNode losses, int topics) {
+    private void printKind(JsonNode total, JsonNode losses, int limit) {
         String kind = total.path("kind").asText();
-        printRow(total, kind.replace('_', ' '));
-        StreamSupport.stream(losses.spliterator(), false)
+        List<JsonNode> topics = StreamSupport.stream(losses.spliterator(), false)
                 .filter(loss -> loss.path("kind").asText().equals(kind) && !kind.equals("coordinator"))
-                .limit(topics)
-                .forEach(loss ->
-                        printRow(loss, "  " + loss.path("topic").asText().replaceFirst("^persistent://", "")));
+                .limit(limit)
+                .toList();
+        if (topics.size() != 1) {
+            printRow(total, kind.replace('_', ' '));
+        }
+        String lead = topics.size() == 1 ? kind.replace('_', ' ') + ": " : "  ";
+        topics.forEach(loss -> printRow(loss, lead + loss.path("topic").asText().replaceFirst("^persistent://", "")));
     }
 
     private void printRow(JsonNode loss, String name) {
@@ -133,8 +169,7 @@ record Repair(BrokerApi api, Output out) {
 
     private void printList(String heading, JsonNode lines) {
         if (!lines.isEmpty()) {
-            out.note("");
-            out.note(heading);
+            out.paragraph(heading);
             first(lines).forEach(line -> out.wrap("  - ", line));
         }
     }
@@ -150,57 +185,63 @@ record Repair(BrokerApi api, Output out) {
         return first;
     }
 
-    private interface Look {
-        void run(Output to) throws Exception;
+    private static PulsarAdminException failure(JsonNode report, String conclusion) {
+        List<String> lines = first(report.path("problems"));
+        lines.add(0, conclusion);
+        return AckRecoveryCommands.refusal(lines.toArray(String[]::new));
     }
 
-    /** The transactions that people must end, and whatever else is wrong. Neither keeps a log from loading. */
-    private void addFindings(ObjectNode report, boolean isComplete) throws Exception {
-        add(report, "hanging", to -> new FindHanging(api, to).run());
-        // The diagnosis sees only loaded topics, so its all-clear would contradict the problems below it.
-        if (isComplete || out.json()) {
-            add(report, "diagnosis", to -> new Diagnose(api, to).run(Map.of()));
+    private void addHanging(ObjectNode report, ArrayNode left) throws Exception {
+        boolean hasFailed =
+                !add(report, "hanging", to -> new FindHanging(api, to).run()).isEmpty();
+        boolean hangs = StreamSupport.stream(report.path("hanging").spliterator(), false)
+                .anyMatch(broker -> broker.path("count").asInt() > 0);
+        if (hangs || hasFailed) {
+            String text = hangs ? "End the hanging transactions." : "It is not known whether transactions hang.";
+            left.addObject().put("text", text + " This command lists them.").put("command", TOOL + "find-hanging");
         }
     }
 
-    private void add(ObjectNode report, String field, Look look) throws Exception {
+    /** Takes only the summaries, because the steps of a diagnosis would start or repair the same bookies again. */
+    private void addDiagnosis(ObjectNode report, ArrayNode left) throws Exception {
+        List<String> errors = add(report, "diagnosis", to -> new Diagnose(api, to).run(Map.of()));
+        List<String> others = new ArrayList<>();
+        for (JsonNode finding : report.at("/diagnosis/findings")) {
+            String cause = finding.path("cause").asText();
+            String summary = finding.path("summary").asText();
+            if (cause.equals("bookies_down")) {
+                left.addObject().put("text", summary + " Leave the lost ones down: docs/repair.md#4-decide-and-go-on.");
+            } else if (!cause.equals("transaction_hanging")) {
+                others.add(summary);
+            }
+        }
+        others.addAll(errors);
+        if (!others.isEmpty()) {
+            left.addObject()
+                    .put("text", "Diagnose what remains. " + String.join(" ", others))
+                    .put("command", TOOL + "diagnose");
+        }
+    }
+
+    private interface Command {
+        void run(Output to) throws Exception;
+    }
+
+    /** Adds the JSON of another command to the report. Returns the lines of its error, which does not fail the repair. */
+    private List<String> add(ObjectNode report, String field, Command command) throws Exception {
         ByteArrayOutputStream document = new ByteArrayOutputStream();
-        out.note("");
+        List<String> errors = List.of();
         try {
-            look.run(out.json() ? new Output(new PrintStream(document, true, StandardCharsets.UTF_8), true) : out);
+            command.run(new Output(new PrintStream(document, true, StandardCharsets.UTF_8), true));
         } catch (PulsarAdminException incomplete) {
-            System.err.println(incomplete.getMessage());
+            errors = List.of(String.valueOf(incomplete.getMessage()).split("\n", -1));
+        }
+        if (out.json()) {
+            errors.forEach(System.err::println);
         }
         if (document.size() > 0) {
             report.set(field, new ObjectMapper().readTree(document.toByteArray()));
         }
-    }
-
-    private void conclude(String state, JsonNode report) throws PulsarAdminException {
-        switch (state) {
-            case "previewed" -> {
-                printList("Before the repair:", report.path("problems"));
-                out.note("");
-                out.note("Nothing was changed."
-                        + (report.path("steps").isEmpty()
-                                ? ""
-                                : " If the data of these bookies is gone for good, repeat the command with --yes."));
-            }
-            case "repaired" -> {
-                out.note("");
-                out.note("The repair is complete. The damaged topics have loaded.");
-                out.note("Test readers have read from them, except where a step above says otherwise.");
-                out.note("Consuming from your subscriptions and compaction were not tested, because both change data.");
-                out.note("Follow the steps above and end the listed transactions before you start the clients.");
-            }
-            default -> {
-                List<String> lines = first(report.path("problems"));
-                lines.add(
-                        state.equals("refused")
-                                ? "Nothing was changed."
-                                : "The repair is NOT complete. It is safe to repeat it.");
-                throw AckRecoveryCommands.refusal(lines.toArray(String[]::new));
-            }
-        }
+        return errors;
     }
 }

@@ -526,8 +526,57 @@ class AckRecoveryCommandsTest {
                 .contains("stays damaged")
                 .doesNotContain("Found no");
         assertThatThrownBy(() -> run("repair", Map.of("--bookies", "b1", "--yes", true), out))
-                .hasMessageContaining("stays damaged");
-        assertThat(out.toString()).contains("Examined 3 logs").doesNotContain("Found no");
+                .hasMessageContaining("NOT complete");
+        assertThat(out.toString())
+                .startsWith("The repair is NOT complete")
+                .containsSubsequence("stays damaged", "Examined 3 logs")
+                .doesNotContain("Found no");
+        assertFails("stays damaged", "repair", Map.of("--bookies", "b1", "--yes", true, "--json", true));
+    }
+
+    @Test
+    void aRepairBeginsWithItsConclusionAndWhatIsLeft() throws Exception {
+        String quiet = "{\"checkedAt\": \"now\", \"count\": 0}";
+        broker.on("GET brokers", 200, TWO_BROKERS)
+                .on("POST brokers/a/repairs?bookies=b1&namespace=&confirmed=true", 200, """
+                        {"state": "repaired", "logs": 3, "steps": ["Load 1 topic again."], "next": [{"text": "Copy."}]}
+                        """)
+                .on("GET hanging/now?broker=a", 200, quiet)
+                .on("GET diagnosis/cluster", 200, """
+                        {"findings": [{"cause": "bookies_down", "summary": "1 is down.", "steps": [{"text": "Start them."}]},
+                                      {"cause": "recovery_stopped", "summary": "1 has stopped."}],
+                         "incomplete": ["Not examined: cursors."]}
+                        """);
+        Map<String, Object> options = Map.of("--bookies", "b1", "--yes", true);
+
+        assertThat(run("repair", options))
+                .startsWith("The repair is complete")
+                .containsSubsequence("Left to you", "Copy.", "is not known", "find-hanging", "1 is down.")
+                .containsSubsequence("1 has stopped.", "Not examined: cursors.", "recovery diagnose", "Examined 3 logs")
+                .doesNotContain("Start them");
+        broker.on("GET hanging/now?broker=b", 200, quiet);
+        assertThat(run("repair", options)).doesNotContain("find-hanging");
+        broker.on("GET hanging/now?broker=b", 200, quiet.replace('0', '1'));
+        assertThat(run("repair", options)).containsSubsequence("End the hanging transactions", "find-hanging");
+        assertThat(run("repair", Map.of("--bookies", "b1", "--yes", true, "--json", true)))
+                .startsWith("{")
+                .contains("\"hanging\"", "\"diagnosis\"", "Load 1 topic again.")
+                .doesNotContain("find-hanging");
+    }
+
+    @Test
+    void aDiagnosisPrintsASharedStepOnceAndKeepsItsPlace() throws Exception {
+        broker.on("GET diagnosis/cluster", 200, """
+                {"findings": [{"steps": [%1$s]}, {"steps": [{"text": "Stop it."}, %1$s, {"text": "Copy."}]},
+                              {"steps": [%2$s]}, {"steps": [%2$s]}]}
+                """.formatted(
+                        "{\"text\": \"Preview.\", \"command\": \"repair b1\"}",
+                        "{\"text\": \"The steps above for the same cause also apply here.\"}"));
+
+        assertThat(run("diagnose", Map.of()))
+                .containsOnlyOnce("repair b1")
+                .containsSubsequence("- [1] Preview.", "- Stop it.", "- Step [1] above.", "- Copy.")
+                .doesNotContain("[2]");
     }
 
     private void scriptHanging(String id, String fact) {

@@ -118,7 +118,9 @@ final class Repair {
                 .forEach(topic -> next.add(RepairAdvice.forSchema(TopicNames.withoutPartition(topic))));
         next.addAll(unchecked.values());
         named.filter(NamedBookies::areInAnyLedger)
-                .ifPresent(any -> next.add(RepairAdvice.toCopyTheRest(request.bookies())));
+                .ifPresent(any -> next.add(RepairAdvice.toCopyTheRest(
+                        request.bookies(),
+                        state == State.REPAIRED && request.namespace().isEmpty())));
         return new RepairReport(
                 id,
                 TermNames.of(state),
