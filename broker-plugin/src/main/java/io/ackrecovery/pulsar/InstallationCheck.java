@@ -106,7 +106,14 @@ final class InstallationCheck {
     private void run() {
         checkPulsarSettings();
         if (!conf.isTransactionCoordinatorEnabled()) {
-            print(out, "error", "The broker would not load the plug-in: set transactionCoordinatorEnabled=true");
+            String value = conf.getProperties().getProperty("transactionCoordinatorEnabled");
+            String reason =
+                    value == null || value.equals("false") ? "" : ", because Pulsar reads '" + value + "' as false";
+            print(
+                    out,
+                    "error",
+                    "The broker would not load the plug-in" + reason
+                            + ": set transactionCoordinatorEnabled=true, alone on its line");
         }
         Stream.of(Provider.values()).forEach(this::checkProvider);
         if (Stream.of(Provider.values()).noneMatch(provider -> provider.isOurs(conf))) {

@@ -9,6 +9,7 @@ import io.ackrecovery.pulsar.checkpoint.CheckpointSettings;
 import io.ackrecovery.pulsar.cluster.DiscoverySettings;
 import io.ackrecovery.pulsar.compat.Compatibility;
 import io.ackrecovery.pulsar.compat.Feature;
+import io.ackrecovery.pulsar.compat.Provider;
 import io.ackrecovery.pulsar.guard.Guard;
 import io.ackrecovery.pulsar.guard.GuardSettings;
 import io.ackrecovery.store.RecoverySettings;
@@ -90,6 +91,12 @@ public record BrokerSettings(
         BrokerSettings settings =
                 read(conf.getProperties(), batchReads, clientTimeout, Duration.ofMillis(speculativeAfter), warnings);
         settings.access().warning(conf).ifPresent(warnings);
+        if (Provider.BUFFERS.isActive(conf) && conf.getMessagingProtocols().contains("kafka")) {
+            warnings.accept(
+                    "messagingProtocols has kafka: after a lost snapshot, the plug-in can hide committed messages of"
+                            + " Kafka transactions from Pulsar consumers. If Kafka producers use transactions, keep Pulsar's own "
+                            + Provider.BUFFERS.key() + "; see docs/guarantees.md#limits");
+        }
         return settings;
     }
 

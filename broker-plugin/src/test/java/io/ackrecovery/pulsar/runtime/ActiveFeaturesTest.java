@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ackrecovery.pulsar.compat.Provider;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.apache.pulsar.broker.ServiceConfiguration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -77,6 +78,20 @@ class ActiveFeaturesTest {
         new ActiveFeatures().apply(conf, warnings::add);
 
         assertThat(warnings).hasSize(count).allMatch(line -> line.contains("set ackRecoveryAccessReads=authorized"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"kafka,true,1", "kafka,false,0", "amqp,true,0"})
+    void aKafkaProtocolHandlerWithOurBuffersIsAWarning(String protocol, boolean hasOurBuffers, int count) {
+        conf.setMessagingProtocols(Set.of("mqtt", protocol));
+        if (hasOurBuffers) {
+            conf.setTransactionBufferProviderClassName(Provider.BUFFERS.ownClass());
+        }
+        List<String> warnings = new ArrayList<>();
+
+        new ActiveFeatures().apply(conf, warnings::add);
+
+        assertThat(warnings).hasSize(count).allMatch(line -> line.contains(Provider.BUFFERS.key()));
     }
 
     @Test

@@ -47,6 +47,7 @@ import org.apache.pulsar.client.admin.PulsarAdmin;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.Message;
 import org.apache.pulsar.client.api.Schema;
+import org.apache.pulsar.client.api.SubscriptionType;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.naming.TopicName;
@@ -202,6 +203,28 @@ class DiagnoseIT {
         }
         shell.paste(command);
         assertThat(delivered(topic)).containsExactly(0, 1, 2, 3);
+    }
+
+    @Test
+    void aCumulativeAcknowledgementHoldsBackNothingAfterAnUnload() throws Exception {
+        String topic = SECOND + "cumulative";
+        Transaction open = client.begin(LONG);
+        try (Consumer<Integer> consumer = client.subscribe(topic, SubscriptionType.Exclusive)) {
+            client.produce(topic, 2);
+            consumer.acknowledgeCumulativeAsync(
+                            TransactionClient.receive(consumer, 2).get(1).getMessageId(), open)
+                    .get();
+        }
+        reload(topic);
+
+        try (Consumer<Integer> consumer = client.subscribe(topic, SubscriptionType.Exclusive)) {
+            assertThat(TransactionClient.receive(consumer, 2))
+                    .extracting(Message::getValue)
+                    .containsExactly(0, 1);
+            assertThat(await(topic, "transaction_running", "cumulative").toString())
+                    .doesNotContain("holds back");
+        }
+        TransactionClient.commit(open);
     }
 
     @Test

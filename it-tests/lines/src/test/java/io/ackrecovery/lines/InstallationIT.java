@@ -63,7 +63,7 @@ class InstallationIT {
         install(
                 UNUSED_METADATA,
                 PROVIDER,
-                "transactionCoordinatorEnabled=false",
+                "transactionCoordinatorEnabled=true  # checked",
                 "transactionBufferProviderClassName=io.ackrecovery.Typo",
                 "ackRecoveryBrokerReplayOnli=true",
                 "additionalServlets=ack-recovery");
@@ -72,6 +72,7 @@ class InstallationIT {
         assertThat(check(2))
                 .contains(
                         "cumulativeAckOfTransaction",
+                        "reads 'true  # checked' as false",
                         "set transactionCoordinatorEnabled=true",
                         "io.ackrecovery.Typo",
                         "ackRecoveryBrokerReplayOnly",
@@ -86,6 +87,8 @@ class InstallationIT {
                 "additionalServletDirectory=./brokerAdditionalServlet",
                 "additionalServlets=",
                 "managedLedgerDefaultAckQuorum=0",
+                "messagingProtocols=kafka",
+                "transactionBufferProviderClassName=io.ackrecovery.pulsar.ActorTransactionBufferProvider",
                 "ackRecoveryBrokerReplayOnly=true");
         Files.writeString(home.resolve("conf/client.conf"), "customCommandFactories=ack-recovery");
 
@@ -94,6 +97,7 @@ class InstallationIT {
                         "additionalServlets is empty: delete the line",
                         "managedLedgerDefaultAckQuorum",
                         "warning  pulsar-admin would not start",
+                        "warning  messagingProtocols has kafka",
                         "warning  ackRecoveryBrokerReplayOnly=true turns off the guards")
                 .isEqualTo(checkOfBrokerArchive(2));
     }

@@ -51,7 +51,8 @@ record ClusterExplainer(ClusterFacts seen, long now) {
             lines.add("Not checked: hanging transactions on " + count(unchecked, "broker", "brokers")
                     + " whose periodic check is off or has not run yet. Run find-hanging.");
         }
-        lines.add("Not checked: slow consumers, scalable topics, and most stored data, which audit reads.");
+        lines.add(
+                "Not checked: slow consumers, scalable topics, topic policies and most stored data. audit reads the logs.");
         return lines;
     }
 

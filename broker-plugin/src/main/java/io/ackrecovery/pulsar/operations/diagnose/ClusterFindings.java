@@ -68,8 +68,8 @@ record ClusterFindings(ClusterFacts seen) {
         held(
                         Cause.TRANSACTION_RUNNING,
                         Transactions::old,
-                        "long transaction holds back its topics.",
-                        "long transactions hold back their topics.")
+                        "long transaction may hold back its topics.",
+                        "long transactions may hold back their topics.")
                 .ifPresent(draft -> found.add(draft.step(
                         Advice.toDiagnose(oldest(Transactions::old).get(0).topic()))));
         bypassedGuards().ifPresent(found::add);

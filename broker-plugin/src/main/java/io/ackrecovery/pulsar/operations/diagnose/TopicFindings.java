@@ -67,13 +67,11 @@ record TopicFindings(Observations seen) {
     }
 
     private static Draft notLoaded(Optional<TopicDamage> failed, long now) {
-        if (failed.isEmpty()) {
-            return new Draft(Cause.NOT_LOADED, "No broker has loaded the topic. Probably no client is connected.");
-        }
-        return now - failed.get().at() <= FailedLoads.RECENT.toMillis()
+        return failed.isPresent() && now - failed.get().at() <= FailedLoads.RECENT.toMillis()
                 ? withError(Cause.LOAD_FAILING, "The last load of the topic has failed.", failed)
-                : withError(
-                        Cause.NOT_LOADED, "No broker has loaded the topic. No client has tried for a minute.", failed);
+                : withError(Cause.NOT_LOADED, "No broker has loaded the topic.", failed)
+                        .detail("Not checked: whether clients are waiting. They can time out if the namespace's topic"
+                                + " __change_events or its schema cannot be read.");
     }
 
     private static Draft withError(Cause cause, String summary, Optional<TopicDamage> failed) {

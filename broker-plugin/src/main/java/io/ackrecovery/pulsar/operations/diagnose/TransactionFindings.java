@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The findings about transactions that hold back messages. {@link Ruling} decides how one may end. */
@@ -48,26 +49,35 @@ record TransactionFindings(Observations seen, long now) {
         List<Hold> sent = transaction.holds().stream()
                 .filter(hold -> hold.subscription() == null)
                 .toList();
-        List<String> subscriptions = transaction.holds().stream()
+        List<String> individual = subscriptions(transaction, hold -> hold.position() == null);
+        List<String> cumulative = subscriptions(transaction, hold -> hold.position() != null);
+        List<String> all = subscriptions(transaction, any -> true);
+        List<String> what = new ArrayList<>();
+        if (!sent.isEmpty()) {
+            what.add("holds back all messages from "
+                    + (sent.size() == 1 ? sent.get(0).position() : "its first one") + " on");
+        }
+        if (!individual.isEmpty()) {
+            what.add("holds back the messages that it has acknowledged in subscription " + Draft.list(individual));
+        }
+        if (!cumulative.isEmpty()) {
+            what.add("has an open cumulative acknowledgement in subscription " + Draft.list(cumulative));
+        }
+        Draft draft = new Draft(
+                        cause, "Transaction " + transaction.known().id() + " " + String.join(", and ", what) + ".")
+                .subscription(sent.isEmpty() && all.size() == 1 ? all.get(0) : null);
+        return cumulative.isEmpty()
+                ? draft
+                : draft.detail("Pulsar can deliver the cumulatively acknowledged messages again, as after an unload."
+                        + " After an abort, reconnect the consumer to get them.");
+    }
+
+    private static List<String> subscriptions(Transaction transaction, Predicate<Hold> filter) {
+        return transaction.holds().stream()
+                .filter(filter)
                 .flatMap(hold -> Stream.ofNullable(hold.subscription()))
                 .distinct()
                 .toList();
-        List<String> what = new ArrayList<>();
-        if (!sent.isEmpty()) {
-            what.add("all messages from " + (sent.size() == 1 ? sent.get(0).position() : "its first one") + " on");
-        }
-        if (!subscriptions.isEmpty()) {
-            what.add("the messages that it has acknowledged in subscription " + Draft.list(subscriptions));
-        }
-        Draft draft = new Draft(
-                        cause,
-                        "Transaction " + transaction.known().id() + " holds back " + String.join(", and ", what) + ".")
-                .subscription(sent.isEmpty() && subscriptions.size() == 1 ? subscriptions.get(0) : null);
-        if (transaction.holds().stream().anyMatch(hold -> hold.subscription() != null && hold.position() != null)) {
-            draft.detail(
-                    "It has acknowledged cumulatively. After an abort, reconnect the consumer to get those messages again.");
-        }
-        return draft;
     }
 
     /** A log that is too long to be searched shows nothing, although the transaction is open there. */

@@ -112,7 +112,7 @@ class ClusterExplainerTest {
                         "recovering: 1 recovery takes long to replay its log.",
                         "transaction_hanging: 1 transaction hangs.",
                         "coordinator_unavailable: 1 coordinator gives no answer about old open transactions.",
-                        "transaction_running: At least 1 long transaction holds back its topics.");
+                        "transaction_running: At least 1 long transaction may hold back its topics.");
         assertThat(explain().incomplete()).hasSize(1);
     }
 

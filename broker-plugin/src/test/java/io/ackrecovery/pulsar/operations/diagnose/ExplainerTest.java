@@ -204,6 +204,28 @@ class ExplainerTest {
     }
 
     @Test
+    void aCumulativeAcknowledgementIsNotSaidToHoldBackMessages() {
+        Hold cumulative = new Hold(ID, TOPIC, "s", "5:1", 2, null, false, false);
+        open(Fact.RUNNING);
+        loaded(TOPIC, IDLE, cumulative);
+        assertThat(only("transaction_running").summary())
+                .isEqualTo("Transaction (0,17) has an open cumulative acknowledgement in subscription s.");
+        assertThat(only("transaction_running").subscription()).isEqualTo("s");
+
+        loaded(TOPIC, IDLE, cumulative, new Hold(ID, TOPIC, "single", null, 1, null, false, false));
+        assertThat(only("transaction_running").summary())
+                .contains("holds back the messages that it has acknowledged in subscription single, and has an open");
+    }
+
+    @Test
+    void aTopicThatIsNotLoadedMayHaveWaitingClients() {
+        cluster.put(TopicFacts.notLoaded(TOPIC, OWNER));
+
+        assertThat(only("not_loaded").summary()).isEqualTo("No broker has loaded the topic.");
+        assertThat(only("not_loaded").details().get(0)).contains("Not checked", "__change_events");
+    }
+
+    @Test
     void anIdOfACoordinatorThatDoesNotExistHangs() {
         loaded(TOPIC, IDLE, hold(new TxnId(7, 1), TOPIC));
         assertThat(only("transaction_hanging").details().get(0)).contains("No coordinator");

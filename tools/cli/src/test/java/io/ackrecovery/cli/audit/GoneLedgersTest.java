@@ -1,0 +1,24 @@
+package io.ackrecovery.cli.audit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ackrecovery.log.LogKind;
+import io.ackrecovery.log.survey.LedgerFacts;
+import io.ackrecovery.log.survey.LogSurvey;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+class GoneLedgersTest {
+
+    @Test
+    void promisesOnlyTheReplayOfATopicWithAMissingLedger() {
+        LedgerFacts gone = new LedgerFacts(
+                1, 1, 1, LedgerFacts.State.GONE, new TreeMap<>(), 1, Optional.empty(), Optional.empty(), false);
+
+        assertThat(new GoneLedgers(LogKind.TRANSACTION_BUFFER, new LogSurvey(List.of(gone), null, null)).whyItLoads())
+                .startsWith("the replay of transactions")
+                .contains("not examined", "deduplication");
+    }
+}
