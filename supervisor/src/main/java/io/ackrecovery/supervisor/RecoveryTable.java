@@ -54,9 +54,9 @@ final class RecoveryTable<R> {
                 recoveries.size(),
                 setup.phases().now(),
                 setup.outage().state(),
-                setup.settings().maxPermits(),
+                setup.permits().limit(),
                 use.inUse(),
-                setup.outage().permitLimit(),
+                setup.permits().retryLimit(),
                 use.retriesInUse(),
                 more);
     }

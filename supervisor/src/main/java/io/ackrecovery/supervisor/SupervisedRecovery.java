@@ -252,9 +252,7 @@ public final class SupervisedRecovery<R> implements TrackedRecovery<R> {
 
     private void onWaiting(RecoveryReport.Waiting report) {
         waitingFor = report.storage();
-        if (report.queued()) {
-            setup.permits().queued(id);
-        }
+        setup.permits().waited(id, report.queued());
         setup.observer().waiting(id, report.storage(), report.queued());
     }
 
@@ -266,7 +264,7 @@ public final class SupervisedRecovery<R> implements TrackedRecovery<R> {
 
     private void onProgressed(Progress now) {
         waitingFor = null;
-        setup.permits().responded(id);
+        setup.permits().progressed(id);
         if (replayed.isBehind(now)) {
             setup.wakeUps().progressed(id);
             setup.outage().succeeded(id, attempts.isRetry());
@@ -285,6 +283,7 @@ public final class SupervisedRecovery<R> implements TrackedRecovery<R> {
     }
 
     private void onRecovered(ReplayProgress result) {
+        setup.permits().completed(id);
         gate.release();
         if (acceptedCause == null) {
             setup.outage().succeeded(id, attempts.isRetry());

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A supervisor in a cluster. Its fallback is one attempt and one retry. */
@@ -150,6 +151,38 @@ class LeasedPermitsTest {
         supervisor.fail("a", 1, new AttemptGivenUp("permit revoked"));
         supervisor.advance(Duration.ofSeconds(1));
         assertThat(supervisor.commandsTo("a")).containsExactly(new BeginAttempt(2, false));
+    }
+
+    @Test
+    void theStatusShowsTheLeaseThatApplies() {
+        supervisor = SupervisorHarness.inCluster("max-permits = 8", PermitShare.UNLIMITED, PermitShare.unpaced(4));
+        assertThat(lease(PermitShare.unpaced(4), PermitShare.unpaced(1), 10))
+                .isEqualTo(new PermitUse(0, 0, 0, 0, 0, 1));
+        assertThat(supervisor.status("", 1).permitLimit()).isEqualTo(8);
+        assertThat(supervisor.status("", 1).retryPermitLimit()).isEqualTo(1);
+    }
+
+    @Test
+    @Tag("I11")
+    void aGrowingLeaseLimitsOnlyRetriesAndOnlyUntilItExpires() {
+        supervisor = SupervisorHarness.inCluster(
+                "stalled-after = 1h, outage.min-recoveries = 100", PermitShare.UNLIMITED, PermitShare.UNLIMITED);
+        long end = supervisor.nanos() + Duration.ofSeconds(10).toNanos();
+        PermitLease lease = new PermitLease(NONE, PermitShare.unpaced(1), end, ATTEMPT_LIMIT, true);
+        supervisor.<PermitUse>ask(replyTo -> new RecoverySupervisor.Lease(lease, replyTo));
+        recover(10);
+        assertThat(use().inUse()).isEqualTo(10);
+        for (int i = 0; i < 6; i++) {
+            supervisor.fail("r" + i, 1, new Unavailable());
+            supervisor.advance(Duration.ofSeconds(1));
+        }
+        assertThat(use().retriesInUse()).isEqualTo(1);
+        supervisor.recovered("r0", 2);
+        assertThat(use().retriesInUse()).isEqualTo(2);
+        supervisor.advance(Duration.ofSeconds(4));
+        assertThat(use().retriesInUse()).isEqualTo(5);
+        supervisor.advance(ATTEMPT_LIMIT);
+        assertThat(givenUp(10)).isEmpty();
     }
 
     private void recover(int count) {

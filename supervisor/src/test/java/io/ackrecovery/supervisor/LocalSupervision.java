@@ -41,6 +41,21 @@ public final class LocalSupervision {
         (retry ? retries : first).add(id, failures);
     }
 
+    public void progressed(String id) {
+        first.progressed(id);
+        retries.progressed(id);
+    }
+
+    public void queued(String id) {
+        first.waited(id, true);
+        retries.waited(id, true);
+    }
+
+    public void completed(String id) {
+        first.completed(id);
+        retries.completed(id);
+    }
+
     public void release(String id) {
         first.remove(id);
         retries.remove(id);

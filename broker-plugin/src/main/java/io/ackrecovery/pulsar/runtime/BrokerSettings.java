@@ -2,6 +2,7 @@ package io.ackrecovery.pulsar.runtime;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigValueFactory;
 import io.ackrecovery.admin.AdminSettings;
 import io.ackrecovery.admin.brokers.GatherSettings;
 import io.ackrecovery.log.bookkeeper.Failover;
@@ -59,6 +60,7 @@ public record BrokerSettings(
 
     private static final String READ_TIMEOUT = "ack-recovery.store.read-timeout";
     private static final String SLOW_READ_AFTER = "ack-recovery.broker.slow-read-after";
+    private static final String FIXED_LIMITS = "ack-recovery.cluster.fixed-limits";
     private static final Duration MIN_SLOW_READ_AFTER = Duration.ofMillis(10);
     private static final Duration MAX_READ_TIMEOUT = Duration.ofHours(1);
     private static final Pattern KEY = Pattern.compile("ack-recovery(\\.[a-z-]+)+");
@@ -152,7 +154,10 @@ public record BrokerSettings(
                 RecoverySettings.create(config),
                 AdminSettings.create(config),
                 PreviewSettings.create(config),
-                ClusterSettings.create(config),
+                ClusterSettings.create(
+                        plugin.leaseFirstAttempts
+                                ? config.withValue(FIXED_LIMITS, ConfigValueFactory.fromAnyRef(true))
+                                : config),
                 plugin.discovery,
                 mayCheckpoint ? checkpoints : checkpoints.disabled(),
                 SettingsBinder.read(config, HangingSettings.class),

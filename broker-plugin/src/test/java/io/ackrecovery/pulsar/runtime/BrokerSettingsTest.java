@@ -18,6 +18,15 @@ class BrokerSettingsTest {
 
     private final Properties brokerConf = new Properties();
 
+    @ParameterizedTest
+    @CsvSource({"ClusterEnabled, true, false", "ClusterMaxAttempts, 64, true", "BrokerLeaseFirstAttempts, true, true"})
+    void theLimitsOfAClusterAreFixedIfOneIsSet(String name, String value, boolean fixed) {
+        Properties given = new Properties();
+        given.setProperty("ackRecovery" + name, value);
+        assertThat(BrokerSettings.read(given, true).cluster().governor().fixedLimits())
+                .isEqualTo(fixed);
+    }
+
     @Test
     void usesDefaultsWithoutOwnKeysInBrokerConf() {
         brokerConf.setProperty("clusterName", "c");

@@ -40,6 +40,8 @@ public final class Benchmarks {
             case "repair" -> RepairBenchmark.run(options);
             case "audit-child" -> AuditBenchmark.child(options);
             case "governor" -> GovernorBenchmark.run(options);
+            case "cluster-load" -> ClusterLoadBenchmark.run(options);
+            case "cluster-cost" -> ClusterCostBenchmark.run(options);
             case "return" -> ServiceBenchmark.compareReturns(options);
             case "long-replay" -> LongReplayBenchmark.compare(options);
             case "takeover" -> TakeoverBenchmark.compare(options);

@@ -82,6 +82,7 @@ final class ConfigurationPage {
             "cluster.bind-address",
             "cluster.port",
             "cluster.seed-nodes",
+            "cluster.fixed-limits",
             "cluster.max-attempts",
             "cluster.max-retries-per-second",
             "cluster.tls",

@@ -6,6 +6,7 @@ import io.ackrecovery.supervisor.policy.Ticker;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -88,6 +89,12 @@ public final class ClusterNode {
     public String governor() {
         ActorSystem<?> system = current.get();
         return system == null ? null : NodeAddress.ofOldest(system);
+    }
+
+    /** HOST:PORT of the nodes in this node's cluster, reachable or not; empty while it is in none. */
+    public Set<String> members() {
+        ActorSystem<?> system = current.get();
+        return system == null ? Set.of() : NodeAddress.ofMembers(system);
     }
 
     /** The current cluster system; empty while there is none. */

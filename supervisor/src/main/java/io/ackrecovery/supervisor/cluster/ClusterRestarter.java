@@ -175,7 +175,7 @@ final class ClusterRestarter extends AbstractBehavior<ClusterRestarter.Command> 
     private void scheduleStart(String reason) {
         Duration delay = backoff.delay(++failures, random.nextDouble());
         log.warn(
-                "Cluster system is down, restarting in {} ms; recoveries use fallback-permits until then: cause={}",
+                "Cluster system is down, restarting in {} ms; recoveries continue without a lease: cause={}",
                 delay.toMillis(),
                 reason);
         timers.startSingleTimer(new StartDue(), delay);

@@ -1,6 +1,7 @@
 package io.ackrecovery.supervisor.cluster;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigValueFactory;
 import io.ackrecovery.supervisor.settings.SettingsBinder;
 import io.ackrecovery.supervisor.settings.SettingsBinder.Bounds;
 import io.ackrecovery.supervisor.settings.SettingsBinder.Section;
@@ -25,6 +26,10 @@ public record ClusterSettings(
         @Bounds(min = "1s", max = "1h") Duration endTimeout,
         ClusterTls tls,
         GovernorSettings governor) {
+
+    private static final String FIXED_LIMITS = "ack-recovery.cluster.fixed-limits";
+    private static final List<String> LIMITS = List.of(
+            "max-attempts", "max-retries-per-second", "fallback-permits", "outage.probe-interval", "outage.step");
 
     /** The delay before a node joins again. */
     @Section("ack-recovery.cluster.restart-backoff")
@@ -82,6 +87,16 @@ public record ClusterSettings(
      * @throws IllegalArgumentException naming the key that is missing, unknown, of the wrong type or out of bounds
      */
     public static ClusterSettings create(Config config) {
-        return SettingsBinder.read(config, ClusterSettings.class);
+        boolean implied = !isGiven(config, FIXED_LIMITS)
+                && LIMITS.stream().anyMatch(limit -> isGiven(config, "ack-recovery.cluster." + limit));
+        return SettingsBinder.read(
+                implied ? config.withValue(FIXED_LIMITS, ConfigValueFactory.fromAnyRef(true)) : config,
+                ClusterSettings.class);
+    }
+
+    /** By origin, because a limit that was set to its default value is still a limit. */
+    private static boolean isGiven(Config config, String key) {
+        return config.hasPath(key)
+                && !"reference.conf".equals(config.getValue(key).origin().resource());
     }
 }

@@ -15,8 +15,14 @@ import java.util.TreeMap;
  * Tracks how many permits each node may be using, and computes the leases. The sum for each {@link PermitKind} never exceeds {@code
  * max-attempts}, even if messages are lost or late or nodes are cut off, as long as {@code max-attempts} covers the fallback of every
  * node. Not thread-safe; the caller passes the time.
+ *
+ * <p>That holds for nodes with fixed limits. The others use only {@link NodeLease#start}, which needs no accounts. A
+ * lease has both, because nodes up to release 1.3.0 always have fixed limits.
  */
 final class GovernorAccounts {
+    /** The retries that a cluster starts with: what three stock brokers with eight replay threads read at once. */
+    private static final int START = 24;
+
     private final GovernorSettings settings;
     private final long id;
     private final long beganAt;
@@ -131,10 +137,12 @@ final class GovernorAccounts {
         }
         int[] permits = grants(PermitKind.FIRST, reporting, now);
         int[] retries = grants(PermitKind.RETRIES, reporting, now);
+        int retrying = (int) reporting.stream().filter(NodeAccount::isRetrying).count();
         for (int i = 0; i < permits.length; i++) {
             NodeAccount account = reporting.get(i);
-            if (account.needsLease(permits[i], retries[i])) {
-                NodeLease lease = lease(account.report(), permits[i], retries[i]);
+            int start = Math.max(1, START / (account.isRetrying() ? retrying : retrying + 1));
+            if (account.needsLease(permits[i], retries[i], start)) {
+                NodeLease lease = lease(account.report(), permits[i], retries[i], start);
                 account.sent(lease, now);
                 leases.add(lease);
             }
@@ -142,7 +150,7 @@ final class GovernorAccounts {
         return leases;
     }
 
-    private NodeLease lease(NodeReport report, int permits, int retries) {
+    private NodeLease lease(NodeReport report, int permits, int retries, int start) {
         return new NodeLease(
                 report.node(),
                 epoch,
@@ -152,7 +160,8 @@ final class GovernorAccounts {
                 permits,
                 retries,
                 outage.state() == OutageState.OPEN ? probing.startsPerSecond() : settings.retriesPerSecond(retries),
-                outage.state() != OutageState.CLOSED);
+                outage.state() != OutageState.CLOSED,
+                start);
     }
 
     /** Computes the permits of each node: its share, as far as permits are already free. */

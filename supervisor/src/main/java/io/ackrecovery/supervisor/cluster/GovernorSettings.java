@@ -18,7 +18,8 @@ public record GovernorSettings(
         @Bounds(min = "1s", max = "1d") Duration attemptLimit,
         @Bounds(min = "attempt-limit", max = "7d") Duration rememberFor,
         @Bounds(min = "10ms", max = "10s") Duration reportInterval,
-        ClusterOutageSettings outage) {
+        ClusterOutageSettings outage,
+        boolean fixedLimits) {
 
     public GovernorSettings {
         SettingsBinder.check(
@@ -30,9 +31,32 @@ public record GovernorSettings(
                 attemptLimit,
                 rememberFor,
                 reportInterval,
-                outage);
+                outage,
+                fixedLimits);
         SettingsBinder.check(
                 "ack-recovery.cluster.lease-term", leaseTerm, reportInterval.multipliedBy(6), Duration.ofHours(1));
+    }
+
+    /** With fixed limits. */
+    public GovernorSettings(
+            int maxAttempts,
+            int maxRetriesPerSecond,
+            int fallbackPermits,
+            Duration leaseTerm,
+            Duration attemptLimit,
+            Duration rememberFor,
+            Duration reportInterval,
+            ClusterOutageSettings outage) {
+        this(
+                maxAttempts,
+                maxRetriesPerSecond,
+                fallbackPermits,
+                leaseTerm,
+                attemptLimit,
+                rememberFor,
+                reportInterval,
+                outage,
+                true);
     }
 
     /** Starts per second are shared in proportion to the permits, which keeps their sum below {@code max-retries-per-second}. */
@@ -42,7 +66,7 @@ public record GovernorSettings(
 
     /** The limit of a node without a lease; a second limit of the same size applies to retries. */
     public PermitShare fallback() {
-        return PermitShare.unpaced(fallbackPermits);
+        return fixedLimits ? PermitShare.unpaced(fallbackPermits) : PermitShare.UNLIMITED;
     }
 
     /** Time from sending a lease until the last attempt under it has ended. */

@@ -46,6 +46,11 @@ final class NodeAccount {
         return now - reportedAt < settings.leaseTerm().toNanos();
     }
 
+    /** Whether the node has retries that run, wait or have failed recently. */
+    boolean isRetrying() {
+        return PermitKind.RETRIES.wanted(report.use()) > 0 || report.outcomes().failing() > 0;
+    }
+
     /** Whether the node can use at most its fallback. */
     boolean isSettled(long now) {
         return now - reportedAt >= settings.aftermath().toNanos()
@@ -74,11 +79,12 @@ final class NodeAccount {
     }
 
     /** Whether the node needs a new lease: the numbers have changed, or its last report is unanswered. */
-    boolean needsLease(int permits, int retries) {
+    boolean needsLease(int permits, int retries, int start) {
         return !answered
                 || sent.isEmpty()
                 || sent.lastEntry().getValue().lease().permits() != permits
-                || sent.lastEntry().getValue().lease().retries() != retries;
+                || sent.lastEntry().getValue().lease().retries() != retries
+                || sent.lastEntry().getValue().lease().start() != start;
     }
 
     void sent(NodeLease lease, long now) {

@@ -1,5 +1,7 @@
 package io.ackrecovery.supervisor.cluster;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+
 /**
  * Permits for one node. Valid for {@code lease-term} from when the node sent the answered report, so that clocks of different nodes are
  * never compared.
@@ -13,6 +15,7 @@ package io.ackrecovery.supervisor.cluster;
  * @param retries concurrent attempts of recoveries that have failed, in addition
  * @param retriesPerSecond retries that may start per second
  * @param outage whether the governor has detected an outage
+ * @param start the retries that a node without fixed limits starts with, instead of the limits above; 0 from an older governor
  */
 record NodeLease(
         String node,
@@ -23,5 +26,6 @@ record NodeLease(
         int permits,
         int retries,
         double retriesPerSecond,
-        boolean outage)
+        boolean outage,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) int start)
         implements ClusterMessage {}

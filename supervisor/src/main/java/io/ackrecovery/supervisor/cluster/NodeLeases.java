@@ -14,6 +14,7 @@ final class NodeLeases {
     private final String node;
     private final long term;
     private final Duration attemptLimit;
+    private final boolean fixedLimits;
     private final Ticker ticker;
     private final NavigableMap<Long, Long> sentAt = new TreeMap<>();
     private long number;
@@ -27,6 +28,7 @@ final class NodeLeases {
         this.node = node;
         this.term = settings.leaseTerm().toNanos();
         this.attemptLimit = settings.attemptLimit();
+        this.fixedLimits = settings.fixedLimits();
         this.ticker = ticker;
     }
 
@@ -53,6 +55,10 @@ final class NodeLeases {
         }
         lastGrant = lease.grant();
         outage = lease.outage();
+        if (!fixedLimits) {
+            int start = lease.start() > 0 ? lease.start() : Math.max(1, lease.retries());
+            return new PermitLease(PermitShare.unpaced(0), PermitShare.unpaced(start), sent + term, attemptLimit, true);
+        }
         return new PermitLease(
                 PermitShare.unpaced(lease.permits()),
                 new PermitShare(lease.retries(), lease.retriesPerSecond()),

@@ -96,8 +96,7 @@ final class RecoveryGovernor extends AbstractBehavior<RecoveryGovernor.Command> 
 
     private void logOutage(OutageState state) {
         if (lastOutage == OutageState.CLOSED && state != OutageState.CLOSED) {
-            log.warn(
-                    "Cluster outage detected. Failed recoveries are retried one at a time in the whole cluster until it ends");
+            log.warn("Cluster outage detected. Retries are slowed down until it ends");
         } else if (lastOutage != OutageState.CLOSED && state == OutageState.CLOSED) {
             log.info("Cluster outage ended");
         }

@@ -40,6 +40,11 @@ public final class LeaseLimit {
         return isLeased() ? lease.share().permits() : 0;
     }
 
+    /** Whether {@link #leased} is a start that {@link LeaseGrowth} adds to. */
+    boolean grows() {
+        return leased() > 0 && lease.grows();
+    }
+
     /** Returns whether an attempt may start now. If so, counts it as started. */
     boolean tryStart() {
         fill();
@@ -65,7 +70,10 @@ public final class LeaseLimit {
     }
 
     private PermitShare share() {
-        return isLeased() ? lease.share() : own;
+        if (!isLeased()) {
+            return own;
+        }
+        return lease.grows() ? PermitShare.UNLIMITED : lease.share();
     }
 
     private boolean isLeased() {

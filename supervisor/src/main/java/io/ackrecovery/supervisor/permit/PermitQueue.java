@@ -37,6 +37,7 @@ public final class PermitQueue {
     /** Former holders whose attempts go on. Each holds a permit again when its log responds, even beyond the limit. */
     private final Set<String> parked = new HashSet<>();
 
+    private final LeaseGrowth growth = new LeaseGrowth();
     private final LeaseLimit leased;
     private final long stalledAfter;
     private final LongSupplier openStalledAfter;
@@ -82,11 +83,17 @@ public final class PermitQueue {
 
     /** Limits how many holders may be active, that is, not stalled. Does not revoke permits that are already held. */
     public void setActiveLimit(int most) {
+        if (most < activeLimit) {
+            growth.startOver();
+        }
         activeLimit = most;
     }
 
     public void add(String id, int failures) {
         remove(id);
+        if (held.isEmpty() && waiting.isEmpty()) {
+            growth.startOver();
+        }
         Waiting last = new Waiting(id, failures, ++lastNumber);
         waiting.put(id, last);
         queue.add(last);
@@ -97,6 +104,7 @@ public final class PermitQueue {
 
     /** Returns whether the recovery was waiting or held a permit. */
     public boolean remove(String id) {
+        growth.remove(id);
         urgent.remove(id);
         parked.remove(id);
         queued.remove(id);
@@ -113,6 +121,44 @@ public final class PermitQueue {
         if (parked.remove(id) || held.containsKey(id)) {
             held.put(id, new Holder(ticker.nanos(), false));
         }
+    }
+
+    /** The holder has replayed more entries. */
+    public void progressed(String id) {
+        responded(id);
+        if (held.containsKey(id)) {
+            growth.progressed(id, ticker.nanos(), wantsGrowth());
+        }
+    }
+
+    /** The holder has replayed its log, and is removed next. */
+    public void completed(String id) {
+        if (held.containsKey(id)) {
+            growth.completed(id, wantsGrowth());
+        }
+    }
+
+    /** A read of the holder has waited noticeably, for its turn or for a silent server. */
+    public void waited(String id, boolean isQueued) {
+        if (held.containsKey(id)) {
+            growth.waited(id, isQueued);
+        }
+        if (isQueued) {
+            queued(id);
+        }
+    }
+
+    private boolean wantsGrowth() {
+        return grownLease() < Math.min(limit, held.size() + waiting.size());
+    }
+
+    private int grownLease() {
+        return leased.grows() ? leased.leased() + growth.permits() : limit;
+    }
+
+    /** The lowest of the limits that apply now. */
+    int currentLimit() {
+        return Math.min(permits(), Math.min(activeLimit, grownLease()));
     }
 
     /** Returns whether this has freed a permit. */
@@ -134,8 +180,10 @@ public final class PermitQueue {
         if (waiting.isEmpty()) {
             return false;
         }
-        int lent = queue.first().failures() == URGENT ? queued.size() : 0;
-        return held.size() < permits() + lent && active() < activeLimit + lent;
+        boolean isUrgent = queue.first().failures() == URGENT;
+        int lent = isUrgent ? queued.size() : 0;
+        int mostActive = isUrgent ? activeLimit + lent : Math.min(activeLimit, grownLease());
+        return held.size() < permits() + lent && (held.size() < mostActive || active() < mostActive);
     }
 
     /** Grants the available permits and returns the recoveries that got one. */
@@ -203,11 +251,7 @@ public final class PermitQueue {
     }
 
     private long active() {
-        return activeLimit >= limit
-                ? held.size()
-                : held.values().stream()
-                        .filter(holder -> untilStalled(holder) > 0)
-                        .count();
+        return held.values().stream().filter(holder -> untilStalled(holder) > 0).count();
     }
 
     private long untilStalled(Holder holder) {

@@ -31,9 +31,7 @@ public final class Permits {
     /** Attempts that have lost their permit and have not ended yet. */
     private final Set<String> ending = new HashSet<>();
 
-    /** Only reported, if leases do not limit first attempts. */
-    private final LeaseLimit firstLease;
-
+    private final boolean leasesOnlyRetries;
     private boolean due;
 
     /**
@@ -52,16 +50,11 @@ public final class Permits {
         this.supervisor = supervisor;
         this.timers = timers;
         this.ticker = ticker;
-        this.firstLease = new LeaseLimit(share, ticker);
-        boolean leasesOnlyRetries = share.equals(PermitShare.UNLIMITED) && !retryShare.equals(PermitShare.UNLIMITED);
+        this.leasesOnlyRetries = share.equals(PermitShare.UNLIMITED) && !retryShare.equals(PermitShare.UNLIMITED);
         this.maxEnding = settings.maxPermits();
         this.openTimes = new OpenTimes(stalledAfter, settings.maxPermits());
         this.first = new PermitQueue(
-                settings.maxPermits(),
-                leasesOnlyRetries ? new LeaseLimit(share, ticker) : firstLease,
-                stalledAfter,
-                openTimes::stalledAfter,
-                ticker);
+                settings.maxPermits(), new LeaseLimit(share, ticker), stalledAfter, openTimes::stalledAfter, ticker);
         this.retries = new PermitQueue(
                 settings.maxRetryPermits(),
                 new LeaseLimit(retryShare, ticker),
@@ -101,8 +94,30 @@ public final class Permits {
 
     /** The attempt waits for its turn at a server that keeps answering. It has not stalled, and holds up no urgent one. */
     public void queued(String id) {
-        first.queued(id);
-        retries.queued(id);
+        waited(id, true);
+    }
+
+    /** A read has waited noticeably: it is {@link #queued}, or its server is silent. */
+    public void waited(String id, boolean queued) {
+        first.waited(id, queued);
+        retries.waited(id, queued);
+        notifyIfRoom();
+    }
+
+    /** Like {@link #responded}, for a log that has returned entries. */
+    public void progressed(String id) {
+        first.progressed(id);
+        retries.progressed(id);
+        notifyIfRoom();
+    }
+
+    /** The attempt has reached the end of its log. To be called before {@link #release}. */
+    public void completed(String id) {
+        first.completed(id);
+        retries.completed(id);
+    }
+
+    private void notifyIfRoom() {
         if (first.hasRoomForNext() || retries.hasRoomForNext()) {
             notifySupervisor();
         }
@@ -123,7 +138,9 @@ public final class Permits {
 
     /** Replaces the lease. Running attempts may continue until {@code attemptLimit} after the new lease expires. */
     public void lease(PermitLease lease) {
-        firstLease.lease(lease);
+        if (!leasesOnlyRetries) {
+            first.lease(lease);
+        }
         retries.lease(lease.ofRetries());
         LeaseExceeded exceeded = new LeaseExceeded();
         long until = lease.expiresAt() + lease.attemptLimit().toNanos() - ticker.nanos();
@@ -164,14 +181,19 @@ public final class Permits {
         return granted;
     }
 
+    /** How many recoveries that have not failed may run now, by the settings and the lease. */
+    public int limit() {
+        return first.currentLimit();
+    }
+
+    /** How many retries may run now, by the settings, the lease and an outage. */
+    public int retryLimit() {
+        return retries.currentLimit();
+    }
+
     public PermitUse use() {
         return new PermitUse(
-                first.held(),
-                first.waiting(),
-                firstLease.leased(),
-                retries.held(),
-                retries.waiting(),
-                retries.leased());
+                first.held(), first.waiting(), first.leased(), retries.held(), retries.waiting(), retries.leased());
     }
 
     private void notifySupervisor() {

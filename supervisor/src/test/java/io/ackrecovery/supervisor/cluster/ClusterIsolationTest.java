@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * I11 in a cluster with default settings: logs that hang are spread over the nodes, and a healthy log arrives every 30 seconds. Each
+ * I11 in a cluster with fixed limits, where first attempts are leased too: logs that hang are spread over the nodes, and a healthy log arrives every 30 seconds. Each
  * healthy log must be recovered as fast as without the others.
  */
 @Tag("I11")
@@ -23,7 +23,8 @@ class ClusterIsolationTest {
     private static final Duration EVERY = Duration.ofSeconds(30);
 
     private final SupervisorSettings supervisor = TestSettings.supervisor("");
-    private final SimulatedCluster cluster = new SimulatedCluster(TestSettings.governor(""), supervisor, NODES, 1);
+    private final SimulatedCluster cluster =
+            new SimulatedCluster(TestSettings.governor("fixed-limits = true"), supervisor, NODES, 1);
 
     @ParameterizedTest
     @ValueSource(ints = {6, 100, 1_000})

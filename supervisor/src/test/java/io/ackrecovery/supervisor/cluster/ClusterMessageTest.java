@@ -65,7 +65,7 @@ class ClusterMessageTest {
     static Stream<Sample> samples() {
         return Stream.of(
                 new Sample(new ReportMessage(REPORT, actor("link")), Golden.REPORTED),
-                new Sample(new NodeLease("n1", 3, 77, 12, 40, 5, 2, 2.5, true), Golden.LEASE),
+                new Sample(new NodeLease("n1", 3, 77, 12, 40, 5, 2, 2.5, true, 0), Golden.LEASE),
                 new Sample(new PeerRequest("h:1", "question", actor("asker")), Golden.QUESTION),
                 new Sample(new PeerReply("h:1", "answer"), Golden.ANSWER));
     }

@@ -3,9 +3,11 @@ package io.ackrecovery.supervisor.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ackrecovery.supervisor.permit.PermitShare;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ClusterSettingsTest {
 
@@ -16,6 +18,26 @@ class ClusterSettingsTest {
         assertThat(settings.bindAddress()).isEqualTo("127.0.0.1");
         assertThat(settings.seedNodes()).isEmpty();
         assertThat(settings.tls().isOn()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "max-attempts = 64",
+                "max-retries-per-second = 200",
+                "fallback-permits = 4",
+                "outage.probe-interval = 5s",
+                "outage.step = 1s",
+                "fixed-limits = true"
+            })
+    void aGivenLimitIsFixedEvenWithItsDefaultValue(String limit) {
+        assertThat(TestSettings.governor(limit).fallback().permits()).isEqualTo(4);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "lease-term = 20s", "max-attempts = 64, fixed-limits = false"})
+    void withoutFixedLimitsANodeNeedsNoLease(String settings) {
+        assertThat(TestSettings.governor(settings).fallback()).isEqualTo(PermitShare.UNLIMITED);
     }
 
     @Test

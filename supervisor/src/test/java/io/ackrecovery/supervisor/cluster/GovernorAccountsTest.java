@@ -3,6 +3,8 @@ package io.ackrecovery.supervisor.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.ackrecovery.supervisor.permit.PermitLease;
+import io.ackrecovery.supervisor.permit.PermitShare;
 import io.ackrecovery.supervisor.permit.PermitUse;
 import io.ackrecovery.supervisor.status.OutageState;
 import java.time.Duration;
@@ -336,6 +338,23 @@ class GovernorAccountsTest {
         reportAll(0, 1000);
         governor.round();
         assertThat(late).noneMatch(governor::deliver);
+    }
+
+    @Test
+    void theStartIsDividedAmongTheNodesThatRetry() {
+        governor.report("a", 0, 0, OUTAGE);
+        governor.report("b", 0, 5);
+        governor.report("c", 0, 0);
+        assertThat(governor.nextLeases()).extracting(NodeLease::start).containsExactly(12, 12, 8);
+    }
+
+    @Test
+    void anOlderGovernorCannotStopTheRetriesOfANodeWithoutFixedLimits() {
+        NodeLeases node = new NodeLeases("a", TestSettings.governor(""), () -> 0);
+        long report = node.report("a", null, OUTAGE, List.of()).number();
+        PermitLease lease = node.accept(new NodeLease("a", 1, 1, 1, report, 4, 0, 0.2, true, 0));
+        assertThat(lease.retries()).isEqualTo(PermitShare.unpaced(1));
+        assertThat(lease.grows()).isTrue();
     }
 
     private void failAll() {

@@ -6,13 +6,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Creates test keys and certificates with the JDK keytool. */
-final class KeyStores {
-    static final String PASSWORD = "test-password";
+public final class KeyStores {
+    public static final String PASSWORD = "test-password";
 
     private KeyStores() {}
 
     /** Creates a key with a self-signed certificate. */
-    static Path key(Path folder, String name) throws IOException, InterruptedException {
+    public static Path key(Path folder, String name) throws IOException, InterruptedException {
         Path store = folder.resolve(name + "-key.p12");
         keytool(
                 "-genkeypair",
@@ -38,7 +38,7 @@ final class KeyStores {
     }
 
     /** Creates a trust store with the certificates of these names. */
-    static Path trust(Path folder, String file, String... names) throws IOException, InterruptedException {
+    public static Path trust(Path folder, String file, String... names) throws IOException, InterruptedException {
         Path store = folder.resolve(file + "-trust.p12");
         for (String name : names) {
             keytool(

@@ -9,27 +9,25 @@ public final class OutageFigures {
     private OutageFigures() {}
 
     /**
-     * Runs the model.
+     * Runs the model with default settings.
      *
-     * @param governed whether there is a governor with these limits
+     * @param capacity entries per second of all bookies
      */
     public static Map<String, Double> of(
-            int brokers, int logs, Duration outage, int maxAttempts, int maxRetriesPerSecond, boolean governed) {
-        GovernorSettings settings = TestSettings.governor(
-                "max-attempts = %d, max-retries-per-second = %d".formatted(maxAttempts, maxRetriesPerSecond));
+            int brokers, int logs, int entries, double capacity, Duration outage, boolean governed) {
         OutageModel model = new OutageModel(
-                        settings,
+                        TestSettings.governor(""),
                         governed ? OutageModel.Limits.GOVERNOR : OutageModel.Limits.OWN,
                         brokers,
                         logs,
-                        outage)
+                        outage,
+                        new OutageModel.Storage(entries, capacity))
                 .run();
         Map<String, Double> figures = new LinkedHashMap<>();
+        figures.put("all s", model.secondsAfterOutage());
+        figures.put("all/capacity", model.secondsAfterOutage() / model.secondsAtCapacity());
+        figures.put("longest queue s", model.longestQueue / 1e9);
         figures.put("failed attempts", (double) model.failedInOutage);
-        figures.put("at a time at most", (double) model.peakConcurrency);
-        figures.put("starts in the busiest second after it", (double) model.peakStarts());
-        figures.put("in the median one", (double) model.medianStarts());
-        figures.put("all recovered s after it", model.lastAt / 1e9 - outage.toSeconds());
         if (governed) {
             figures.put("messages an attempt", (double) model.messages / model.attempts());
             figures.put("governor us an attempt", model.governing / 1e3 / model.attempts());

@@ -1,6 +1,5 @@
 package io.ackrecovery.supervisor.cluster;
 
-import com.typesafe.config.ConfigFactory;
 import io.ackrecovery.supervisor.LocalSupervision;
 import io.ackrecovery.supervisor.SupervisorSettings;
 import io.ackrecovery.supervisor.permit.PermitLease;
@@ -18,6 +17,7 @@ import java.lang.management.ThreadMXBean;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -29,10 +29,17 @@ import java.util.TreeSet;
 
 /**
  * Simulates many brokers that start while the bookies are down, with real breakers, backoffs, leases and governor accounts. Attempts fail
- * after 20 ms during the outage and take 100 ms after it; messages take 1 ms.
+ * after 20 ms during the outage. After it, they open their log for 100 ms and read it from the {@link Storage}. Each broker
+ * notices the return within 500 ms. Messages take 1 ms.
  */
 final class OutageModel {
     private static final long MILLI = 1_000_000;
+    private static final long WAIT_REPORT_INTERVAL = 200 * MILLI;
+
+    /** On a busy bookie, the read windows give each log this many entries, for up to eight logs of a broker. */
+    private static final int ENTRIES_PER_READ = 100;
+
+    private static final int READS_PER_BROKER = 8;
     private static final FailurePolicy POLICY = FailurePolicy.builder()
             .on(IOException.class, Rule.restart(), "transient")
             .build();
@@ -43,12 +50,16 @@ final class OutageModel {
     int peakConcurrency;
     long lastAt;
     long messages;
+    /** The longest queue of the storage in nanoseconds, which another reader would wait for. */
+    long longestQueue;
+
     /** Processor time of the governor in nanoseconds. */
     long governing;
 
     private final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
     private final GovernorSettings governor;
-    private final SupervisorSettings settings = SupervisorSettings.create(ConfigFactory.load());
+    private final SupervisorSettings settings = TestSettings.supervisor("max-permits = 128, max-retry-permits = 64");
+    private final Storage storage;
     private final Limits limits;
     private final long outage;
     private final int logs;
@@ -58,6 +69,7 @@ final class OutageModel {
     private int atWork;
     private long now;
     private long order;
+    private long busyUntil;
 
     private record Event(long at, long order, Runnable action) implements Comparable<Event> {
         @Override
@@ -73,7 +85,13 @@ final class OutageModel {
         GOVERNOR
     }
 
-    OutageModel(GovernorSettings governor, Limits limits, int count, int logs, Duration outage) {
+    /** All bookies as one queue without a bound. */
+    record Storage(int entriesPerLog, double entriesPerSecond) {
+        static final Storage EMPTY_LOGS = new Storage(0, 1);
+    }
+
+    OutageModel(GovernorSettings governor, Limits limits, int count, int logs, Duration outage, Storage storage) {
+        this.storage = storage;
         this.governor = governor;
         this.limits = limits;
         this.outage = outage.toNanos();
@@ -121,6 +139,9 @@ final class OutageModel {
         final String name;
         final Deque<String> awaitingProbe = new ArrayDeque<>();
         final Map<String, Integer> failures = new TreeMap<>();
+        final Set<String> backingOff = new TreeSet<>();
+        final Deque<Runnable> awaitingWindow = new ArrayDeque<>();
+        final Map<String, Integer> reading = new TreeMap<>();
         final LocalSupervision local;
         final OutcomeGauge gauge = new OutcomeGauge(POLICY, governor.outage().window(), () -> now);
         final NodeLeases nodeLeases;
@@ -128,6 +149,7 @@ final class OutageModel {
         long lastProbe = Long.MIN_VALUE / 2;
         long wakesAt = Long.MAX_VALUE;
         PermitUse lastUse;
+        int inWindow;
 
         Broker(String name, int logs) {
             this.name = name;
@@ -140,6 +162,7 @@ final class OutageModel {
         }
 
         void start() {
+            after(Math.max(0, outage - now) + random.nextLong(500 * MILLI), this::onStorageReturned);
             begin();
             probe();
             if (limits == Limits.GOVERNOR) {
@@ -180,7 +203,11 @@ final class OutageModel {
                 startsPerSecond.merge(now / 1_000_000_000, 1, Integer::sum);
                 gauge.attemptBegan(log, 1 + failures.getOrDefault(log, 0));
                 boolean out = now < outage;
-                after((out ? 20 : 100) * MILLI, () -> end(log, out));
+                if (out) {
+                    after(20 * MILLI, () -> end(log, true));
+                } else {
+                    after(100 * MILLI, () -> read(log, storage.entriesPerLog()));
+                }
             }
             long more = local.nanosToNextPermit();
             if (more != Long.MAX_VALUE && (now >= wakesAt || now + more < wakesAt)) {
@@ -189,8 +216,71 @@ final class OutageModel {
             }
         }
 
+        private void read(String log, int left) {
+            if (left <= 0) {
+                end(log, false);
+                return;
+            }
+            reading.put(log, left);
+            after(WAIT_REPORT_INTERVAL, () -> reportWait(log, left));
+            awaitingWindow.add(() -> {
+                busyUntil = Math.max(now, busyUntil)
+                        + (long) (1e9 * Math.min(left, ENTRIES_PER_READ) / storage.entriesPerSecond());
+                longestQueue = Math.max(longestQueue, busyUntil - now);
+                after(busyUntil - now + 2 * MILLI, () -> onRead(log, left - ENTRIES_PER_READ));
+            });
+            send();
+        }
+
+        private void send() {
+            for (; inWindow < READS_PER_BROKER && !awaitingWindow.isEmpty(); inWindow++) {
+                awaitingWindow.poll().run();
+            }
+        }
+
+        /** Only a lease reacts to these reports. */
+        private void reportWait(String log, int left) {
+            if (limits == Limits.GOVERNOR && reading.getOrDefault(log, 0) == left) {
+                local.queued(log);
+                after(WAIT_REPORT_INTERVAL, () -> reportWait(log, left));
+            }
+        }
+
+        private void onRead(String log, int left) {
+            inWindow--;
+            reading.remove(log);
+            local.progressed(log);
+            succeeded(log);
+            send();
+            read(log, left);
+            begin();
+        }
+
+        private void succeeded(String log) {
+            boolean wasOutage = local.isOutage();
+            local.succeeded(log, failures.containsKey(log));
+            if (wasOutage && !local.isOutage()) {
+                retryAll(awaitingProbe);
+            }
+        }
+
+        private void onStorageReturned() {
+            gauge.storageReturned();
+            retryAll(awaitingProbe);
+            retryAll(backingOff);
+            begin();
+        }
+
+        private void retryAll(Collection<String> waiting) {
+            waiting.forEach(this::retry);
+            waiting.clear();
+        }
+
         private void end(String log, boolean failed) {
             atWork--;
+            if (!failed) {
+                local.completed(log);
+            }
             local.release(log);
             int failedBefore = failures.getOrDefault(log, 0);
             if (failed) {
@@ -198,17 +288,13 @@ final class OutageModel {
                 local.failed(log);
                 gauge.attemptFailed(
                         log, 1 + failedBefore, RecoveryPhase.OPENING, new IOException(), new Verdict.Stop());
+                backingOff.add(log);
                 failures.put(log, 1 + failedBefore);
                 after(local.backoff(1 + failedBefore, random.nextDouble()).toNanos(), () -> onBackoffPassed(log));
             } else {
                 recovered++;
-                boolean wasOutage = local.isOutage();
-                local.succeeded(log, failedBefore > 0);
+                succeeded(log);
                 gauge.ended(log, new Outcome.Complete(log, Progress.NONE), 1, Duration.ZERO);
-                if (wasOutage && !local.isOutage()) {
-                    awaitingProbe.forEach(next -> retry(next));
-                    awaitingProbe.clear();
-                }
             }
             begin();
         }
@@ -218,6 +304,9 @@ final class OutageModel {
         }
 
         private void onBackoffPassed(String log) {
+            if (!backingOff.remove(log)) {
+                return;
+            }
             if (local.isOutage()) {
                 awaitingProbe.add(log);
             } else {
@@ -248,9 +337,13 @@ final class OutageModel {
         return after().stream().mapToInt(i -> i).max().orElse(0);
     }
 
-    int medianStarts() {
-        List<Integer> sorted = after().stream().sorted().toList();
-        return sorted.get(sorted.size() / 2);
+    double secondsAfterOutage() {
+        return (lastAt - outage) / 1e9;
+    }
+
+    /** The time in which the storage can deliver all logs. */
+    double secondsAtCapacity() {
+        return (double) logs * storage.entriesPerLog() / storage.entriesPerSecond();
     }
 
     private List<Integer> after() {

@@ -2,8 +2,12 @@ package io.ackrecovery.supervisor.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ackrecovery.supervisor.cluster.OutageModel.Limits;
+import io.ackrecovery.supervisor.cluster.OutageModel.Storage;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A small cluster. {@code bin/benchmark governor} simulates large ones. */
 class OutageModelTest {
@@ -17,8 +21,10 @@ class OutageModelTest {
     void governorKeepsTheCapAndAvoidsFailuresAndALoadPeak() {
         GovernorSettings settings =
                 TestSettings.governor("max-attempts = %d, max-retries-per-second = %d".formatted(CAP, STARTS));
-        OutageModel alone = new OutageModel(settings, OutageModel.Limits.OWN, BROKERS, LOGS, OUTAGE).run();
-        OutageModel governed = new OutageModel(settings, OutageModel.Limits.GOVERNOR, BROKERS, LOGS, OUTAGE).run();
+        OutageModel alone =
+                new OutageModel(settings, OutageModel.Limits.OWN, BROKERS, LOGS, OUTAGE, Storage.EMPTY_LOGS).run();
+        OutageModel governed =
+                new OutageModel(settings, OutageModel.Limits.GOVERNOR, BROKERS, LOGS, OUTAGE, Storage.EMPTY_LOGS).run();
         assertThat(governed.recovered).isEqualTo(BROKERS * LOGS);
         assertThat(governed.peakConcurrency).isLessThanOrEqualTo(CAP);
         int logs = BROKERS * LOGS;
@@ -27,11 +33,34 @@ class OutageModelTest {
     }
 
     @Test
-    void brokerWithoutAGovernorRecoversThousandsOfLogsInMinutes() {
-        GovernorSettings defaults = TestSettings.governor("");
-        OutageModel alone = new OutageModel(defaults, OutageModel.Limits.FALLBACK, 1, 5_000, Duration.ZERO).run();
-        assertThat(alone.recovered).isEqualTo(5_000);
-        // Each takes 100 ms.
-        assertThat(Duration.ofNanos(alone.lastAt)).isLessThan(Duration.ofMinutes(3));
+    void brokersWithoutAGovernorAreAsFastAsWithoutACluster() {
+        assertThat(withDefaults(Limits.FALLBACK, 3, 1e6).lastAt).isEqualTo(withDefaults(Limits.OWN, 3, 1e6).lastAt);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {16, 100})
+    void overloadedStorageHasShortQueuesAndStaysBusy(int brokers) {
+        OutageModel alone = withDefaults(Limits.OWN, brokers, 375 * brokers);
+        OutageModel governed = withDefaults(Limits.GOVERNOR, brokers, 375 * brokers);
+        assertThat(governed.longestQueue).isLessThan(alone.longestQueue / 3);
+        assertThat(governed.secondsAfterOutage()).isLessThan(1.1 * governed.secondsAtCapacity());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 100})
+    void onIdleStorageAGovernorCostsLessThanASecond(int brokers) {
+        assertThat(withDefaults(Limits.GOVERNOR, brokers, 1e9).secondsAfterOutage())
+                .isLessThan(withDefaults(Limits.OWN, brokers, 1e9).secondsAfterOutage() + 1);
+    }
+
+    private static OutageModel withDefaults(Limits limits, int brokers, double capacity) {
+        return new OutageModel(
+                        TestSettings.governor(""),
+                        limits,
+                        brokers,
+                        LOGS,
+                        Duration.ofSeconds(10),
+                        new Storage(400, capacity))
+                .run();
     }
 }

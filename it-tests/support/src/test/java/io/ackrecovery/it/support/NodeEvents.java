@@ -173,7 +173,8 @@ public record NodeEvents(List<Event> all) {
                         if (failure == null) {
                             write(
                                     Kind.MEMBERS,
-                                    Integer.toString(replies.answers().size()));
+                                    Integer.toString(node.members().size()
+                                            - replies.silent().size()));
                         }
                     }),
                     1,

@@ -68,7 +68,7 @@ public final class NodeProcesses implements AutoCloseable {
                 RecoveryNodeProcess.class.getName(),
                 metadataUrl,
                 events.toString(),
-                settings + SETTINGS + "ack-recovery.cluster { enabled = true, port = " + ports.get(index)
+                SETTINGS + settings + "ack-recovery.cluster { enabled = true, port = " + ports.get(index)
                         + ", seed-nodes = \"" + seeds() + "\" }"));
         Path out = folder.resolve("out-" + files.size());
         Process process = new ProcessBuilder(command)
@@ -78,7 +78,7 @@ public final class NodeProcesses implements AutoCloseable {
         return new Node(process, process.outputWriter(StandardCharsets.UTF_8), events, out);
     }
 
-    private String seeds() {
+    public String seeds() {
         return String.join(",", ports.stream().map(port -> "127.0.0.1:" + port).toList());
     }
 
@@ -100,6 +100,23 @@ public final class NodeProcesses implements AutoCloseable {
                 event -> event.kind() == Kind.MEMBERS
                         && event.at() > from
                         && event.what().equals(Integer.toString(count)));
+    }
+
+    /** Waits until a process that is alive has become the governor, and returns its number. */
+    public int awaitGovernor() throws IOException {
+        Pause.until(() -> governor() >= 0);
+        return governor();
+    }
+
+    private int governor() throws IOException {
+        for (int i = 0; i < nodes.size(); i++) {
+            Node node = nodes.get(i);
+            if (node.process().isAlive()
+                    && NodeEvents.read(List.of(node.events())).first(Kind.GOVERNOR, 0) != null) {
+                return i;
+            }
+        }
+        return -1;
     }
 
     private void await(int node, Predicate<NodeEvents.Event> condition) {

@@ -115,8 +115,13 @@ public final class ProductionCluster implements AutoCloseable {
 
     /** Clients reach a later broker only through lookups. */
     public RunningBroker addBroker() throws Exception {
+        return addBroker(provider, change);
+    }
+
+    /** With its own provider and settings. */
+    public RunningBroker addBroker(String ownProvider, Consumer<ServiceConfiguration> ownChange) throws Exception {
         Consumer<ServiceConfiguration> production = conf -> configure(conf, metadataUrl());
-        RunningBroker broker = keep(cluster.run(provider, production.andThen(change)));
+        RunningBroker broker = keep(cluster.run(ownProvider, production.andThen(ownChange)));
         brokers.add(broker);
         return broker;
     }
