@@ -45,6 +45,7 @@ record BrokerActors(ActorSystem<Command> system, ActorRef<BrokerLogs.Command> lo
             system = system(settings, logs, RecoveryObserver.all(observer, gauge), governor.fallback());
             peers = Optional.of(BrokerPeers.start(
                     broker, system, gauge, settings.cluster(), settings.discovery(), settings.config()));
+            ExitHook.install(peers.get()::leave, system.getWhenTerminated());
         } else {
             system = system(settings, logs, observer, PermitShare.UNLIMITED);
         }

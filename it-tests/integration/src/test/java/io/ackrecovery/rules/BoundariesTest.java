@@ -74,6 +74,9 @@ class BoundariesTest {
     /** A repair has its own threads, which serve no actor or callback. */
     private static final String REPAIR_THREADS = "io.ackrecovery.pulsar.operations.repair.Work";
 
+    /** Waits on its own thread while the JVM exits. */
+    private static final String EXIT_HOOK = "io.ackrecovery.pulsar.runtime.ExitHook";
+
     @ArchTest
     static final ArchRule modulesDependOnlyOnAllowedModules = layeredArchitecture()
             .consideringOnlyDependenciesInLayers()
@@ -197,6 +200,8 @@ class BoundariesTest {
             .doNotHaveFullyQualifiedName(OBSERVED_HANDLER)
             .and()
             .doNotHaveFullyQualifiedName(REPAIR_THREADS)
+            .and()
+            .doNotHaveFullyQualifiedName(EXIT_HOOK)
             .should()
             .accessTargetWhere(blocks());
 
