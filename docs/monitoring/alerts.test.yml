@@ -249,3 +249,19 @@ tests:
             exp_annotations:
               summary: "The check for hanging transactions on b is overdue by 11m 0s"
               runbook: docs/operations.md#ackrecoveryhangingcheckstopped
+  - name: a broker that stays outside the cluster, and one that joins
+    interval: 1m
+    input_series:
+      - series: 'ack_recovery_cluster_joined{instance="b"}'
+        values: '0x10'
+      - series: 'ack_recovery_cluster_joined{instance="c"}'
+        values: '0 0 1x8'
+    alert_rule_test:
+      - {alertname: AckRecoveryOutsideCluster, eval_time: 4m, exp_alerts: []}
+      - alertname: AckRecoveryOutsideCluster
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {instance: b, severity: warning}
+            exp_annotations:
+              summary: "b has clustering enabled, but is in no cluster"
+              runbook: docs/operations.md#ackrecoveryoutsidecluster

@@ -123,3 +123,12 @@ groups:
         annotations:
           summary: "The check for hanging transactions on {{ $labels.instance }} is overdue by {{ $value | humanizeDuration }}"
           runbook: docs/operations.md#ackrecoveryhangingcheckstopped
+
+      - alert: AckRecoveryOutsideCluster
+        expr: min by (instance) (ack_recovery_cluster_joined) == 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has clustering enabled, but is in no cluster"
+          runbook: docs/operations.md#ackrecoveryoutsidecluster

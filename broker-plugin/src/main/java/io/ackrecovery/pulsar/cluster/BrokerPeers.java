@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -91,16 +92,19 @@ public final class BrokerPeers implements ClusterPeers {
         CompletionStage<ClusterAnswers> answers = peers.ask(addressee, question);
         return addressee != null
                 ? answers
-                : answers.thenCombine(unregisteredBrokers(), (received, brokers) -> {
+                : answers.thenCombine(brokersOutside(), (received, brokers) -> {
                     Set<String> silent = new TreeSet<>(received.silent());
                     silent.addAll(brokers);
                     return new ClusterAnswers(received.answers(), silent);
                 });
     }
 
-    /** Empty if the metadata store is unavailable. */
-    private CompletionStage<Set<String>> unregisteredBrokers() {
-        return registry.unregisteredBrokers()
+    /** Empty if the metadata store is unavailable, and with seed nodes, where brokers do not register their nodes. */
+    private CompletionStage<Set<String>> brokersOutside() {
+        if (discovery.isEmpty()) {
+            return CompletableFuture.completedFuture(Set.of());
+        }
+        return registry.brokersOutside(node.members())
                 .toCompletableFuture()
                 .copy()
                 .completeOnTimeout(Set.of(), answerTimeout.toMillis(), TimeUnit.MILLISECONDS)

@@ -31,8 +31,8 @@ interface ClusterRegistry {
     /** Deletes this broker's entry, if there is one. */
     CompletionStage<Void> unregister();
 
-    /** Other brokers that are alive and have no entry. */
-    CompletionStage<Set<String>> unregisteredBrokers();
+    /** Other brokers that are alive and have no node at one of these addresses. */
+    CompletionStage<Set<String>> brokersOutside(Set<String> members);
 
     /**
      * The cluster that all brokers join.

@@ -1,5 +1,6 @@
 package io.ackrecovery.pulsar.cluster;
 
+import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.cluster.ClusterRegistry.ClusterRecord;
 import io.ackrecovery.pulsar.cluster.ClusterRegistry.ClusterView;
 import io.ackrecovery.pulsar.cluster.ClusterRegistry.NodeEntry;
@@ -27,7 +28,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The registry in the Pulsar cluster's local metadata store. The cluster's record is persistent, and a broker's entry is ephemeral. Only
- * {@link #unregisteredBrokers} may read from the store's cache. Thread-safe.
+ * {@link #brokersOutside} may read from the store's cache. Thread-safe.
  */
 final class MetadataRegistry implements ClusterRegistry {
     static final String CLUSTER = "/ack-recovery/cluster";
@@ -152,13 +153,26 @@ final class MetadataRegistry implements ClusterRegistry {
     }
 
     @Override
-    public CompletionStage<Set<String>> unregisteredBrokers() {
-        return store.getChildren(LIVE_BROKERS).thenCombine(store.getChildren(NODES), (live, registered) -> {
+    public CompletionStage<Set<String>> brokersOutside(Set<String> members) {
+        return store.getChildren(LIVE_BROKERS).thenCombine(brokersAt(members), (live, inside) -> {
             Set<String> missing = new TreeSet<>(live);
-            missing.removeAll(registered);
+            inside.forEach(missing::remove);
             missing.remove(broker);
             return missing;
         });
+    }
+
+    /** A broker registers before it joins. The entries are read only if there are not as many as members. */
+    private CompletionStage<List<String>> brokersAt(Set<String> members) {
+        return store.getChildren(NODES)
+                .thenCompose(names -> names.size() == members.size()
+                        ? CompletableFuture.completedFuture(names)
+                        : Stages.forEach(names, MAX_ENTRIES, this::readEntry)
+                                .thenApply(entries -> entries.stream()
+                                        .flatMap(Optional::stream)
+                                        .filter(entry -> entry.address() != null && members.contains(entry.address()))
+                                        .map(NodeEntry::broker)
+                                        .toList()));
     }
 
     private CompletableFuture<Void> write(byte[] json, long version) {

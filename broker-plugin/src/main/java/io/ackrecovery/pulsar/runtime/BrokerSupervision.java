@@ -4,6 +4,7 @@ import io.ackrecovery.admin.BuildInfo;
 import io.ackrecovery.admin.PrometheusText;
 import io.ackrecovery.admin.RecoveryHistory;
 import io.ackrecovery.admin.RecoveryMetrics;
+import io.ackrecovery.admin.internal.JoinedMetric;
 import io.ackrecovery.log.bookkeeper.BatchReads;
 import io.ackrecovery.pulsar.checkpoint.CheckpointSchedule;
 import io.ackrecovery.pulsar.cluster.BrokerPeers;
@@ -22,6 +23,7 @@ import io.ackrecovery.supervisor.policy.Causes;
 import io.ackrecovery.supervisor.policy.Ticker;
 import io.ackrecovery.supervisor.status.RecoveryObserver;
 import io.opentelemetry.api.metrics.Meter;
+import io.opentelemetry.api.metrics.ObservableDoubleGauge;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
@@ -89,6 +91,7 @@ public final class BrokerSupervision {
                 Optional.of(settings.failover()),
                 properties -> newClient(broker, properties));
         List<Meter> meters = List.of(broker.getOpenTelemetry().getMeter(), prometheus.meter());
+        peers.ifPresent(cluster -> measure(cluster, meters));
         BrokerReads reads = new BrokerReads(broker, meters);
         api = operations.start(
                 new Operations.Replay(broker, settings, system, logs, peers, users, batches, history, meters));
@@ -127,6 +130,14 @@ public final class BrokerSupervision {
                 untested.isEmpty(),
                 BuildInfo.CURRENT.version(),
                 BuildInfo.CURRENT.commit());
+    }
+
+    private void measure(BrokerPeers cluster, List<Meter> meters) {
+        for (Meter meter : meters) {
+            ObservableDoubleGauge joined =
+                    JoinedMetric.register(meter, () -> cluster.place().isPresent());
+            system.getWhenTerminated().thenRun(joined::close);
+        }
     }
 
     /** Uses the broker's settings for TLS and authentication, and as few connections and threads as possible. */

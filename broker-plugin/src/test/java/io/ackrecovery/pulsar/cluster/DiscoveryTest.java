@@ -58,7 +58,7 @@ class DiscoveryTest {
         }
 
         @Override
-        public CompletionStage<Set<String>> unregisteredBrokers() {
+        public CompletionStage<Set<String>> brokersOutside(Set<String> members) {
             throw new AssertionError("only for the admin API");
         }
     };

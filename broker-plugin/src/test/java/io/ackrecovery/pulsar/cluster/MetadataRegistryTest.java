@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.apache.pulsar.metadata.api.MetadataStoreConfig;
@@ -116,14 +117,19 @@ class MetadataRegistryTest {
     }
 
     @Test
-    void findsLiveBrokersWithoutAnEntry() throws Exception {
+    void findsLiveBrokersThatAreNoMembers() throws Exception {
         for (String broker : List.of("b1", "b2", "b3")) {
             store.put("/loadbalance/brokers/" + broker, new byte[0], Optional.of(-1L))
                     .get(5, TimeUnit.SECONDS);
         }
         answer(first.register(ENTRY));
 
-        assertThat(answer(second.unregisteredBrokers())).containsExactly("b3");
+        assertThat(answer(second.brokersOutside(Set.of(ENTRY.address())))).containsExactly("b3");
+
+        answer(new MetadataRegistry(store, "b3", 0).register(new NodeEntry("b3", "h3:7355", "t", false)));
+        assertThat(answer(second.brokersOutside(Set.of(ENTRY.address()))))
+                .as("registered, but not let in")
+                .containsExactly("b3");
     }
 
     @Test

@@ -100,7 +100,7 @@ final class SimulatedStore {
             }
 
             @Override
-            public CompletionStage<Set<String>> unregisteredBrokers() {
+            public CompletionStage<Set<String>> brokersOutside(Set<String> members) {
                 throw new UnsupportedOperationException("only for the admin API");
             }
 

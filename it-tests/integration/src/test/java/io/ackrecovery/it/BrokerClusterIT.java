@@ -5,21 +5,28 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ackrecovery.it.support.BrokerCluster;
+import io.ackrecovery.it.support.BrokerHome;
 import io.ackrecovery.it.support.ClusterBrokers;
+import io.ackrecovery.it.support.FreePort;
+import io.ackrecovery.it.support.JavaProcess;
 import io.ackrecovery.it.support.ManySubscriptions;
+import io.ackrecovery.it.support.Metrics;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.PluginThreads;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.SubscriptionLogs;
 import io.ackrecovery.it.support.TransactionClient;
+import io.ackrecovery.supervisor.cluster.KeyStores;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.transaction.pendingack.PendingAckHandle;
 import org.apache.pulsar.client.api.Consumer;
 import org.junit.jupiter.api.AfterAll;
@@ -31,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Three brokers that discover each other through their metadata store. Tests that stop a broker run last. */
 @Tag("long")
@@ -98,13 +106,14 @@ class BrokerClusterIT {
         assertThat(failedReads() - before)
                 .as("attempts in 5 s of an outage, one per second")
                 .isBetween(2, 8);
+        Pause.until(() -> sumOfNodes("/leased") == 1 && sumOfNodes("/summary/permits/retryLimit") == 1);
 
         failReads(ledgers, 0);
         long back = System.nanoTime();
         int most = 0;
         CompletableFuture<Void> all = CompletableFuture.allOf(loading.toArray(CompletableFuture[]::new));
         while (!all.isDone()) {
-            most = Math.max(most, retriesAtWork());
+            most = Math.max(most, sumOfNodes("/summary/permits/retriesInUse"));
         }
         all.get(Pause.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         assertThat(most).isLessThanOrEqualTo(CAP);
@@ -170,6 +179,77 @@ class BrokerClusterIT {
         assertThat(fleet.get(BROKERS, "/api/v1/cluster").get("state").asText()).isEqualTo("none");
     }
 
+    @Test
+    @Order(5)
+    void aBrokerThatIsNotLetInIsShown(@TempDir Path folder) throws Exception {
+        PulsarService outside = fleet.start(Map.of(
+                        "cluster.tls.keyStore",
+                                KeyStores.key(folder, "stranger").toString(),
+                        "cluster.tls.trustStore",
+                                KeyStores.trust(folder, "own", "stranger").toString(),
+                        "cluster.tls.password", KeyStores.PASSWORD))
+                .broker();
+        String id = outside.getBrokerId();
+        Pause.until(() -> fleet.cluster().sessionOf("/ack-recovery/nodes/" + id).isPresent());
+
+        assertThat(fleet.get(0, "/api/v1/diagnosis/cluster").get("findings"))
+                .filteredOn(finding -> finding.toString().contains("outside_cluster"))
+                .singleElement()
+                .asString()
+                .contains("1 broker has not joined", id);
+        assertThat(fleet.get(0, "/api/v1/cluster").get("unresponsive").toString())
+                .contains(id);
+        assertThat(Metrics.ofPlugin(outside.getWebServiceAddress())).containsEntry("ack_recovery_cluster_joined", 0.0);
+        assertThat(Metrics.ofPlugin(fleet.broker(0).broker().getWebServiceAddress()))
+                .containsEntry("ack_recovery_cluster_joined", 1.0);
+    }
+
+    @Test
+    @Order(6)
+    void theGovernorOfTwoBrokersHandsOverBeforeItsProcessEnds(@TempDir Path home) throws Exception {
+        int port = FreePort.take();
+        int last = BROKERS + 2;
+        BrokerHome.install(
+                home,
+                fleet.cluster().metadataUrl(),
+                FreePort.take(),
+                FreePort.take(),
+                List.of(
+                        "transactionPendingAckStoreProviderClassName=" + BrokerCluster.OURS,
+                        "additionalServlets=ack-recovery",
+                        "additionalServletDirectory=brokerAdditionalServlet",
+                        "loadBalancerEnabled=false",
+                        "ackRecoveryClusterEnabled=true",
+                        "ackRecoveryClusterPort=" + port));
+        try (JavaProcess governor = JavaProcess.broker(home)) {
+            fleet.stop(BROKERS);
+            fleet.stop(BROKERS + 1);
+            governor.awaitReady();
+            Pause.until(() -> fleet.members(0) == 3);
+            fleet.start(Map.of());
+            Pause.until(() -> fleet.members(last) == 4);
+            fleet.stop(0);
+            fleet.stop(1);
+            Pause.until(() -> fleet.members(last) == 2);
+            assertThat(fleet.get(last, "/api/v1/cluster").get("governor").asText())
+                    .endsWith(":" + port);
+            long before = governors();
+
+            governor.signal("TERM");
+            governor.awaitExit();
+
+            assertThat(governors()).isEqualTo(before + 1);
+        }
+        Pause.until(() -> fleet.members(last) == 1);
+        assertThat(createdClusters()).isEqualTo(1);
+    }
+
+    private long governors() {
+        return fleet.lines().all().stream()
+                .filter(line -> line.contains("now the recovery governor"))
+                .count();
+    }
+
     private long createdClusters() {
         return fleet.lines().all().stream()
                 .filter(line -> line.contains("registered the cluster"))
@@ -188,10 +268,10 @@ class BrokerClusterIT {
                 .count();
     }
 
-    private int retriesAtWork() {
+    private int sumOfNodes(String field) {
         int sum = 0;
         for (JsonNode member : fleet.get(0, "/api/v1/cluster").get("nodes")) {
-            sum += member.at("/summary/permits/retriesInUse").asInt();
+            sum += member.at(field).asInt();
         }
         return sum;
     }

@@ -13,6 +13,7 @@ import io.ackrecovery.admin.RecoveryMetrics;
 import io.ackrecovery.admin.diagnose.HeldBackMetric;
 import io.ackrecovery.admin.hanging.HangingMetrics;
 import io.ackrecovery.admin.hanging.HangingReport;
+import io.ackrecovery.admin.internal.JoinedMetric;
 import io.ackrecovery.admin.internal.ReadMetrics;
 import io.ackrecovery.supervisor.policy.Verdict;
 import io.ackrecovery.supervisor.status.Gap;
@@ -106,7 +107,7 @@ class MonitoringTest {
                 .map(found -> found.group(1).replaceFirst("_(bucket|sum|count)$", ""))
                 .collect(Collectors.toCollection(TreeSet::new));
         assertThat(families)
-                .hasSize(20)
+                .hasSize(21)
                 .allSatisfy(family -> assertThat(dashboard).contains(family));
     }
 
@@ -143,6 +144,7 @@ class MonitoringTest {
         try (PrometheusText text = new PrometheusText()) {
             RecoveryMetrics metrics = RecoveryMetrics.create(text.meter());
             ActiveMetric.register(text.meter(), () -> true);
+            JoinedMetric.register(text.meter(), () -> true);
             BuildInfo.CURRENT.register(text.meter());
             HangingMetrics.register(text.meter(), () -> HangingReport.EMPTY);
             HangingMetrics.registerDelay(text.meter(), () -> Duration.ZERO);

@@ -270,6 +270,11 @@ public record Advice(List<Step> steps) {
         return Step.of("Upgrade Ack Recovery, or return to a tested release of Pulsar: docs/install.md#upgrade-pulsar");
     }
 
+    public static Step toJoinCluster() {
+        return Step.of(
+                "Unless the broker has just started, check its certificate, address and port: docs/cluster.md#a-broker-is-outside");
+    }
+
     /** For a role that may not read all the facts. */
     public static Step toAskAnOperator() {
         return Step.of(

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param bypassedGuards null from a broker of release 1.1.0 or earlier
  * @param storage null from such a broker too, and if only the coordinators were requested
  * @param full null from a broker of release 1.2.0 or earlier
+ * @param outsideCluster the id of this broker if it has clustering enabled and is in no cluster; otherwise null
  */
 record BrokerFacts(
         List<RecoveryFacts> coordinators,
@@ -21,7 +22,8 @@ record BrokerFacts(
         Transactions transactions,
         @Nullable List<String> bypassedGuards,
         @Nullable StorageFacts storage,
-        @Nullable List<Full> full) {
+        @Nullable List<Full> full,
+        @Nullable String outsideCluster) {
 
     BrokerFacts(
             List<RecoveryFacts> coordinators,
@@ -30,15 +32,17 @@ record BrokerFacts(
             Transactions transactions,
             @Nullable List<String> bypassedGuards,
             @Nullable List<Full> full) {
-        this(coordinators, groups, recoveries, transactions, bypassedGuards, null, full);
+        this(coordinators, groups, recoveries, transactions, bypassedGuards, null, full, null);
     }
 
     BrokerFacts with(StorageFacts found) {
-        return new BrokerFacts(coordinators, groups, recoveries, transactions, bypassedGuards, found, full);
+        return new BrokerFacts(
+                coordinators, groups, recoveries, transactions, bypassedGuards, found, full, outsideCluster);
     }
 
     BrokerFacts with(List<RecoveryFacts> ofCoordinators, List<RecoveryGroup> others) {
-        return new BrokerFacts(ofCoordinators, others, recoveries, transactions, bypassedGuards, storage, full);
+        return new BrokerFacts(
+                ofCoordinators, others, recoveries, transactions, bypassedGuards, storage, full, outsideCluster);
     }
 
     /** A coordinator that has reached {@code maxActiveTransactionsPerCoordinator}. */

@@ -73,6 +73,7 @@ record ClusterFindings(ClusterFacts seen) {
                 .ifPresent(draft -> found.add(draft.step(
                         Advice.toDiagnose(oldest(Transactions::old).get(0).topic()))));
         bypassedGuards().ifPresent(found::add);
+        outsideCluster().ifPresent(found::add);
         return found;
     }
 
@@ -125,6 +126,22 @@ record ClusterFindings(ClusterFacts seen) {
                         + String.join(", ", guards) + ".")
                 .lasts()
                 .step(Advice.forBypassedGuards()));
+    }
+
+    private Optional<Draft> outsideCluster() {
+        List<String> brokers = seen.brokers().stream()
+                .flatMap(broker -> Stream.ofNullable(broker.outsideCluster()))
+                .toList();
+        if (brokers.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(new Draft(
+                        Cause.OUTSIDE_CLUSTER,
+                        count(brokers.size(), "broker has", "brokers have")
+                                + " not joined the cluster of Ack Recovery.")
+                .inCluster(brokers.size())
+                .detail("Recovering without a lease: " + Draft.list(brokers) + ".")
+                .step(Advice.toJoinCluster()));
     }
 
     private Draft missingBrokers() {

@@ -64,7 +64,12 @@ record LocalSummary(
                                 status.total(),
                                 transactions,
                                 BypassedGuards.of(broker),
-                                full()),
+                                null,
+                                full(),
+                                node.peers()
+                                        .filter(peers -> peers.place().isEmpty())
+                                        .map(peers -> node.name())
+                                        .orElse(null)),
                         thread);
     }
 

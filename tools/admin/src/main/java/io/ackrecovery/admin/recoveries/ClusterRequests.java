@@ -24,7 +24,7 @@ public final class ClusterRequests {
         NONE,
         /** This node is in a cluster. */
         JOINED,
-        /** This node is not in a cluster at the moment. It recovers with its fallback permits. */
+        /** This node is not in a cluster at the moment. It recovers without a lease. */
         DISCONNECTED
     }
 
@@ -48,7 +48,7 @@ public final class ClusterRequests {
      *
      * @param self whether it is the node that answers the request
      * @param address HOST:PORT of its cluster port; null unless joined
-     * @param leased concurrent attempts that the governor has granted; 0 while the node uses its fallback, null if unknown
+     * @param leased permits of the lease: for first attempts if it limits those, otherwise for retries; 0 without a lease, null if unknown
      */
     record NodeView(String name, boolean self, SummaryView summary, String address, Integer leased) {}
 

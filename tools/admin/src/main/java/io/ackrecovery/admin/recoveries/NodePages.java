@@ -27,7 +27,7 @@ record NodePages(Map<String, NodePage> byNode, Set<String> unresponsive) {
      * @param name the name of the node
      * @param recoveries ordered by id
      * @param more whether more recoveries follow
-     * @param leased concurrent attempts that its lease allows; 0 without a lease, null if unknown
+     * @param leased see {@link ClusterRequests.NodeView}
      */
     record NodePage(String name, SummaryView summary, List<RecoveryView> recoveries, boolean more, Integer leased) {
         /** Keeps a page below the maximum size of a message between nodes, even with long ids and causes. */
@@ -46,7 +46,8 @@ record NodePages(Map<String, NodePage> byNode, Set<String> unresponsive) {
                             .map(recovery -> RecoveryView.brief(recovery, node.subscriptions()))
                             .toList(),
                     status.more(),
-                    use.map(PermitUse::leased).orElse(null));
+                    use.map(now -> now.leased() > 0 ? now.leased() : now.retriesLeased())
+                            .orElse(null));
         }
     }
 

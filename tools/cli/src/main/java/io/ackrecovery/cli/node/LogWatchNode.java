@@ -8,6 +8,7 @@ import io.ackrecovery.admin.PrometheusText;
 import io.ackrecovery.admin.RecoveryFeed;
 import io.ackrecovery.admin.RecoveryHistory;
 import io.ackrecovery.admin.RecoveryMetrics;
+import io.ackrecovery.admin.internal.JoinedMetric;
 import io.ackrecovery.cli.Await;
 import io.ackrecovery.cli.CommandFailed;
 import io.ackrecovery.log.LogKind;
@@ -87,6 +88,10 @@ public final class LogWatchNode implements AutoCloseable {
                 .start();
         ActorSystem<Command> system = service.system();
         membership.join(system, config);
+        membership
+                .peers()
+                .ifPresent(peers -> JoinedMetric.register(
+                        metrics.meter(), () -> peers.place().isPresent()));
         AdminContext operations = new AdminContext(
                 watched.name(),
                 service.recoveries(api.answerTimeout()),

@@ -97,11 +97,11 @@ export class Nodes {
     }
     this.#drawn = text;
     this.#note.textContent = cluster.state === "disconnected"
-      ? `This node is not in a cluster at the moment. It recovers with its fallback permits${this.#severalBrokers ? "" : " and shows its own recoveries only"}.`
+      ? `This node is not in a cluster at the moment. It recovers without a lease${this.#severalBrokers ? "" : " and shows its own recoveries only"}.`
       : "";
     this.#body.replaceChildren(
       ...cluster.nodes.map((node) => nodeRow(node, cluster.governor)),
-      ...cluster.unresponsive.map((address) => row("unresponsive", [address, "did not answer", "", "", "", "", ""])));
+      ...cluster.unresponsive.map((address) => row("unresponsive", [address, "did not answer", "", "", "", "", "", ""])));
   }
 
   #choose() {
@@ -130,10 +130,11 @@ function withBrokers(cluster, brokers) {
 
 function nodeRow({name, self, address, summary, leased}, governor) {
   const roles = [self && "this node", address !== null && address === governor && "governor"].filter(Boolean).join(", ");
-  const {inUse} = summary.permits;
+  const {inUse, retriesInUse, retryLimit} = summary.permits;
   return row(summary.outage === "closed" ? "" : "outage", [
     address ?? name, roles || (address === null ? "" : name), number(summary.total), number(summary.byPhase.stopped ?? 0),
-    number(inUse), leased === null ? "" : number(leased), OUTAGES[summary.outage] ?? summary.outage,
+    number(inUse), `${number(retriesInUse)} of ${number(retryLimit)}`, leased === null ? "" : number(leased),
+    OUTAGES[summary.outage] ?? summary.outage,
   ]);
 }
 
