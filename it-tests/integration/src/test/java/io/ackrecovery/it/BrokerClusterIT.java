@@ -233,6 +233,10 @@ class BrokerClusterIT {
             Pause.until(() -> fleet.members(last) == 2);
             assertThat(fleet.get(last, "/api/v1/cluster").get("governor").asText())
                     .endsWith(":" + port);
+            // Only the process has default settings, and with them a lease that grows.
+            Pause.until(() -> fleet.get(last, "/api/v1/cluster")
+                    .findValuesAsText("leased")
+                    .contains("24"));
             long before = governors();
 
             governor.signal("TERM");
