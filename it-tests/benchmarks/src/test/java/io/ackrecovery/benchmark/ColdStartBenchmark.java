@@ -9,7 +9,6 @@ import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -79,6 +78,7 @@ final class ColdStartBenchmark {
             }
 
             Map<String, Side> sides = new LinkedHashMap<>();
+            Samples samples = new Samples();
             for (String name : options.list("--sides", "ours,cluster,stock")) {
                 String provider = name.equals("stock") ? BrokerCluster.STOCK : BrokerCluster.OURS;
                 List<String> words = new ArrayList<>(options.words());
@@ -87,10 +87,15 @@ final class ColdStartBenchmark {
                     if (!isShared) {
                         prepare(cluster, provider, name, topics, subscriptions / topics, transactions, open);
                     }
-                    return start(cluster, provider, isShared ? SHARED : name, topics, words.toArray(String[]::new));
+                    List<String> out =
+                            output(cluster, provider, isShared ? SHARED : name, topics, words.toArray(String[]::new));
+                    samples.add(name + " start s", figure(out, STARTED));
+                    samples.add(name + " CPU s", figure(out, CPU));
+                    samples.add(name + " s", figure(out, RESULT));
+                    return figure(out, RESULT);
                 });
             }
-            Samples samples = new Rounds(0, options.number("--rounds", 3)).samples(sides);
+            new Rounds(0, options.number("--rounds", 3)).samples(sides);
             for (String side : List.of("ours", "cluster")) {
                 if (sides.containsKey(side + " s") && sides.containsKey("stock s")) {
                     samples.withRatio(side + "/stock speed", "stock s", side + " s");
@@ -182,6 +187,11 @@ final class ColdStartBenchmark {
      */
     static double start(BrokerCluster cluster, String provider, String name, int topics, String... options)
             throws Exception {
+        return figure(output(cluster, provider, name, topics, options), RESULT);
+    }
+
+    private static List<String> output(
+            BrokerCluster cluster, String provider, String name, int topics, String... options) throws IOException {
         List<String> command =
                 new ArrayList<>(List.of(ProcessHandle.current().info().command().orElse("java")));
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
@@ -209,11 +219,15 @@ final class ColdStartBenchmark {
         out.lines()
                 .filter(line -> line.startsWith(CPU) || line.startsWith(STARTED))
                 .forEach(System.err::println);
-        return Arrays.stream(out.split("\\n"))
-                .filter(line -> line.startsWith(RESULT))
-                .map(line -> Double.parseDouble(line.substring(RESULT.length())))
+        return out.lines().toList();
+    }
+
+    private static double figure(List<String> out, String label) throws IOException {
+        return out.stream()
+                .filter(line -> line.startsWith(label))
+                .map(line -> Double.parseDouble(line.substring(label.length())))
                 .findFirst()
-                .orElseThrow(() -> new IOException("the broker process has failed:\n" + out));
+                .orElseThrow(() -> new IOException("the broker process has failed:\n" + String.join("\n", out)));
     }
 
     /** Runs in the new process. */

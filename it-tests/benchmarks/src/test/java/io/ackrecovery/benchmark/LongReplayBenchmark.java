@@ -74,6 +74,7 @@ final class LongReplayBenchmark implements Sides.Workload {
         try (Sides sides = new Sides(options).awaitingCompilers()) {
             for (String name : cases) {
                 sides.prepare("write " + name);
+                sides.prepare("flush");
                 Samples samples = sides.measure("replay", rounds).withRatio("ours/stock speed", "stock s", "ours s");
                 for (int round = 0; WITH_LIMITS.contains(name) && round < rounds.counted(); round++) {
                     sides.awaitCompilers();
@@ -88,7 +89,11 @@ final class LongReplayBenchmark implements Sides.Workload {
     @Override
     public Map<String, Double> run(List<String> command) throws Exception {
         if (command.get(0).equals("replay")) {
-            return replay.call();
+            return repeatReplay();
+        }
+        if (command.get(0).equals("flush")) {
+            cluster.flushBookies();
+            return Map.of();
         }
         if (command.get(0).equals("limits")) {
             return limits();
@@ -116,6 +121,18 @@ final class LongReplayBenchmark implements Sides.Workload {
                 ? this::roundTrips
                 : () -> Map.of("s", pendingAcks.load().seconds(provider));
         return Map.of();
+    }
+
+    private Map<String, Double> repeatReplay() throws Exception {
+        Meter meter = new Meter(options);
+        Samples replays = new Samples();
+        while (meter.needsMore()) {
+            meter.measure(replay).forEach(replays::add);
+        }
+        Map<String, Double> figures = replays.medians();
+        figures.put("s", replays.of("s").getAverage());
+        figures.putAll(meter.cpuSeconds());
+        return figures;
     }
 
     private Map<String, Double> limits() throws Exception {

@@ -1,6 +1,7 @@
 package io.ackrecovery.benchmark;
 
 import java.util.ArrayList;
+import java.util.DoubleSummaryStatistics;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +21,10 @@ final class Samples {
                 name,
                 Rounds.median(all.stream().mapToDouble(Double::doubleValue).toArray())));
         return medians;
+    }
+
+    DoubleSummaryStatistics of(String name) {
+        return figures.get(name).stream().mapToDouble(Double::doubleValue).summaryStatistics();
     }
 
     /** Adds the ratio of two figures in each round, and prints these to show their spread. */

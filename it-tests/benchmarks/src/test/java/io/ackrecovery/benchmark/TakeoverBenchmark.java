@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 /** Brokers load many healthy logs at once while a neighbour reads other ledgers, on each of two {@link Sides}. */
 final class TakeoverBenchmark implements Sides.Workload {
     private static final List<String> CASES = List.of("small", "large", "long", "hanging", "busy-small", "busy-large");
+    private static final List<String> COUNTS = List.of("failed others", "refused", "quarantines");
     private static final int SUBSCRIPTIONS = 10;
     private static final int RECORDS = 400;
     private static final int LONG_LOGS = 10;
@@ -35,6 +36,7 @@ final class TakeoverBenchmark implements Sides.Workload {
     private OtherReads neighbour;
     private boolean isBusy;
     private Takeover takeover;
+    private Meter meter;
 
     TakeoverBenchmark(ProductionCluster cluster, Options options) {
         this.cluster = cluster;
@@ -47,7 +49,7 @@ final class TakeoverBenchmark implements Sides.Workload {
             throw new IllegalArgumentException("--case must be some of " + CASES + ", not " + cases);
         }
         Findings findings = new Findings(options);
-        try (Sides sides = new Sides(options)) {
+        try (Sides sides = new Sides(options).awaitingCompilers()) {
             for (String name : cases) {
                 for (String brokers : options.list("--brokers", "1,2")) {
                     sides.prepare("write " + name + " " + brokers);
@@ -78,10 +80,14 @@ final class TakeoverBenchmark implements Sides.Workload {
     }
 
     private static Map<String, Double> compared(Samples samples, boolean hangs) {
-        for (String figure : hangs ? List.of("spared", "all") : List.of("half", "all", "slowest other")) {
+        for (String figure : hangs ? List.of("spared", "all") : List.of("half", "all", "slowest other", "broker CPU")) {
             samples.withRatio("ours/stock " + figure, "ours " + figure + " s", "stock " + figure + " s");
         }
-        return samples.medians();
+        Map<String, Double> figures = samples.medians();
+        // A median would hide a failure in one round.
+        figures.replaceAll((name, median) ->
+                COUNTS.stream().anyMatch(name::endsWith) ? samples.of(name).getSum() : median);
+        return figures;
     }
 
     @Override
@@ -90,13 +96,26 @@ final class TakeoverBenchmark implements Sides.Workload {
             isBusy = isBusy(command.get(1));
             Callable<Takeover> write = () -> write(command.get(1), Integer.parseInt(command.get(2)));
             takeover = isBusy ? cluster.writeOn(BUSY_BOOKIES, write) : write.call();
+            cluster.flushBookies();
             return Map.of();
         }
-        int rate = Integer.parseInt(command.get(1));
+        boolean hangs = command.get(0).equals("hanging");
+        meter = new Meter(options);
+        Samples loads = new Samples();
+        do {
+            loadOnce(hangs, Integer.parseInt(command.get(1))).forEach(loads::add);
+        } while (!hangs && meter.needsMore());
+        Map<String, Double> figures = loads.medians();
+        figures.replaceAll((name, median) ->
+                COUNTS.contains(name) ? loads.of(name).getSum() : loads.of(name).getAverage());
+        figures.putAll(meter.cpuSeconds());
+        return figures;
+    }
+
+    private Map<String, Double> loadOnce(boolean hangs, int rate) throws Exception {
         cluster.loads().forEach(bookie -> bookie.reset(rate));
-        Map<String, Double> figures = command.get(0).equals("hanging")
-                ? withHangingBookie()
-                : withNeighbour(isBusy && rate != BookieLoad.UNLIMITED);
+        Map<String, Double> figures =
+                hangs ? withHangingBookie() : withNeighbour(isBusy && rate != BookieLoad.UNLIMITED);
         figures.put("reads per entry", takeover.readsPerEntry());
         figures.put("refused", (double)
                 cluster.loads().stream().mapToInt(BookieLoad::refused).sum());
@@ -131,6 +150,7 @@ final class TakeoverBenchmark implements Sides.Workload {
                 neighbour.during(() -> hasBacklogs ? neighbour.withBacklogs(this::load) : load());
         List<Double> seconds = seen.result().stream().sorted().toList();
         Map<String, Double> figures = new LinkedHashMap<>();
+        figures.put("first s", seconds.get(0));
         figures.put("half s", seconds.get(seconds.size() / 2));
         figures.put("all s", seconds.get(seconds.size() - 1));
         figures.put("slowest other s", seen.slowestSeconds());
@@ -156,10 +176,12 @@ final class TakeoverBenchmark implements Sides.Workload {
     }
 
     /** A log that is not loaded after {@code --seconds} counts as loaded then. */
-    private List<Double> load() {
+    private List<Double> load() throws Exception {
         int limit = options.number("--seconds", 600);
-        List<CompletableFuture<Double>> loading = takeover.load();
-        loading.forEach(log -> log.completeOnTimeout((double) limit, limit, TimeUnit.SECONDS));
-        return loading.stream().map(CompletableFuture::join).toList();
+        return meter.measure(() -> {
+            List<CompletableFuture<Double>> loading = takeover.load();
+            loading.forEach(log -> log.completeOnTimeout((double) limit, limit, TimeUnit.SECONDS));
+            return loading.stream().map(CompletableFuture::join).toList();
+        });
     }
 }

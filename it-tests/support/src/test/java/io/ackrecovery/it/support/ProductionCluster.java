@@ -1,6 +1,7 @@
 package io.ackrecovery.it.support;
 
 import com.google.common.cache.Cache;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -166,6 +167,13 @@ public final class ProductionCluster implements AutoCloseable {
                 .namespaces()
                 .setPersistence(namespace, new PersistencePolicies(quorums.ensemble, quorums.copies, COPIES, 1));
         return "persistent://" + namespace + "/";
+    }
+
+    /** Empties the bookies' write caches now. Otherwise that happens at any time, and slows down the next read. */
+    public void flushBookies() throws IOException {
+        for (BookieServer bookie : cluster.bookies()) {
+            bookie.getBookie().getLedgerStorage().flush();
+        }
     }
 
     /** The reads of each bookie. */
