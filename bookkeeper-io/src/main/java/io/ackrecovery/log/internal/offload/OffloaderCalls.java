@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets as many calls to offloaders run as a stock broker has replay threads, and one for each ledger. All offloaders of
+ * Lets as many calls to offloaders run as the replays of a stock broker have, and one for each ledger. All offloaders of
  * a broker read on the same few blocking threads, and a call cannot be cancelled. So each further call would only make
  * consumers wait, and a call counts until it is answered, even if its caller has left.
  *
@@ -72,8 +72,9 @@ public final class OffloaderCalls {
         this.maxBytes = maxBytes;
     }
 
+    /** A stock broker assigns replays to its threads by hash, which leaves about a quarter of them idle. */
     public synchronized void matchStockThreads(int threads) {
-        maxCalls = Math.max(1, threads);
+        maxCalls = Math.max(1, threads - threads / 4);
     }
 
     public long maxBytes() {

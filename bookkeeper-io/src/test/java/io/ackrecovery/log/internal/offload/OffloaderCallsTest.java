@@ -57,6 +57,15 @@ class OffloaderCallsTest {
     }
 
     @Test
+    void leavesAsManyThreadsIdleAsStock() {
+        calls.matchStockThreads(8);
+
+        IntStream.range(0, 8).forEach(ledger -> submit(ledger, 1));
+
+        assertThat(sent).hasSize(6);
+    }
+
+    @Test
     void aWithdrawnCallIsNeverSent() {
         submit(1, 2 * MAX_BYTES);
         Call<Void> withdrawn = submit(2, 1);
