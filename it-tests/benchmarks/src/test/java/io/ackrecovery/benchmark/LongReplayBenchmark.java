@@ -1,5 +1,6 @@
 package io.ackrecovery.benchmark;
 
+import com.google.common.collect.Lists;
 import io.ackrecovery.it.support.BookieLoad;
 import io.ackrecovery.it.support.ClientLog;
 import io.ackrecovery.it.support.ProductionCluster;
@@ -11,6 +12,7 @@ import io.ackrecovery.it.support.TopicWriter;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +21,9 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.bookkeeper.mledger.ManagedCursor;
+import org.apache.bookkeeper.mledger.ManagedLedger;
+import org.apache.bookkeeper.mledger.PositionFactory;
 import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
 import org.apache.pulsar.broker.transaction.pendingack.TransactionPendingAckStoreProvider;
@@ -76,7 +81,9 @@ final class LongReplayBenchmark implements Sides.Workload {
                 sides.prepare("write " + name);
                 sides.prepare("flush");
                 Samples samples = sides.measure("replay", rounds).withRatio("ours/stock speed", "stock s", "ours s");
-                for (int round = 0; WITH_LIMITS.contains(name) && round < rounds.counted(); round++) {
+                for (int round = 0;
+                        WITH_LIMITS.contains(name) && round < options.number("--limit-rounds", rounds.counted());
+                        round++) {
                     sides.awaitCompilers();
                     sides.ask("stock", "limits").forEach(samples::add);
                 }
@@ -112,7 +119,7 @@ final class LongReplayBenchmark implements Sides.Workload {
             return Map.of();
         }
         pendingAcks = switch (name) {
-            case "client" -> replayOf(topic, writeWithClient(topic, CLIENT_RECORDS));
+            case "client" -> replayOf(topic, repeated(topic, writeWithClient(topic, CLIENT_RECORDS)));
             case "holes" -> replayOf(topic, withHoles(writeWithClient(topic, RECORDS_WITH_HOLES)));
             case "short" -> generated(topic, 1, false);
             default -> generated(topic, options.number("--records", 100_000), name.equals("parts"));
@@ -158,6 +165,25 @@ final class LongReplayBenchmark implements Sides.Workload {
 
     private ClientLog writeWithClient(PersistentTopic topic, int records) throws Exception {
         return ClientLog.write(broker, topic.getName(), options.number("--records", records));
+    }
+
+    /** A client needs much longer to write the entries. The cursor covers a repeated transaction as it does the first. */
+    private ClientLog repeated(PersistentTopic topic, ClientLog written) throws Exception {
+        ManagedLedger log = broker.cursorOfLog(topic.getName()).getManagedLedger();
+        ManagedCursor reader = log.newNonDurableCursor(PositionFactory.EARLIEST);
+        List<byte[]> entries = new ArrayList<>();
+        while (reader.hasMoreEntries()) {
+            reader.readEntries(500).forEach(entry -> entries.add(entry.getDataAndRelease()));
+        }
+        log.deleteCursor(reader.getName());
+        for (int time = 1; time < options.number("--times", 1); time++) {
+            for (List<byte[]> part : Lists.partition(entries.subList(0, written.entries() - ClientLog.ACKS), 2_000)) {
+                SubscriptionLogs.addAll(log, part.stream());
+            }
+        }
+        System.err.println("  entries: " + log.getNumberOfEntries());
+        return new ClientLog(
+                (int) log.getNumberOfEntries(), List.copyOf(log.getLedgersInfo().keySet()));
     }
 
     /** Each of the three copies lacks every third entry. */

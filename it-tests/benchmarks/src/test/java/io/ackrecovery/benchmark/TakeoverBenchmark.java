@@ -20,6 +20,7 @@ final class TakeoverBenchmark implements Sides.Workload {
     private static final List<String> COUNTS = List.of("failed others", "refused", "quarantines");
     private static final int SUBSCRIPTIONS = 10;
     private static final int RECORDS = 400;
+    private static final int SHORT_LOADS = 3;
     private static final int LONG_LOGS = 10;
     private static final int LONG_RECORDS = 10_000;
     private static final int LARGE_TOPICS = 100;
@@ -102,9 +103,12 @@ final class TakeoverBenchmark implements Sides.Workload {
         boolean hangs = command.get(0).equals("hanging");
         meter = new Meter(options);
         Samples loads = new Samples();
-        do {
-            loadOnce(hangs, Integer.parseInt(command.get(1))).forEach(loads::add);
-        } while (!hangs && meter.needsMore());
+        int rate = Integer.parseInt(command.get(1));
+        // The faster side must not get more loads, and so more compiled code, than the other.
+        int least = hangs || isBusy || rate != BookieLoad.UNLIMITED ? 1 : SHORT_LOADS;
+        for (int load = 0; load < least || (!hangs && meter.needsMore()); load++) {
+            loadOnce(hangs, rate).forEach(loads::add);
+        }
         Map<String, Double> figures = loads.medians();
         figures.replaceAll((name, median) ->
                 COUNTS.contains(name) ? loads.of(name).getSum() : loads.of(name).getAverage());

@@ -19,7 +19,7 @@ import org.apache.pulsar.client.api.transaction.Transaction;
  */
 public record ClientLog(int entries, List<Long> ledgers) {
     private static final int BATCH_SIZE = 25;
-    private static final int ACKS = 10;
+    public static final int ACKS = 10;
     private static final int AT_ONCE = 128;
 
     /** Writes about this many records to the log of {@link TransactionClient#SUBSCRIPTION}. Blocking. */
