@@ -48,7 +48,10 @@ public final class BatchReads implements AutoCloseable {
             new MapMaker().weakKeys().makeMap();
 
     /** Of {@link #client}, which is never replaced; null until it is first needed. */
-    private volatile ClientConfiguration configuration;
+    private volatile Protocol protocol;
+
+    /** Each lookup in a client's configuration parses text. */
+    private record Protocol(boolean allowsBatches, int maxFrameBytes) {}
 
     /**
      * @param connect creates the client for batch reads. Use this client for nothing else: a bookie older than 4.17
@@ -97,7 +100,7 @@ public final class BatchReads implements AutoCloseable {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         return client.get()
-                .thenCompose(batchClient -> (allowsBatches(batchClient)
+                .thenCompose(batchClient -> (protocol(batchClient).allowsBatches()
                                 ? isSameCluster(batchClient, owner, ledger, metadata)
                                 : CompletableFuture.completedFuture(false))
                         .thenApply(same -> same ? Optional.of(batchClient) : Optional.<BookKeeper>empty()))
@@ -107,22 +110,19 @@ public final class BatchReads implements AutoCloseable {
                 });
     }
 
-    private boolean allowsBatches(BookKeeper batchClient) {
-        ClientConfiguration conf = configuration(batchClient);
-        return conf.isBatchReadEnabled() && conf.getUseV2WireProtocol();
-    }
-
     /** A larger response would break the connection. */
     int maxBatchBytes(BookKeeper batchClient) {
-        return configuration(batchClient).getNettyMaxFrameSizeBytes();
+        return protocol(batchClient).maxFrameBytes();
     }
 
     /** Such an admin owns nothing, and need not be closed. */
-    private ClientConfiguration configuration(BookKeeper batchClient) {
-        if (configuration == null) {
-            configuration = new BookKeeperAdmin(batchClient).getConf();
+    private Protocol protocol(BookKeeper batchClient) {
+        if (protocol == null) {
+            ClientConfiguration conf = new BookKeeperAdmin(batchClient).getConf();
+            protocol = new Protocol(
+                    conf.isBatchReadEnabled() && conf.getUseV2WireProtocol(), conf.getNettyMaxFrameSizeBytes());
         }
-        return configuration;
+        return protocol;
     }
 
     private CompletableFuture<Boolean> isSameCluster(

@@ -13,6 +13,6 @@ public record Failover(Duration slowAfter, Duration clientTimeout) {
     private static final Duration MARGIN = Duration.ofSeconds(2);
 
     Duration timeToAsk(int copies) {
-        return clientTimeout.plus(MARGIN).multipliedBy(copies);
+        return Duration.ofMillis((clientTimeout.toMillis() + MARGIN.toMillis()) * copies);
     }
 }

@@ -69,11 +69,12 @@ final class LedgerChain {
 
     /** The first entry of the next ledger that is not empty; a position after the end if there is none. */
     LogPosition afterLedger(long id) {
-        return ledgers.tailMap(id, false).values().stream()
-                .filter(ledger -> ledger.entries() > 0)
-                .findFirst()
-                .map(ledger -> new LogPosition(ledger.id(), 0))
-                .orElse(end.ledgerId() > id ? end.next() : new LogPosition(id + 1, 0));
+        for (Ledger ledger : ledgers.tailMap(id, false).values()) {
+            if (ledger.entries() > 0) {
+                return new LogPosition(ledger.id(), 0);
+            }
+        }
+        return end.ledgerId() > id ? end.next() : new LogPosition(id + 1, 0);
     }
 
     /** The gap from this position to the end of the ledger. */

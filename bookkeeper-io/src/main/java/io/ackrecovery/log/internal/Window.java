@@ -284,9 +284,16 @@ final class Window {
         return latency(now) * (1 + waitingWeight / limit.get(share));
     }
 
-    /** The reads of a single log wait for one thread of the bookie, so two delay other readers no more than four. */
+    /**
+     * The reads of a single log wait for one thread of the bookie, so two delay other readers no more than four. Reads
+     * are smaller than a stock broker's only if two would not fit, because each costs CPU time on both sides.
+     */
     int entriesPerRead(int share, int logs) {
-        return (int) Math.max(Limit.MIN, Math.min(Limit.MAX / READS, limit.get(share) / (logs == 1 ? 2 : READS)));
+        long half = limit.get(share) / 2;
+        long wanted = logs == 1
+                ? half
+                : Math.max(limit.get(share) / READS, Math.min(half, ReadWindows.STOCK_ENTRIES_PER_THREAD));
+        return (int) Math.max(Limit.MIN, Math.min(Limit.MAX / READS, wanted));
     }
 
     List<Turn> waiting() {

@@ -173,6 +173,15 @@ class ReadWindowsTest {
     }
 
     @Test
+    void manyLogsReadAsMuchAtOnceAsStockIfTwoSuchReadsFit() {
+        List.of("a", "b", "c", "d").forEach(bookie -> submit(8, bookie));
+        assertThat(windows.entriesPerRead(List.of("a"))).isEqualTo(ReadWindows.STOCK_ENTRIES_PER_THREAD);
+
+        List.of("e", "f", "g", "h").forEach(bookie -> submit(8, bookie));
+        assertThat(windows.entriesPerRead(List.of("a"))).isEqualTo(ReadWindows.STOCK_ENTRIES_PER_THREAD / 2);
+    }
+
+    @Test
     void eachBookieOfAStripedLedgerGetsTwoReads() {
         Priority log = windows.priority(false, 10_000);
         for (int i = 0; i < 30; i++) {
