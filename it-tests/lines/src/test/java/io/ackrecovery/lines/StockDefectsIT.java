@@ -91,7 +91,7 @@ class StockDefectsIT {
 
     @ParameterizedTest
     @EnumSource
-    void treatsALostLedgerAsTheReadmeSays(LostLedger kind) throws Exception {
+    void treatsALostLedgerAsTheManualSays(LostLedger kind) throws Exception {
         // The loop logs each read.
         try (LogLines quiet = LogLines.withBroker();
                 BrokerCluster own = new BrokerCluster();
