@@ -26,7 +26,7 @@ final class Window {
     /** A bookie with Pulsar's settings refuses a read if 2,500 wait for one of its threads. */
     static final int MAX_MESSAGES = 800;
 
-    /** So many reads fit into a window, and the bookie has work while an answer travels. */
+    /** At most so many reads of the usual size fit into a window, and the bookie has work while an answer travels. */
     static final int READS = 4;
 
     private static final long MIN_PATIENCE = MILLISECONDS.toNanos(500);
@@ -119,7 +119,7 @@ final class Window {
         return Optional.of(next);
     }
 
-    /** Raises a bound so that the hanging reads leave room for one read of the usual size. */
+    /** Raises a bound so that the hanging reads leave a quarter of it. */
     private long widened(long bound, ToLongFunction<Turn> size) {
         return hanging.isEmpty()
                 ? bound

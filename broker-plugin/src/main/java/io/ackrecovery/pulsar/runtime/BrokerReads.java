@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.apache.commons.lang3.math.NumberUtils;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.common.util.DirectMemoryUtils;
 import org.slf4j.Logger;
@@ -32,10 +33,13 @@ final class BrokerReads implements AutoCloseable {
     /** A stock broker with batch reads delays other readers much less. */
     private static final long MAX_BYTES_IF_STOCK_BATCHES = 6 << 20;
 
+    private static final int DEFAULT_OFFLOADER_THREADS = 2;
+
     private final List<ObservableDoubleGauge> gauges = new ArrayList<>();
 
     BrokerReads(PulsarService broker, List<Meter> meters) {
-        OffloaderCalls.OF_PROCESS.matchStockThreads(broker.getConfiguration().getNumTransactionReplayThreadPoolSize());
+        OffloaderCalls.OF_PROCESS.matchStockThreads(
+                broker.getConfiguration().getNumTransactionReplayThreadPoolSize(), offloaderThreads(broker));
         ReadWindows windows;
         try {
             windows = ReadWindows.of(broker.getBookKeeperClient());
@@ -52,6 +56,12 @@ final class BrokerReads implements AutoCloseable {
                         .map(use -> new Reads(use.bookie(), use.inFlight(), use.waiting()))
                         .toList();
         meters.forEach(meter -> gauges.addAll(ReadMetrics.register(meter, reads)));
+    }
+
+    /** From the properties, as in Pulsar's default offload policies. */
+    private static int offloaderThreads(PulsarService broker) {
+        String given = broker.getConfiguration().getProperties().getProperty("managedLedgerOffloadReadThreads", "");
+        return NumberUtils.toInt(given.trim(), DEFAULT_OFFLOADER_THREADS);
     }
 
     @Override

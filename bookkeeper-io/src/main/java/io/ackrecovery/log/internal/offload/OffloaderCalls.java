@@ -72,9 +72,12 @@ public final class OffloaderCalls {
         this.maxBytes = maxBytes;
     }
 
-    /** A stock broker assigns replays to its threads by hash, which leaves about a quarter of them idle. */
-    public synchronized void matchStockThreads(int threads) {
-        maxCalls = Math.max(1, threads - threads / 4);
+    /**
+     * A stock broker assigns replays to its threads by hash, which leaves some idle: with 80 replays, about two of
+     * eight. A call for each thread would make consumers wait longer, unless the offloader has as many threads.
+     */
+    public synchronized void matchStockThreads(int threads, int offloaderThreads) {
+        maxCalls = Math.max(1, threads <= offloaderThreads ? threads : threads - threads / 4);
     }
 
     public long maxBytes() {

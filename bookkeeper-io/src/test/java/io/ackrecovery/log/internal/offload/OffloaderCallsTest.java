@@ -15,6 +15,8 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class OffloaderCallsTest {
     private static final long MAX_BYTES = 1_000;
@@ -56,13 +58,14 @@ class OffloaderCallsTest {
         assertThat(submit(3, 1).isHeldBack()).isTrue();
     }
 
-    @Test
-    void leavesAsManyThreadsIdleAsStock() {
-        calls.matchStockThreads(8);
+    @ParameterizedTest
+    @CsvSource({"1, 2, 1", "2, 2, 2", "8, 2, 6", "8, 8, 8"})
+    void leavesThreadsIdleAsStockIfCallsQueueInTheOffloader(int threads, int offloaderThreads, int running) {
+        calls.matchStockThreads(threads, offloaderThreads);
 
         IntStream.range(0, 8).forEach(ledger -> submit(ledger, 1));
 
-        assertThat(sent).hasSize(6);
+        assertThat(sent).hasSize(running);
     }
 
     @Test
