@@ -6,6 +6,8 @@ import io.ackrecovery.it.support.BrokerAnswers;
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.Metrics;
 import io.ackrecovery.it.support.RunningBroker;
+import io.ackrecovery.it.support.SharedCluster;
+import io.ackrecovery.it.support.SharedCluster.ForStock;
 import io.ackrecovery.it.support.SubscriptionLogs;
 import io.ackrecovery.it.support.TransactionClient;
 import java.util.ArrayList;
@@ -15,13 +17,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.transaction.Transaction;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Appends after a replay, stats and metrics are the same with the plug-in as in a stock broker. */
+@ExtendWith(SharedCluster.class)
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 class AppendsIT {
 
@@ -31,13 +34,8 @@ class AppendsIT {
     private static BrokerCluster cluster;
 
     @BeforeAll
-    static void start() throws Exception {
-        cluster = new BrokerCluster();
-    }
-
-    @AfterAll
-    static void stop() {
-        cluster.close();
+    static void use(@ForStock BrokerCluster shared) {
+        cluster = shared;
     }
 
     @ParameterizedTest(name = "batched writes {0}")

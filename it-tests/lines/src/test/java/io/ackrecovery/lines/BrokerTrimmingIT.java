@@ -9,6 +9,7 @@ import io.ackrecovery.it.support.CursorLedgers;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.SharedCluster;
+import io.ackrecovery.it.support.SharedCluster.ForStock;
 import io.ackrecovery.it.support.SubscriptionLogs;
 import io.ackrecovery.it.support.TransactionClient;
 import java.util.List;
@@ -22,6 +23,7 @@ import org.apache.pulsar.client.api.Message;
 import org.apache.pulsar.client.api.MessageId;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -117,6 +119,7 @@ class BrokerTrimmingIT {
 
     /** The fault test attributes such redeliveries to Pulsar. */
     @Test
+    @Tag("control")
     void aStockBrokerRestoresASubscriptionOnlyUntilItHasTrimmedTheLog() throws Exception {
         String topic = "persistent://public/default/rewound-by-stock";
         try (BrokerCluster cluster = new BrokerCluster();
@@ -184,20 +187,18 @@ class BrokerTrimmingIT {
 
     /** A stock broker never trims the last entry. Its replay waits forever if no entry follows the mark-delete position. */
     @Test
-    void aStockBrokerCanReplayATrimmedLog() throws Exception {
+    void aStockBrokerCanReplayATrimmedLog(@ForStock BrokerCluster cluster) throws Exception {
         String topic = "persistent://public/default/trimmed-for-stock";
-        try (BrokerCluster cluster = new BrokerCluster()) {
-            try (RunningBroker ours = run(cluster, "1s")) {
-                try (Consumer<Integer> consumer = ours.client().subscribe(topic)) {
-                    ours.client().produce(topic, MESSAGES);
-                    acknowledgeAll(ours, consumer);
-                    awaitTrimmed(ours, topic);
-                }
+        try (RunningBroker ours = run(cluster, "1s")) {
+            try (Consumer<Integer> consumer = ours.client().subscribe(topic)) {
+                ours.client().produce(topic, MESSAGES);
+                acknowledgeAll(ours, consumer);
+                awaitTrimmed(ours, topic);
             }
-            try (RunningBroker stock = cluster.run(BrokerCluster.STOCK);
-                    Consumer<Integer> consumer = stock.client().subscribe(topic)) {
-                assertThat(stock.client().deliveredBeforeNext(consumer)).isEmpty();
-            }
+        }
+        try (RunningBroker stock = cluster.run(BrokerCluster.STOCK);
+                Consumer<Integer> consumer = stock.client().subscribe(topic)) {
+            assertThat(stock.client().deliveredBeforeNext(consumer)).isEmpty();
         }
     }
 

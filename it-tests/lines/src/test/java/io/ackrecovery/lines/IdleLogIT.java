@@ -8,6 +8,7 @@ import io.ackrecovery.it.support.Metrics;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.SharedCluster;
+import io.ackrecovery.it.support.SharedCluster.ForStock;
 import io.ackrecovery.it.support.TransactionClient;
 import java.util.List;
 import java.util.Set;
@@ -30,11 +31,9 @@ class IdleLogIT {
 
     private record Statistics(String state, String position, Set<String> cursors, List<String> metrics) {}
 
-    /** Needs its own cluster: the damaged logs of other tests would hang Pulsar's store. */
     @Test
-    void itsStatisticsAreThoseOfAStockBroker() throws Exception {
-        try (BrokerCluster cluster = new BrokerCluster();
-                RunningBroker broker = cluster.run(BrokerCluster.OURS)) {
+    void itsStatisticsAreThoseOfAStockBroker(@ForStock BrokerCluster cluster) throws Exception {
+        try (RunningBroker broker = cluster.run(BrokerCluster.OURS)) {
             Statistics expected = broker.withStockStores(() -> statisticsAfterLoad(broker, TOPICS + "stock"));
 
             assertThat(expected.metrics()).isNotEmpty();

@@ -6,6 +6,8 @@ import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.DirectSubscription;
 import io.ackrecovery.it.support.HandleState;
 import io.ackrecovery.it.support.Interception;
+import io.ackrecovery.it.support.SharedCluster;
+import io.ackrecovery.it.support.SharedCluster.ForStock;
 import io.ackrecovery.it.support.SubscriptionLogs;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,15 +31,17 @@ import org.apache.pulsar.common.api.proto.CommandAck.AckType;
 import org.apache.pulsar.common.api.proto.CommandSubscribe.InitialPosition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * The plug-in keeps ended transactions from the handle. On random logs, handle and cursor must end up as if the handle
  * had received every record.
  */
+@ExtendWith(SharedCluster.class)
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class PlainReplayIT {
 
-    private static final String TOPIC = "persistent://public/default/plain";
+    private static final String TOPIC = "persistent://public/plain/plain";
     private static final int SEEDS = Integer.getInteger("ackrecovery.it.seeds", 100);
     private static final int FEW_ENTRIES = 60;
 
@@ -60,16 +64,16 @@ class PlainReplayIT {
     private record State(HandleState handle, String order, Position markDelete, long backlog) {}
 
     @Test
-    void handleAndCursorAreAsAfterAPlainReplay() throws Exception {
-        try (BrokerCluster cluster = new BrokerCluster();
-                PulsarService broker = cluster.start(BrokerCluster.OURS, conf -> {
-                    BrokerCluster.keepMessages(conf);
-                    conf.setManagedLedgerMaxEntriesPerLedger(MANY_ENTRIES / 3);
-                    // This guard would make every handle accept an acknowledgement.
-                    conf.getProperties().setProperty("ackRecoveryBrokerDisabledGuards", "late-ack");
-                    // When Pulsar 5.0 stores a commit, it changes the handle later and on another thread.
-                    conf.setManagedLedgerDefaultMarkDeleteRateLimit(1e-6);
-                })) {
+    void handleAndCursorAreAsAfterAPlainReplay(@ForStock BrokerCluster cluster) throws Exception {
+        try (PulsarService broker = cluster.start(BrokerCluster.OURS, conf -> {
+            BrokerCluster.keepMessages(conf);
+            conf.setManagedLedgerMaxEntriesPerLedger(MANY_ENTRIES / 3);
+            // This guard would make every handle accept an acknowledgement.
+            conf.getProperties().setProperty("ackRecoveryBrokerDisabledGuards", "late-ack");
+            // When Pulsar 5.0 stores a commit, it changes the handle later and on another thread.
+            conf.setManagedLedgerDefaultMarkDeleteRateLimit(1e-6);
+        })) {
+            broker.getAdminClient().namespaces().createNamespace("public/plain");
             broker.getAdminClient().lookups().lookupTopic(TOPIC);
             PersistentTopic topic = (PersistentTopic)
                     broker.getBrokerService().getOrCreateTopic(TOPIC).get(1, TimeUnit.MINUTES);

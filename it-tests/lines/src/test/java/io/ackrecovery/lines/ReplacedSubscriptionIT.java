@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RunningBroker;
+import io.ackrecovery.it.support.SharedCluster;
+import io.ackrecovery.it.support.SharedCluster.ForStock;
 import io.ackrecovery.it.support.TransactionClient;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -15,28 +17,24 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The broker replaces a subscription while its topic stays loaded. Needs its own cluster for Pulsar's store. */
+/** The broker replaces a subscription while its topic stays loaded. */
+@ExtendWith(SharedCluster.class)
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 class ReplacedSubscriptionIT {
     private static final String TOPICS = "persistent://public/default/replaced-";
 
-    private static BrokerCluster cluster;
     private static RunningBroker broker;
 
     @BeforeAll
-    static void start() throws Exception {
-        cluster = new BrokerCluster();
+    static void start(@ForStock BrokerCluster cluster) throws Exception {
         broker = cluster.run(BrokerCluster.OURS);
     }
 
     @AfterAll
     static void stop() throws Exception {
-        try {
-            broker.close();
-        } finally {
-            cluster.close();
-        }
+        broker.close();
     }
 
     @Test

@@ -9,6 +9,8 @@ import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.LogLines;
 import io.ackrecovery.it.support.RecoveryResource;
 import io.ackrecovery.it.support.RunningBroker;
+import io.ackrecovery.it.support.SharedCluster;
+import io.ackrecovery.it.support.SharedCluster.ForStock;
 import io.ackrecovery.it.support.SubscriptionLogs;
 import io.ackrecovery.it.support.TransactionClient;
 import java.util.List;
@@ -20,25 +22,26 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Two subscriptions whose logs have the same name: {@code eu-sub} of a topic, and {@code sub} of that topic with the
- * suffix {@code -eu}. Needs its own cluster, because it leaves logs that Pulsar's own store replays.
+ * suffix {@code -eu}. Needs its own namespace, because it leaves logs that Pulsar's own store replays.
  */
+@ExtendWith(SharedCluster.class)
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 class SameLogNameIT {
-    private static BrokerCluster cluster;
     private static RunningBroker broker;
 
     private record Subscription(String topic, String name) {
         static Subscription first(String topic) {
-            return new Subscription("persistent://public/default/" + topic + "-eu", SUBSCRIPTION);
+            return new Subscription("persistent://public/namesakes/" + topic + "-eu", SUBSCRIPTION);
         }
 
         static Subscription second(String topic) {
-            return new Subscription("persistent://public/default/" + topic, "eu-" + SUBSCRIPTION);
+            return new Subscription("persistent://public/namesakes/" + topic, "eu-" + SUBSCRIPTION);
         }
 
         Consumer<Integer> subscribe() throws Exception {
@@ -67,18 +70,13 @@ class SameLogNameIT {
     }
 
     @BeforeAll
-    static void start() throws Exception {
-        cluster = new BrokerCluster();
-        broker = cluster.run(BrokerCluster.OURS, BrokerCluster::serveApi);
+    static void start(@ForStock BrokerCluster cluster) throws Exception {
+        broker = cluster.runOwnerOf("public/namesakes", BrokerCluster::serveApi);
     }
 
     @AfterAll
     static void stop() throws Exception {
-        try {
-            broker.close();
-        } finally {
-            cluster.close();
-        }
+        broker.close();
     }
 
     @ParameterizedTest(name = "second exists before the log: {0}")
