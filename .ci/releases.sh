@@ -32,3 +32,12 @@ build_release() (
   fi
   echo "$released"
 )
+
+# Takes the commits of releases.
+test_damaged_upgrade() {
+  local release folders=
+  for release in "$@"; do
+    folders+=,$(build_release "$release")
+  done
+  test_line 4.0 DamagedUpgradeIT "-Dackrecovery.it.releases=${folders#,}"
+}

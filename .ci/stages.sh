@@ -3,17 +3,25 @@
 
 # The releases whose public classes are compared, the oldest first.
 # shellcheck disable=SC2034
-releases=(89fa5b84 f582c965 efd829a0 d5b4ac4c f1e48707)
+releases=(89fa5b84 f582c965 efd829a0 d5b4ac4c f1e48707 868805d6)
 
-# The tests of it-tests/lines that .ci/run has on Pulsar 4.0 and 5.0, and those on 4.2. .ci/long has all others.
+# The releases of Pulsar on which the tests tagged "control" have passed. On any other, .ci/run has these tests.
+controlled=(4.0.8 4.2.4 5.0.2)
+
+# The classes of it-tests/lines. One that no list names runs in .ci/long on 4.2. .ci/weekly has all on each line.
+# In .ci/run on 4.0 and 5.0, and in .ci/long on 4.2 and 5.0.1.
 short_set=AcknowledgementsIT,AutoSkipIT,CompatibilityTableIT,FixturesLinkIT,LostLedgerIT,OutageIT,ParityIT,WebPortIT
-slow_set=RepairIT,RepairReadersIT,RepairRestartIT,StandaloneIT,TakeoverIT,TenantsIT,UnloadIT
-
-# These do not depend on the version of Pulsar, so .ci/long runs them only on 4.2.
-one_line_set=MissingMemberIT
+# In .ci/run on 4.2.
+slow_set=EndingIT,GuardsIT,RepairIT,RepairReadersIT,TakeoverIT,TenantsIT
+# These depend on the version of Pulsar, so .ci/long has them on the oldest and the newest line instead of 4.2.
+version_set=AfterReplayIT,AppendsIT,BatchedCoordinatorIT,BrokerTrimmingIT,CheckpointTrimIT,CumulativeCommitIT,ExportIT
+version_set+=,ForeignSegmentIT,GuardCostsIT,GuardsIT,IdleLogIT,InstalledRepairIT,PlainReplayIT,ReplacedSubscriptionIT
+version_set+=,SeekIT,SeekRepairIT,TopicRecoveryIT,UnavailableTopicIT,UnloadIT,WaitingRequestsIT
 
 maven() {
-  mvn -B --no-transfer-progress "$@"
+  local more
+  read -ra more <<<"${MVN_OPTIONS:-}"
+  mvn -B --no-transfer-progress "${more[@]}" "$@"
 }
 
 # Prints the home of a JDK that can run Pulsar 5.0, or fails.
@@ -60,21 +68,35 @@ test_line() {
     -Dmaven.compiler.useIncrementalCompilation=false -DforkCount=2 "-Dit.test=$tests" "${@:3}"
 }
 
+# Takes a list of classes. Prints the list of all other integration tests.
+all_but() {
+  echo "*IT,!${1//,/,!}"
+}
+
 # Takes a stage, whose logs replace those of its last run, and options.
 fault_test() {
   rm -rf "target/fault-test/$1"
   bin/fault-test --out "target/fault-test/$1" "${@:2}"
 }
 
+# Takes a line. This seed has ten of the twelve kinds of faults, and no stock brokers, whose defects would fail a change at random.
+# It does not kill a broker while bookies are down: Pulsar then rewinds subscriptions, whose redeliveries the test could not check.
+test_faults() {
+  fault_test "faults-$1" --pulsar "$1" --seed 25
+}
+
 # Takes "stop" or "continue" for what follows a failed stage, and the stages to run, by default all of the array
-# "stages". Passes each to the caller's function "stage". Nothing follows a failure of "install" or "build".
+# "stages", which --list prints. Those of the array "on_request" run only if they are named.
+# Passes each to the caller's function "stage". Nothing follows a failure of "install" or "build".
 # shellcheck disable=SC2154
 run_stages() {
   local after_failure=$1 name start status result failed=0 summary=()
   shift
+  [ "${1:-}" != --list ] || { printf '%s\n' "${stages[@]}"; return; }
   [ $# -gt 0 ] || set -- "${stages[@]}"
   for name in "$@"; do
-    [[ " ${stages[*]} " == *" $name "* ]] || { echo "There is no stage '$name'. Stages: ${stages[*]}" >&2; exit 2; }
+    [[ " ${stages[*]} ${on_request[*]:-} " == *" $name "* ]] ||
+      { echo "There is no stage '$name'. Stages: ${stages[*]} ${on_request[*]:-}" >&2; exit 2; }
   done
   for name in "$@"; do
     echo "=== $name"
@@ -86,13 +108,15 @@ run_stages() {
     set -e
     result=ok
     [ "$status" = 0 ] || { result=FAILED; failed=1; }
-    summary+=("$(printf '%-14s %-6s %5d s' "$name" "$result" $((SECONDS - start)))")
+    summary+=("$(printf '%-15s %-6s %5d s' "$name" "$result" $((SECONDS - start)))")
     echo "=== ${summary[-1]}"
     if [[ $status != 0 && ($after_failure == stop || $name == install || $name == build) ]]; then
       break
     fi
+    # Each call of Maven packs the plug-in again, and would then compile all modules that depend on it.
+    [ "$name" != build ] || export MVN_OPTIONS="${MVN_OPTIONS:-} -Dmaven.compiler.useIncrementalCompilation=false"
   done
   printf '%s\n' "" "${summary[@]}"
-  printf '%-21s %5d s\n' total "$SECONDS"
+  printf '%-22s %5d s\n' total "$SECONDS"
   return "$failed"
 }

@@ -16,7 +16,7 @@ jobs:
     container:
       image: debian:12
       options: --shm-size=1g
-    timeout-minutes: 90
+    timeout-minutes: 180
     steps:
       - run: apt-get update -q && apt-get install -q -y --no-install-recommends git ca-certificates procps
       - uses: actions/checkout@v4

@@ -41,3 +41,8 @@
 - docs/operations.md#subscriptions-with-the-same-log-name
 - docs/operations.md#transactions-in-doubt
 - docs/repair.md#geo-replication
+# What 868805d6 (1.3.0) refers to in addition.
+- docs/development/repair.md
+- docs/lost-disk.md
+- docs/repair.md#if-no-broker-starts
+- docs/repair.md#schemas

@@ -35,6 +35,7 @@ class CheckpointSimulationTest {
     @Tag("long")
     @ParameterizedTest
     @MethodSource("mutations")
+    @Tag("weekly")
     void detects(Mutation mutation) {
         mutation.requireDetected(SimulatedBroker.class, 5_000);
     }

@@ -37,6 +37,7 @@ class DifferentialIT {
 
     @Test
     @Tag("long")
+    @Tag("weekly")
     void failsIfCorrectionsAreOffThatTheSeedsHaveOn() {
         Options options = Options.parse(
                 "--seed", "0", "--sequences", "50", "--shrink", "0", "--settings", Settings.REPLAY_ONLY + "=true");

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("long")
+@Tag("weekly")
 class ApplicationIT {
 
     /** With this seed, each cumulative subscription aborts its first transaction and commits its second. */

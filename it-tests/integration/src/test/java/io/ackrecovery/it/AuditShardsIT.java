@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The merged results of audit shards, each read by its own process, equal the result of a single process. */
 @Tag("long")
+@Tag("weekly")
 class AuditShardsIT {
     private static final int LOGS = 60;
     private static final int SHARDS = 3;

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Tag("long")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
+@Tag("weekly")
 class BrokerChurnIT {
 
     private static final Duration CHURN = Duration.parse(System.getProperty("ackrecovery.it.churn", "PT20S"));

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * -Dackrecovery.it.seed}.
  */
 @Tag("long")
+@Tag("weekly")
 class BrokerCrashIT {
 
     private static final Duration TIME = Duration.parse(System.getProperty("ackrecovery.it.crashes", "PT0S"));

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Stops the demo with signals, and starts it with unreachable metadata. */
 @Tag("long")
+@Tag("weekly")
 class DemoProcessIT {
 
     private static final Duration SHUTDOWN_LIMIT = Duration.ofSeconds(5);

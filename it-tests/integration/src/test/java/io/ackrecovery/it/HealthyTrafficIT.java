@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Tag("long")
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
+@Tag("weekly")
 class HealthyTrafficIT {
 
     private static final Duration DURATION = Duration.parse(System.getProperty("ackrecovery.it.healthy", "PT25S"));

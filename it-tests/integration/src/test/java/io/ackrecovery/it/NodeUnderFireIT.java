@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Tag("long")
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("weekly")
 class NodeUnderFireIT {
 
     private static final int LOGS = 100;

@@ -13,12 +13,14 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.transaction.Transaction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Transactions that begin and end while {@code audit} reads, or that run for long, do not hang. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
+@Tag("weekly")
 class AuditUnderTrafficIT {
 
     private static final int AUDITS = Integer.getInteger("ackrecovery.it.audits", 2);

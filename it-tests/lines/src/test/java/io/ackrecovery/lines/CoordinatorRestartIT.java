@@ -23,12 +23,14 @@ import org.apache.pulsar.client.api.PulsarClient;
 import org.apache.pulsar.client.api.Schema;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.client.api.transaction.TxnID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** With batched writes of the coordinator, committed transactions stay committed when their broker ends. */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
+@Tag("weekly")
 class CoordinatorRestartIT {
 
     private static final int TRANSACTIONS = 20;

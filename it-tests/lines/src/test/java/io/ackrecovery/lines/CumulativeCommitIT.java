@@ -32,6 +32,7 @@ import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.api.proto.TxnAction;
 import org.apache.pulsar.transaction.common.exception.TransactionConflictException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -218,6 +219,7 @@ class CumulativeCommitIT {
     /** The control for the tests of passed positions. Has its own cluster, because a stock broker can hang at the logs of other tests. */
     @Test
     @EnabledIfSystemProperty(named = "ackrecovery.pulsar", matches = "5\\.0\\..*")
+    @Tag("control")
     void aStockBrokerRefusesBoth() throws Exception {
         String skipped = "persistent://public/default/skipped-stock";
         String firstBatch = "persistent://public/default/first-batch-stock";

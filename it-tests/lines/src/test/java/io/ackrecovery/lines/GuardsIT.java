@@ -25,6 +25,7 @@ import org.apache.pulsar.client.api.transaction.TxnID;
 import org.assertj.core.api.AutoCloseableSoftAssertions;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,6 +56,7 @@ class GuardsIT {
     }
 
     @Test
+    @Tag("control")
     void aStockBrokerHasEachDefect() throws Exception {
         assertDefects("stock-", BrokerCluster.STOCK, Map.of(), guards);
     }

@@ -24,11 +24,13 @@ import org.apache.pulsar.client.api.Message;
 import org.apache.pulsar.client.api.Producer;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Ordinary traffic with unloads and a rolling restart leaves no finding. */
 @Timeout(value = 8, unit = TimeUnit.MINUTES)
+@Tag("weekly")
 class HealthyRestartIT {
 
     private static final String TOPIC = "persistent://public/default/orders";

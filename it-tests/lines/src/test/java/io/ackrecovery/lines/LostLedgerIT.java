@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.pulsar.client.api.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -35,6 +36,7 @@ class LostLedgerIT {
      */
     @Test
     @EnabledIfSystemProperty(named = "ackrecovery.pulsar", matches = "4\\.2\\..*")
+    @Tag("control")
     void aStockBrokerRetriesTheLostLedgerAndBlocksOtherTopics() throws Exception {
         try (BrokerCluster cluster = new BrokerCluster()) {
             long lost = writeLogsAndLoseALedger(cluster, BrokerCluster.STOCK);

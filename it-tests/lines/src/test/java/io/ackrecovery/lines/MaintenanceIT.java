@@ -39,6 +39,7 @@ import org.apache.pulsar.metadata.api.MetadataStoreConfig;
 import org.apache.pulsar.metadata.api.MetadataStoreFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -49,6 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
  * bookie must then change nothing. The property {@code ackrecovery.it.maintenance.seed} selects the seed.
  */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
+@Tag("weekly")
 class MaintenanceIT {
 
     private static final String NAMESPACE = "public/default";

@@ -30,12 +30,14 @@ import org.apache.pulsar.common.policies.data.TenantInfo;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The primary of two replicated Pulsar clusters loses entries, and an operator pastes what the diagnosis prints. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
+@Tag("weekly")
 class ReplicatedLossIT {
     private static final String NAMESPACE = "geo/orders";
     private static final Set<String> BOTH = Set.of("it", "standby");

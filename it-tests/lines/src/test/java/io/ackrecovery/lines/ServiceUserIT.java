@@ -9,6 +9,7 @@ import io.ackrecovery.lines.PulsarHost.User;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A broker with the manual's installation under a service user, and two other users of {@code pulsar-admin}. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @EnabledIfSystemProperty(named = "user.name", matches = "root")
+@Tag("weekly")
 class ServiceUserIT {
 
     private PulsarHost host;

@@ -52,6 +52,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -65,6 +66,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * these tests fails on a new version, Pulsar has fixed the defect, and the fault test should no longer allow for it.
  */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("control")
 class StockDefectsIT {
 
     /** More lookups of one ledger than any backoff would allow. */

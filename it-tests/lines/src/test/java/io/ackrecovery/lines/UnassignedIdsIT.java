@@ -40,6 +40,7 @@ import org.apache.pulsar.transaction.coordinator.proto.TransactionMetadataEntry;
 import org.apache.pulsar.transaction.coordinator.proto.TransactionMetadataEntry.TransactionMetadataOp;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -52,6 +53,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * PrintedCommandsIT}.
  */
 @Timeout(value = 8, unit = TimeUnit.MINUTES)
+@Tag("weekly")
 class UnassignedIdsIT {
 
     private static final long SEED = Long.getLong("ackrecovery.it.ending.seed", 1);

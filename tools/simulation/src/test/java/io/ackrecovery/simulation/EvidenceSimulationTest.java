@@ -113,6 +113,7 @@ public class EvidenceSimulationTest {
     @Tag("long")
     @ParameterizedTest
     @MethodSource("mutations")
+    @Tag("weekly")
     void detects(Mutation mutation, String breach) {
         assertThat(new Mutant(mutation).breachOf(EvidenceSimulationTest.class, 0))
                 .matches(breach);

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * check. The test changes and compiles the source of one class and loads the whole project again with it.
  */
 @Tag("long")
+@Tag("weekly")
 class MutationsSimulationTest {
 
     /** Most bugs show in the first ten seeds. */

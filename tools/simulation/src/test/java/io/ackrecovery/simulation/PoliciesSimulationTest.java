@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The cost of an outage under each policy. Two of the policies violate invariants, which shows that the checks can fail. */
 @Tag("long")
+@Tag("weekly")
 class PoliciesSimulationTest {
 
     private static final int LOGS = 1_000;

@@ -87,6 +87,7 @@ public class TakeoverSimulationTest {
     @Tag("long")
     @ParameterizedTest
     @MethodSource("mutations")
+    @Tag("weekly")
     void detects(Mutation mutation) {
         mutation.requireDetected(TakeoverSimulationTest.class, 1);
     }

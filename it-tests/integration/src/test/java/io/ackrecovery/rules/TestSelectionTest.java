@@ -1,0 +1,104 @@
+package io.ackrecovery.rules;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.File;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The scripts select tests by exclusion. These are the remaining ways in which a class could run nowhere. */
+class TestSelectionTest {
+
+    private static final Pattern TEST = Pattern.compile("(?m)^ +@(\\w*Test|TestFactory)\\b");
+    private static final Pattern ABSTRACT = Pattern.compile("(?m)^(public )?(abstract class|interface) ");
+
+    /** Relative to the project's root. */
+    private static final List<String> CLASSES = filesIn(Project.ROOT.toFile())
+            .map(file -> Project.ROOT.relativize(file.toPath()).toString())
+            .filter(file -> file.contains("/src/test/java/") && file.endsWith(".java"))
+            .filter(file -> isTest(file, Project.read(file)))
+            .toList();
+
+    @Test
+    void eachClassHasANameThatItsModuleRuns() {
+        assertThat(CLASSES).hasSizeGreaterThan(300).allMatch(TestSelectionTest::isFoundByMaven);
+    }
+
+    @Test
+    void onlyClassesWithAStageOfTheirOwnNeedASwitch() {
+        assertThat(CLASSES)
+                .filteredOn(file -> !matches("(?m)^@(Disabled|EnabledIf)(?!.*user\\.name)", file)
+                        .isEmpty())
+                .map(TestSelectionTest::name)
+                .containsExactlyInAnyOrder("BookieValuesIT", "DamagedUpgradeIT", "TieredStorageIT");
+    }
+
+    /** Maven ignores a wrong name as long as another one in the list matches. */
+    @Test
+    void theScriptsNameOnlyClassesThatExist() {
+        assertThat(Stream.of("stages.sh", "run", "long", "weekly")
+                        .flatMap(script -> matches("\\b([A-Z]\\w+IT)\\b", ".ci/" + script).stream()))
+                .contains("GuardsIT", "EndingIT")
+                .isSubsetOf(CLASSES.stream()
+                        .filter(file -> file.startsWith("it-tests/lines/"))
+                        .map(TestSelectionTest::name)
+                        .toList());
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @CsvSource({"long,ci.yml", "weekly,weekly.yml"})
+    void aWorkflowRunsEachStage(String script, String workflow) throws Exception {
+        Process list = new ProcessBuilder("bash", ".ci/" + script, "--list")
+                .directory(Project.ROOT.toFile())
+                .redirectErrorStream(true)
+                .start();
+        List<String> stages =
+                new String(list.getInputStream().readAllBytes(), UTF_8).lines().toList();
+
+        assertThat(matches(script + " (install build[\\w .-]+)", ".github/workflows/" + workflow))
+                .flatMap(job -> List.of(job.split(" ")))
+                .isNotEmpty()
+                .hasSameElementsAs(stages);
+    }
+
+    private static boolean isTest(String file, String source) {
+        return (file.matches(".*(Test|IT)\\.java") || TEST.matcher(source).find())
+                && !ABSTRACT.matcher(source).find();
+    }
+
+    private static boolean isFoundByMaven(String file) {
+        String module = file.substring(0, file.indexOf("/src/"));
+        if (module.matches("it-tests/(lines|peer|applications).*")) {
+            return module.startsWith("it-tests/lines") && file.endsWith("IT.java");
+        }
+        boolean runsIts = Project.read(module + "/pom.xml").contains("maven-failsafe-plugin")
+                || Project.read("it-tests/integration/pom.xml").contains(":ack-recovery-it-" + name(module) + "<");
+        return file.endsWith("Test.java") || runsIts && file.endsWith("IT.java");
+    }
+
+    private static String name(String file) {
+        return Path.of(file).getFileName().toString().replace(".java", "");
+    }
+
+    private static List<String> matches(String regex, String file) {
+        return Pattern.compile(regex)
+                .matcher(Project.read(file))
+                .results()
+                .map(found -> found.group(1))
+                .toList();
+    }
+
+    private static Stream<File> filesIn(File folder) {
+        return Stream.of(folder.listFiles())
+                .filter(file -> !file.getName().matches("target|\\..*"))
+                .flatMap(file -> file.isDirectory() ? filesIn(file) : Stream.of(file));
+    }
+}
