@@ -199,6 +199,8 @@ class EndingIT {
         long lost = near.ledgersOf(topic).get(0);
         near.unload(topic);
         client.produce(topic, 1);
+        // A producer does not wait for the replay, which the loss would stop.
+        near.loaded(topic).checkIfTransactionBufferRecoverCompletely().get(1, TimeUnit.MINUTES);
         near.broker().getBookKeeperClient().deleteLedger(lost);
 
         String result = Awaitility.await()
