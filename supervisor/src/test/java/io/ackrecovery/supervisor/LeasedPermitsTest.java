@@ -174,12 +174,12 @@ class LeasedPermitsTest {
         assertThat(use().inUse()).isEqualTo(10);
         for (int i = 0; i < 6; i++) {
             supervisor.fail("r" + i, 1, new Unavailable());
-            supervisor.advance(Duration.ofSeconds(1));
+            supervisor.advance(Duration.ofMillis(500));
         }
         assertThat(use().retriesInUse()).isEqualTo(1);
         supervisor.recovered("r0", 2);
         assertThat(use().retriesInUse()).isEqualTo(2);
-        supervisor.advance(Duration.ofSeconds(4));
+        supervisor.advance(Duration.ofSeconds(7));
         assertThat(use().retriesInUse()).isEqualTo(5);
         supervisor.advance(ATTEMPT_LIMIT);
         assertThat(givenUp(10)).isEmpty();

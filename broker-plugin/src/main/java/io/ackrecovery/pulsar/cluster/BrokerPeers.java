@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -99,11 +98,11 @@ public final class BrokerPeers implements ClusterPeers {
                 });
     }
 
-    /** Empty if the metadata store is unavailable, and with seed nodes, where brokers do not register their nodes. */
+    /**
+     * Empty if the metadata store is unavailable. With seed nodes no broker registers, so all others are listed. That
+     * errs on the safe side: commands ask only the cluster if no broker is outside.
+     */
     private CompletionStage<Set<String>> brokersOutside() {
-        if (discovery.isEmpty()) {
-            return CompletableFuture.completedFuture(Set.of());
-        }
         return registry.brokersOutside(node.members())
                 .toCompletableFuture()
                 .copy()

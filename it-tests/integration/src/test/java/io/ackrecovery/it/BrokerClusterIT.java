@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.transaction.pendingack.PendingAckHandle;
 import org.apache.pulsar.client.api.Consumer;
@@ -208,7 +209,7 @@ class BrokerClusterIT {
     @Order(6)
     void theGovernorOfTwoBrokersHandsOverBeforeItsProcessEnds(@TempDir Path home) throws Exception {
         int port = FreePort.take();
-        int last = BROKERS + 2;
+        int last = fleet.started();
         BrokerHome.install(
                 home,
                 fleet.cluster().metadataUrl(),
@@ -222,14 +223,15 @@ class BrokerClusterIT {
                         "ackRecoveryClusterEnabled=true",
                         "ackRecoveryClusterPort=" + port));
         try (JavaProcess governor = JavaProcess.broker(home)) {
-            fleet.stop(BROKERS);
-            fleet.stop(BROKERS + 1);
+            for (int other = 1; other < last; other++) {
+                fleet.stop(other);
+            }
             governor.awaitReady();
-            Pause.until(() -> fleet.members(0) == 3);
+            Pause.until(() -> fleet.members(0) == 2);
             fleet.start(Map.of());
-            Pause.until(() -> fleet.members(last) == 4);
+            Pause.until(() -> fleet.members(last) == 3);
             fleet.stop(0);
-            fleet.stop(1);
+            governor.awaitOut(Pattern.compile("(now the recovery governor)"));
             Pause.until(() -> fleet.members(last) == 2);
             assertThat(fleet.get(last, "/api/v1/cluster").get("governor").asText())
                     .endsWith(":" + port);
@@ -238,11 +240,14 @@ class BrokerClusterIT {
                     .findValuesAsText("leased")
                     .contains("24"));
             long before = governors();
+            governor.newOut();
 
             governor.signal("TERM");
             governor.awaitExit();
 
-            assertThat(governors()).isEqualTo(before + 1);
+            assertThat(governors())
+                    .as("%s%n%s", governor.newOut(), fleet.lines().all())
+                    .isEqualTo(before + 1);
         }
         Pause.until(() -> fleet.members(last) == 1);
         assertThat(createdClusters()).isEqualTo(1);

@@ -146,7 +146,7 @@ public final class ClusterNode {
     }
 
     /**
-     * Leaves the cluster gracefully and does not rejoin. The supervisor continues with its fallback permits. Can be called several times.
+     * Leaves the cluster gracefully and does not rejoin. The supervisor continues without a lease. Can be called several times.
      */
     public CompletionStage<Void> leave() {
         restarter.tell(new ClusterRestarter.Leave(left));

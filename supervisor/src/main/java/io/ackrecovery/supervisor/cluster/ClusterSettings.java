@@ -29,7 +29,12 @@ public record ClusterSettings(
 
     private static final String FIXED_LIMITS = "ack-recovery.cluster.fixed-limits";
     private static final List<String> LIMITS = List.of(
-            "max-attempts", "max-retries-per-second", "fallback-permits", "outage.probe-interval", "outage.step");
+            "max-attempts",
+            "max-retries-per-second",
+            "fallback-permits",
+            "attempt-limit",
+            "outage.probe-interval",
+            "outage.step");
 
     /** The delay before a node joins again. */
     @Section("ack-recovery.cluster.restart-backoff")

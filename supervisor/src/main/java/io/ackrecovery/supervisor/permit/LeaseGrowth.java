@@ -2,6 +2,7 @@ package io.ackrecovery.supervisor.permit;
 
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -15,12 +16,29 @@ final class LeaseGrowth {
     /** A long replay adds a permit whenever it has not waited for this long, so that short ones get past it. */
     private static final long PROMPT_FOR = TimeUnit.MILLISECONDS.toNanos(500);
 
+    /** A replay that takes this long, as on one slow bookie, no longer holds up the others. */
+    private static final long LONG = TimeUnit.SECONDS.toNanos(5);
+
+    /** Under heavy overload all replays are long, and a lease must still limit them. */
+    private static final int MAX_LONG = 3;
+
+    /** The oldest first. */
+    private final Map<String, Long> beganAt = new LinkedHashMap<>();
+
     private final Map<String, Long> promptSince = new HashMap<>();
     private final Set<String> waited = new HashSet<>();
     private int permits;
 
-    int permits() {
-        return permits;
+    int permits(long now) {
+        return permits
+                + (int) beganAt.values().stream()
+                        .limit(MAX_LONG)
+                        .filter(at -> now - at >= LONG)
+                        .count();
+    }
+
+    void began(String id, long now) {
+        beganAt.put(id, now);
     }
 
     /** @param wanted whether another permit would be used */
@@ -43,6 +61,7 @@ final class LeaseGrowth {
     }
 
     void remove(String id) {
+        beganAt.remove(id);
         promptSince.remove(id);
         waited.remove(id);
     }

@@ -153,7 +153,7 @@ public final class PermitQueue {
     }
 
     private int grownLease() {
-        return leased.grows() ? leased.leased() + growth.permits() : limit;
+        return leased.grows() ? leased.leased() + growth.permits(ticker.nanos()) : limit;
     }
 
     /** The lowest of the limits that apply now. */
@@ -163,6 +163,7 @@ public final class PermitQueue {
 
     /** Returns whether this has freed a permit. */
     boolean park(String id) {
+        growth.remove(id);
         queued.remove(id);
         return held.remove(id) != null && parked.add(id);
     }
@@ -193,6 +194,7 @@ public final class PermitQueue {
             String next = queue.pollFirst().id();
             waiting.remove(next);
             held.put(next, new Holder(ticker.nanos(), true));
+            growth.began(next, ticker.nanos());
             granted.add(next);
         }
         return granted;

@@ -119,6 +119,15 @@ class ClusterMessageTest {
     }
 
     @Test
+    void aLeaseCarriesItsStart() {
+        NodeLease lease = new NodeLease("n1", 3, 77, 12, 40, 5, 2, 2.5, true, 24);
+        assertThat(read(
+                        NodeLease.class.getName(),
+                        SERIALIZATION.serialize(lease).get()))
+                .isEqualTo(lease);
+    }
+
+    @Test
     void otherTypesAreNotDeserialized() {
         for (String manifest :
                 List.of("java.util.ArrayList", "javax.swing.JFrame", LocalNode.class.getName(), "none")) {

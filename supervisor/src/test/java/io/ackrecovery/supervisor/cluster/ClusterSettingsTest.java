@@ -28,6 +28,7 @@ class ClusterSettingsTest {
                 "fallback-permits = 4",
                 "outage.probe-interval = 5s",
                 "outage.step = 1s",
+                "attempt-limit = 60s",
                 "fixed-limits = true"
             })
     void aGivenLimitIsFixedEvenWithItsDefaultValue(String limit) {

@@ -3,6 +3,7 @@ package io.ackrecovery.supervisor.permit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -46,6 +47,17 @@ class LeaseGrowthTest {
         now += SECOND / 2;
         queue.progressed("r0");
         assertThat(queue.grant()).containsExactly("r1");
+    }
+
+    @Test
+    void upToThreeLongReplaysOnASlowBookieHoldUpNoOthers() {
+        List<String> running = new ArrayList<>(List.of("r0"));
+        for (int permits : List.of(2, 3, 4, 4)) {
+            now += 5 * SECOND;
+            running.forEach(id -> queue.waited(id, true));
+            running.addAll(queue.grant());
+            assertThat(running).hasSize(permits);
+        }
     }
 
     @Test

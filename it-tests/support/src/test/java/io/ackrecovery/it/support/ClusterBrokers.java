@@ -61,6 +61,11 @@ public final class ClusterBrokers implements AutoCloseable {
         settings.forEach((key, value) -> properties.setProperty(SettingsBinder.camelCase("ackRecovery." + key), value));
     }
 
+    /** How many brokers were started, including those that have stopped. */
+    public int started() {
+        return brokers.size();
+    }
+
     public RunningBroker broker(int number) {
         return brokers.get(number);
     }
