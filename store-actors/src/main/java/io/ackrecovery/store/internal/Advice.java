@@ -229,7 +229,7 @@ public record Advice(List<Step> steps) {
     /** Follows the steps for one of several recoveries with the same problem. */
     public static Step forTheOthers(boolean isRetrying) {
         return isRetrying
-                ? new Step("List all recoveries with their causes.", List.of(), TOOL + "list")
+                ? Step.of("List all recoveries with their causes.", TOOL + "list")
                 : new Step(
                         "Those steps are for the first example; diagnose again for the next. When the data of all is restored,"
                                 + " retry them at once.",
@@ -239,16 +239,14 @@ public record Advice(List<Step> steps) {
 
     /** For a finding about the Pulsar cluster that only the facts of a topic can decide. */
     public static Step toDiagnose(String topic) {
-        return new Step(
+        return Step.of(
                 "Diagnose each of these topics, which prints the next step. This changes nothing.",
-                List.of(),
                 AdminCommands.onTopic("ack-recovery diagnose", topic));
     }
 
     public static Step toFindHanging() {
-        return new Step(
+        return Step.of(
                 "List the hanging transactions, with the commands that end them. This changes nothing.",
-                List.of(),
                 TOOL + "find-hanging");
     }
 
@@ -301,16 +299,14 @@ public record Advice(List<Step> steps) {
 
     /** For a transaction that its client can still commit. */
     public static Step toAbort(TxnId transaction) {
-        return new Step(BEFORE_ABORT, List.of(), AdminCommands.abort(transaction));
+        return Step.of(BEFORE_ABORT, AdminCommands.abort(transaction));
     }
 
     /** @param commands those of {@link Ruling#commands} */
     public static Advice toEnd(Ruling ruling, List<String> commands) {
         if (commands.isEmpty()) {
-            return new Advice(List.of(new Step(
-                    "No end is safe now. Without --yes, end-transaction shows what --commit or --abort needs.",
-                    List.of(),
-                    null)));
+            return new Advice(List.of(Step.of(
+                    "No end is safe now. Without --yes, end-transaction shows what --commit or --abort needs.")));
         }
         String decided = ruling.outcome() == Ruling.Outcome.CONFLICT
                 ? "Its records contradict each other, and only this end is allowed. Check in the application first."

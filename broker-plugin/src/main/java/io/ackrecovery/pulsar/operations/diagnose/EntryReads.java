@@ -1,7 +1,6 @@
 package io.ackrecovery.pulsar.operations.diagnose;
 
 import io.ackrecovery.log.bookkeeper.Positions;
-import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.internal.loss.CopyFacts;
 import io.ackrecovery.log.internal.loss.Losses;
 import io.ackrecovery.supervisor.policy.Causes;
@@ -10,7 +9,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeoutException;
 import org.apache.bookkeeper.mledger.AsyncCallbacks.ReadEntryCallback;
 import org.apache.bookkeeper.mledger.Entry;
 import org.apache.bookkeeper.mledger.ManagedLedger;
@@ -94,12 +92,7 @@ final class EntryReads {
     private CompletableFuture<Optional<Header>> read(ManagedLedger topic, Position position) {
         return isBeyondLimit(position)
                 ? CompletableFuture.completedFuture(Optional.empty())
-                : reads.computeIfAbsent(
-                        position,
-                        first -> Stages.withTimeout(
-                                TIMEOUT,
-                                Stages.call(() -> begin(topic, position)),
-                                () -> new TimeoutException("no answer within " + TIMEOUT.toSeconds() + " s")));
+                : reads.computeIfAbsent(position, first -> LedgerChecks.within(TIMEOUT, () -> begin(topic, position)));
     }
 
     private static CompletableFuture<Optional<Header>> begin(ManagedLedger topic, Position position) {

@@ -31,6 +31,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.bookkeeper.mledger.ManagedLedger;
@@ -76,6 +77,10 @@ record LedgerChecks(PulsarService broker, TransactionLookup transactions, Unfini
                 () -> new TimeoutException("no answer within " + timeout.toSeconds() + " s"));
     }
 
+    private <T> CompletableFuture<T> withStorage(Function<StoredMetadata, CompletableFuture<T>> check) {
+        return within(TIMEOUT, () -> transactions.storage().thenCompose(check));
+    }
+
     /** Adds the copies to the recoveries that a diagnosis can show. Never fails. */
     CompletableFuture<BrokerFacts> withCopies(BrokerFacts facts) {
         List<RecoveryFacts> coordinators = facts.coordinators().stream()
@@ -107,11 +112,7 @@ record LedgerChecks(PulsarService broker, TransactionLookup transactions, Unfini
     private CompletableFuture<RecoveryFacts> withCopies(RecoveryFacts recovery) {
         return unfinished
                 .failure(recovery.log())
-                .map(failure -> within(
-                                TIMEOUT,
-                                () -> transactions
-                                        .storage()
-                                        .thenCompose(stored -> copies().explain(failure, stored, recovery.log())))
+                .map(failure -> withStorage(stored -> copies().explain(failure, stored, recovery.log()))
                         .thenApply(found -> found.map(recovery::with).orElse(recovery))
                         .exceptionally(unknown -> recovery))
                 .orElse(completedFuture(recovery));
@@ -129,24 +130,16 @@ record LedgerChecks(PulsarService broker, TransactionLookup transactions, Unfini
     }
 
     CompletableFuture<Optional<CopyFacts>> obstacleToLoad(String topic) {
-        return within(
-                TIMEOUT,
-                () -> transactions
-                        .storage()
-                        .thenCompose(stored -> copies().obstacleToOpen(stored, TopicNames.managedLedgerOf(topic))));
+        return withStorage(stored -> copies().obstacleToOpen(stored, TopicNames.managedLedgerOf(topic)));
     }
 
     /** The first deleted ledger after the snapshot of deduplication, which reads those ledgers during each load. */
     CompletableFuture<Optional<CopyFacts>> obstacleToDeduplication(String topic) {
         String log = TopicNames.managedLedgerOf(topic);
-        return within(
-                TIMEOUT,
-                () -> transactions
-                        .storage()
-                        .thenCompose(stored -> stored.markDelete(log, DEDUPLICATION)
-                                .thenCompose(snapshot -> snapshot.equals(LogPosition.EARLIEST)
-                                        ? completedFuture(Optional.empty())
-                                        : firstDeleted(stored, log, snapshot.ledgerId()))));
+        return withStorage(stored -> stored.markDelete(log, DEDUPLICATION)
+                .thenCompose(snapshot -> snapshot.equals(LogPosition.EARLIEST)
+                        ? completedFuture(Optional.empty())
+                        : firstDeleted(stored, log, snapshot.ledgerId())));
     }
 
     private static CompletableFuture<Optional<CopyFacts>> firstDeleted(StoredMetadata stored, String log, long from) {

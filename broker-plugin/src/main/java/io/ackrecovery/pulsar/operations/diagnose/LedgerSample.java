@@ -32,7 +32,6 @@ import org.apache.pulsar.compaction.Compactor;
 record LedgerSample(LedgerChecks checks) {
     private static final int MAX_LOGS = 32;
     private static final int MAX_SNAPSHOT_TOPICS = 4;
-    private static final String COMPACTED_LEDGER = "CompactedTopicLedger";
 
     /**
      * What the sample has shown.
@@ -95,7 +94,7 @@ record LedgerSample(LedgerChecks checks) {
     private CompletableFuture<List<Needed>> otherLedgers(ManagedLedger snapshots) {
         // A compacted ledger is empty if no key is left.
         CompletableFuture<Optional<Needed>> withKeys = cursor(snapshots)
-                .map(cursor -> cursor.getProperties().get(COMPACTED_LEDGER))
+                .map(cursor -> cursor.getProperties().get(Compactor.COMPACTED_TOPIC_LEDGER_PROPERTY))
                 .map(id -> checks.transactions()
                         .storage()
                         .thenCompose(stored -> stored.ledgerMetadata(id))

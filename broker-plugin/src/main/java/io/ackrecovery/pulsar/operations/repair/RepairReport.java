@@ -85,20 +85,10 @@ record RepairReport(
     }
 
     static RepairReport running(String id, String progress) {
+        List<String> none = List.of();
+        String state = TermNames.of(State.RUNNING);
         return new RepairReport(
-                id,
-                TermNames.of(State.RUNNING),
-                progress,
-                0,
-                List.of(),
-                List.of(),
-                List.of(),
-                List.of(),
-                List.of(),
-                List.of(),
-                List.of(),
-                List.of(),
-                List.of());
+                id, state, progress, 0, List.of(), List.of(), none, none, none, none, none, none, List.of());
     }
 
     static List<Loss> byKind(Plan plan) {
