@@ -210,7 +210,15 @@ record Repair(BrokerApi api, Output out) {
             String cause = finding.path("cause").asText();
             String summary = finding.path("summary").asText();
             if (cause.equals("bookies_down")) {
-                left.addObject().put("text", summary + " Leave the lost ones down: docs/repair.md#4-decide-and-go-on.");
+                left.addObject()
+                        .put(
+                                "text",
+                                summary
+                                        + " Leave the lost ones down, and start any other: docs/repair.md#4-decide-and-go-on.");
+            } else if (cause.equals("bookies_emptied")) {
+                String warning =
+                        " An emptied bookie can CUT open ledgers. Run diagnose now, and restart none before that.";
+                left.insertObject(0).put("text", summary + warning);
             } else if (!cause.equals("transaction_hanging")) {
                 others.add(summary);
             }

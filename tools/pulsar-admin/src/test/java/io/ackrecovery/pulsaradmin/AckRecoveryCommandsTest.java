@@ -544,6 +544,7 @@ class AckRecoveryCommandsTest {
                 .on("GET hanging/now?broker=a", 200, quiet)
                 .on("GET diagnosis/cluster", 200, """
                         {"findings": [{"cause": "bookies_down", "summary": "1 is down.", "steps": [{"text": "Start them."}]},
+                                      {"cause": "bookies_emptied", "summary": "1 is empty."},
                                       {"cause": "recovery_stopped", "summary": "1 has stopped."}],
                          "incomplete": ["Not examined: cursors."]}
                         """);
@@ -551,7 +552,7 @@ class AckRecoveryCommandsTest {
 
         assertThat(run("repair", options))
                 .startsWith("The repair is complete")
-                .containsSubsequence("Left to you", "Copy.", "is not known", "find-hanging", "1 is down.")
+                .containsSubsequence("Left to you", "can CUT", "Copy.", "is not known", "find-hanging", "1 is down.")
                 .containsSubsequence("1 has stopped.", "Not examined: cursors.", "recovery diagnose", "Examined 3 logs")
                 .doesNotContain("Start them");
         broker.on("GET hanging/now?broker=b", 200, quiet);
