@@ -32,9 +32,8 @@ final class ClusterCostBenchmark {
     private static final List<Integer> OTHER_BOOKIES = List.of(2, 3);
     private static final Duration OUTAGE = Duration.ofSeconds(3);
 
-    /** A paused governor stays a member as long as a broker would. Its successor starts sooner. */
-    private static final String GOVERNORS =
-            "pekko.cluster { split-brain-resolver.stable-after = 20s, down-removal-margin = 1s }\n";
+    /** A paused governor stays a member as long as a broker would. */
+    private static final String GOVERNORS = "pekko.cluster { split-brain-resolver.stable-after = 20s }\n";
 
     private final ProductionCluster cluster;
     private final NodeProcesses governors;

@@ -245,9 +245,7 @@ class BrokerClusterIT {
             governor.signal("TERM");
             governor.awaitExit();
 
-            assertThat(governors())
-                    .as("%s%n%s", governor.newOut(), fleet.lines().all())
-                    .isEqualTo(before + 1);
+            assertThat(governors()).as("%s", governor.newOut()).isEqualTo(before + 1);
         }
         Pause.until(() -> fleet.members(last) == 1);
         assertThat(createdClusters()).isEqualTo(1);
