@@ -72,8 +72,8 @@
     <!-- False in the modules whose class path is ours. The others have that of a broker or of pulsar-admin. -->
     <mixed.versions.allowed>true</mixed.versions.allowed>
 
-    <!-- .ci/run has the tests tagged "slow", and .ci/long those tagged "long". The profile long-tests runs both, and
-      tries more seeds. -->
+    <!-- .ci/run has the tests tagged "slow", and .ci/long those tagged "long" but not "weekly". The profile
+      long-tests runs all, and tries more seeds. -->
     <excluded.tests>slow,long</excluded.tests>
     <long.tests>false</long.tests>
     <skipTests>false</skipTests>
