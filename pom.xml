@@ -628,7 +628,7 @@
                 </condition>
                 <!-- An archive is not rebuilt for its manifest alone, so those of another commit must go. -->
                 <property name="stamp" value="${project.build.directory}/commit"/>
-                <condition property="outdated" value="none" else="*.jar,*.nar">
+                <condition property="outdated" value="none" else="*.jar,*.nar,lib/${project.build.finalName}.jar">
                   <resourcecontains resource="${stamp}" substring="[${build.commit}]"/>
                 </condition>
                 <echo file="${stamp}" message="[${build.commit}]"/>
