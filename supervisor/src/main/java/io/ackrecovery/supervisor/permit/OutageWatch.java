@@ -28,6 +28,8 @@ public final class OutageWatch {
         return breaker.state();
     }
 
+    /** @deprecated use {@link Permits#retryLimit} */
+    @Deprecated
     public int permitLimit() {
         return breaker.permitLimit();
     }

@@ -92,12 +92,17 @@ public final class Permits {
         retries.responded(id);
     }
 
-    /** The attempt waits for its turn at a server that keeps answering. It has not stalled, and holds up no urgent one. */
+    /** @deprecated use {@link #waited} */
+    @Deprecated
     public void queued(String id) {
         waited(id, true);
     }
 
-    /** A read has waited noticeably: it is {@link #queued}, or its server is silent. */
+    /**
+     * A read has waited noticeably.
+     *
+     * @param queued whether its server keeps answering. Then the attempt has not stalled, and holds up no urgent one
+     */
     public void waited(String id, boolean queued) {
         first.waited(id, queued);
         retries.waited(id, queued);
