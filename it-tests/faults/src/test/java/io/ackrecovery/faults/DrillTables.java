@@ -3,6 +3,7 @@ package io.ackrecovery.faults;
 import static io.ackrecovery.faults.FaultRun.say;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ackrecovery.it.support.Compactions;
 import io.ackrecovery.log.bookkeeper.LedgerDamage;
 import java.util.ArrayList;
 import java.util.List;
@@ -236,7 +237,7 @@ final class DrillTables {
 
     private static void compact(PulsarAdmin admin, Table table) throws Exception {
         long before = admin.topics().getInternalStats(table.topic).compactedLedger.ledgerId;
-        admin.topics().triggerCompaction(table.topic);
+        Compactions.start(admin, table.topic);
         PulsarCluster.awaitRecovery()
                 .until(() -> admin.topics().getInternalStats(table.topic).compactedLedger.ledgerId > before);
         table.compactedRows = table.rows.size();

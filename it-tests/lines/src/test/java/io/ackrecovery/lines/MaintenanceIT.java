@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.Maps;
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.BrokerHome;
+import io.ackrecovery.it.support.Compactions;
 import io.ackrecovery.it.support.FreePort;
 import io.ackrecovery.it.support.JavaProcess;
 import io.ackrecovery.it.support.OperatorShell;
@@ -236,7 +237,7 @@ class MaintenanceIT {
                 .orElseThrow();
         long session =
                 cluster.sessionOf("/loadbalance/brokers/127.0.0.1:" + webPort).orElseThrow();
-        admin.topics().triggerCompaction(topic.name());
+        Compactions.start(admin, topic.name());
         Pause.until(() -> {
             unfinished = bookies.ledgers(newest).stream()
                     .filter(ledger -> Arrays.equals(

@@ -1,5 +1,6 @@
 package io.ackrecovery.lines;
 
+import io.ackrecovery.it.support.Compactions;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RunningBroker;
 import java.util.ArrayList;
@@ -44,7 +45,7 @@ record Table(PulsarClient client, PulsarAdmin admin, String name) {
     /** Returns the new compacted ledger. */
     long compact() throws Exception {
         long before = compactedLedger();
-        admin.topics().triggerCompaction(name);
+        Compactions.start(admin, name);
         Pause.until(() -> compactedLedger() > before
                 && admin.topics().compactionStatus(name).status == LongRunningProcessStatus.Status.SUCCESS
                 && admin.topics()

@@ -1,0 +1,21 @@
+package io.ackrecovery.it.support;
+
+import org.apache.pulsar.client.admin.LongRunningProcessStatus.Status;
+import org.apache.pulsar.client.admin.PulsarAdmin;
+
+/** Starts compactions through the admin API. Blocking. */
+public final class Compactions {
+
+    private Compactions() {}
+
+    /**
+     * Starts the compaction of a topic that has new messages. While the transaction buffer of a compacted topic recovers,
+     * Pulsar 4.2 sees no new message, and accepts the request without starting anything. So this repeats it.
+     */
+    public static void start(PulsarAdmin admin, String topic) {
+        Pause.until(() -> {
+            admin.topics().triggerCompaction(topic);
+            return admin.topics().compactionStatus(topic).status != Status.NOT_RUN;
+        });
+    }
+}
