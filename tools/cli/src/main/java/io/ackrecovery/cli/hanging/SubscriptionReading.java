@@ -75,7 +75,7 @@ final class SubscriptionReading implements PendingAckTarget {
                 String position =
                         cumulative.orElseGet(() -> individual.get(0)).position().toString();
                 String text = cumulative.isPresent()
-                        ? "holds all messages up to " + position
+                        ? "holds a cumulative acknowledgement up to " + position
                         : text(position, individual.size());
                 holds.put(
                         open.txnId(),
