@@ -79,7 +79,10 @@ public class TakeoverSimulationTest {
                         "if (!fits && inFlight.size() > hanging.size()) {",
                         "if (false) {"),
                 Mutation.inSupervisor(
-                        "SupervisedRecovery", "take waiting for a stall", "if (report.queued()) {", "if (false) {"),
+                        "SupervisedRecovery",
+                        "take waiting for a stall",
+                        "waited(id, report.queued())",
+                        "waited(id, false)"),
                 Mutation.inReplay(
                         "Recovering", "let a waiting read time out", "if (!log.isQueued()) {", "if (true) {"));
     }
