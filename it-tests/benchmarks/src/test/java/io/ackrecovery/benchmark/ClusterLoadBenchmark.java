@@ -3,6 +3,7 @@ package io.ackrecovery.benchmark;
 import io.ackrecovery.it.support.Acks;
 import io.ackrecovery.it.support.BookieLoad;
 import io.ackrecovery.it.support.OtherReads;
+import io.ackrecovery.it.support.Parallel;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.ProductionCluster;
 import io.ackrecovery.it.support.ProductionCluster.Fault;
@@ -14,9 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.pulsar.broker.PulsarService;
@@ -25,6 +23,7 @@ import org.apache.pulsar.broker.PulsarService;
 final class ClusterLoadBenchmark {
     private static final List<Integer> BOOKIES = List.of(0, 1, 2, 3);
     private static final Duration OUTAGE = Duration.ofSeconds(3);
+    private static final String FAILED_OTHERS = "failed others";
 
     /** The nodes share the processors, so heartbeats are late, and gossip would compete with the recoveries. */
     private static final String IN_CLUSTER = """
@@ -81,16 +80,7 @@ final class ClusterLoadBenchmark {
                     return SubscriptionLogs.name(topic, "sub-" + i);
                 })
                 .toList();
-        ExecutorService writers = Executors.newFixedThreadPool(16);
-        try {
-            List<String> logs = new ArrayList<>();
-            for (Future<String> log : writers.invokeAll(writes)) {
-                logs.add(log.get());
-            }
-            return logs;
-        } finally {
-            writers.shutdownNow();
-        }
+        return Parallel.call(16, writes);
     }
 
     private Map<String, Double> compare(int rate, int rounds) throws Exception {
@@ -106,7 +96,11 @@ final class ClusterLoadBenchmark {
         for (String figure : List.of("all", "slowest other")) {
             samples.withRatio("governor/none " + figure, "governor " + figure + " s", "none " + figure + " s");
         }
-        return samples.medians();
+        Map<String, Double> summary = samples.medians();
+        // A median would hide the failures of a single round.
+        summary.replaceAll((name, median) ->
+                name.endsWith(FAILED_OTHERS) ? samples.of(name).getSum() : median);
+        return summary;
     }
 
     private Map<String, Double> afterOutage(List<BenchmarkNode> nodes, int rate) throws Exception {
@@ -123,7 +117,7 @@ final class ClusterLoadBenchmark {
         Map<String, Double> figures = new LinkedHashMap<>();
         figures.put("all s", seen.result());
         figures.put("slowest other s", seen.slowestSeconds());
-        figures.put("failed others", (double) seen.failed());
+        figures.put(FAILED_OTHERS, (double) seen.failed());
         figures.put("refused", (double)
                 cluster.loads().stream().mapToInt(BookieLoad::refused).sum());
         return figures;

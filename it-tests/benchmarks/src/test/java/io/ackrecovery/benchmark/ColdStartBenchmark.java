@@ -91,11 +91,10 @@ final class ColdStartBenchmark {
                             output(cluster, provider, isShared ? SHARED : name, topics, words.toArray(String[]::new));
                     samples.add(name + " start s", figure(out, STARTED));
                     samples.add(name + " CPU s", figure(out, CPU));
-                    samples.add(name + " s", figure(out, RESULT));
                     return figure(out, RESULT);
                 });
             }
-            new Rounds(0, options.number("--rounds", 3)).samples(sides);
+            new Rounds(0, options.number("--rounds", 3)).addTo(samples, sides);
             for (String side : List.of("ours", "cluster")) {
                 if (sides.containsKey(side + " s") && sides.containsKey("stock s")) {
                     samples.withRatio(side + "/stock speed", "stock s", side + " s");

@@ -169,6 +169,10 @@ final class LongReplayBenchmark implements Sides.Workload {
 
     /** A client needs much longer to write the entries. The cursor covers a repeated transaction as it does the first. */
     private ClientLog repeated(PersistentTopic topic, ClientLog written) throws Exception {
+        int times = options.number("--times", 1);
+        if (times == 1) {
+            return written;
+        }
         ManagedLedger log = broker.cursorOfLog(topic.getName()).getManagedLedger();
         ManagedCursor reader = log.newNonDurableCursor(PositionFactory.EARLIEST);
         List<byte[]> entries = new ArrayList<>();
@@ -176,7 +180,7 @@ final class LongReplayBenchmark implements Sides.Workload {
             reader.readEntries(500).forEach(entry -> entries.add(entry.getDataAndRelease()));
         }
         log.deleteCursor(reader.getName());
-        for (int time = 1; time < options.number("--times", 1); time++) {
+        for (int time = 1; time < times; time++) {
             for (List<byte[]> part : Lists.partition(entries.subList(0, written.entries() - ClientLog.ACKS), 2_000)) {
                 SubscriptionLogs.addAll(log, part.stream());
             }

@@ -22,12 +22,11 @@ record Rounds(int warmUps, int counted) {
 
     /** Returns the median of each side. */
     Map<String, Double> medians(Map<String, Side> sides) throws Exception {
-        return samples(sides).medians();
+        return addTo(new Samples(), sides).medians();
     }
 
-    Samples samples(Map<String, Side> sides) throws Exception {
+    Samples addTo(Samples samples, Map<String, Side> sides) throws Exception {
         String[] names = sides.keySet().toArray(String[]::new);
-        Samples samples = new Samples();
         for (int round = -warmUps; round < counted; round++) {
             for (int i = 0; i < names.length; i++) {
                 String name = names[round % 2 == 0 ? i : names.length - 1 - i];

@@ -8,6 +8,7 @@ import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.CursorLedgers;
 import io.ackrecovery.it.support.HandleState;
 import io.ackrecovery.it.support.LogLines;
+import io.ackrecovery.it.support.Parallel;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RandomRecords;
 import io.ackrecovery.it.support.SubscriptionLogs;
@@ -22,15 +23,11 @@ import io.ackrecovery.store.record.PendingAckRecord.Commit;
 import io.ackrecovery.store.record.PendingAckRecord.IndividualAck;
 import io.ackrecovery.store.record.PendingAckRecordFormat;
 import io.ackrecovery.store.record.TxnId;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
@@ -263,15 +260,6 @@ class CheckpointEquivalenceIT {
     }
 
     private static <T> List<T> inParallel(Stream<Callable<T>> tasks) throws Exception {
-        ExecutorService threads = Executors.newFixedThreadPool(16);
-        try {
-            List<T> results = new ArrayList<>();
-            for (Future<T> result : threads.invokeAll(tasks.toList())) {
-                results.add(result.get());
-            }
-            return results;
-        } finally {
-            threads.shutdownNow();
-        }
+        return Parallel.call(16, tasks.toList());
     }
 }

@@ -11,9 +11,6 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.bookkeeper.mledger.Position;
@@ -125,14 +122,7 @@ public final class Takeover {
     }
 
     private Takeover write(List<Callable<Log>> writes) throws Exception {
-        ExecutorService writers = Executors.newFixedThreadPool(WRITERS);
-        try {
-            for (Future<Log> log : writers.invokeAll(writes)) {
-                logs.add(log.get());
-            }
-        } finally {
-            writers.shutdownNow();
-        }
+        logs.addAll(Parallel.call(WRITERS, writes));
         return this;
     }
 
