@@ -124,6 +124,19 @@ final class PulsarHost {
 
     /** Follows the manual as root, with the broker's settings in this file of {@code conf}. */
     void install(String conf) throws Exception {
+        install(conf, Files.readAllLines(MANUAL));
+    }
+
+    /** Like {@link #install(String)}, with the README's shorter steps. */
+    void installForTrial(String conf) throws Exception {
+        install(
+                conf,
+                Files.readAllLines(PROJECT.resolve("README.md")).stream()
+                        .takeWhile(line -> !line.equals("### In a simulation"))
+                        .toList());
+    }
+
+    private void install(String conf, List<String> steps) throws Exception {
         Path release = folder.resolve("release");
         PluginFiles.current().install(release.resolve("pulsar"));
         run(User.ROOT, """
@@ -131,7 +144,7 @@ final class PulsarHost {
                 cp '%s'/*.nar '%2$s'/cliextensions/* release/pulsar/cliextensions
                 cp -r '%2$s/broker-bin' release/bin
                 chmod -R a+rX release""".formatted(ADMIN, PROJECT.resolve("distribution/src/main")));
-        for (String line : Files.readAllLines(MANUAL)) {
+        for (String line : steps) {
             if (line.matches("(cp|install) .*")) {
                 String command =
                         line.replace("/opt/pulsar", "../pulsar").replace("-o pulsar", "-o " + User.SERVICE.owner());
