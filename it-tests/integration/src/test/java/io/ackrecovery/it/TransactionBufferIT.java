@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import io.ackrecovery.it.support.BrokerCluster;
+import io.ackrecovery.it.support.Compactions;
 import io.ackrecovery.it.support.Interception;
 import io.ackrecovery.it.support.LogLines;
 import io.ackrecovery.it.support.Pause;
@@ -345,6 +346,7 @@ class TransactionBufferIT {
     void anUnreadableSnapshotIsReplacedByTheWholeTopic() throws Exception {
         String namespace = "public/unreadable-snapshots";
         broker.broker().getAdminClient().namespaces().createNamespace(namespace);
+        Compactions.onlyOnRequest(broker.broker().getAdminClient(), namespace);
         String topic = "persistent://" + namespace + "/ours";
         String snapshots = "persistent://" + namespace + "/__transaction_buffer_snapshot";
         List<Integer> committed = writeTransactions(topic);

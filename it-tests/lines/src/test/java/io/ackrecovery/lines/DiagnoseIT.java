@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.Browser;
+import io.ackrecovery.it.support.Compactions;
 import io.ackrecovery.it.support.Coordinators;
 import io.ackrecovery.it.support.HangingCases;
 import io.ackrecovery.it.support.OperatorShell;
@@ -313,6 +314,7 @@ class DiagnoseIT {
     void aSnapshotThatIsUnavailableAndThenLost() throws Exception {
         SnapshotReaders readers = new SnapshotReaders(second.broker());
         String topic = inNewNamespace(second.broker(), "snapshots");
+        Compactions.onlyOnRequest(admin(), "public/snapshots");
         TransactionClient.abort(cases.send(topic, LONG));
         readers.fail(Integer.MAX_VALUE);
         try {

@@ -3,6 +3,7 @@ package io.ackrecovery.lines;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ackrecovery.it.support.BrokerCluster;
+import io.ackrecovery.it.support.Compactions;
 import io.ackrecovery.it.support.Coordinators;
 import io.ackrecovery.it.support.LogLines;
 import io.ackrecovery.it.support.ManySubscriptions;
@@ -216,6 +217,7 @@ class StorageReturnIT {
     /** The schema of the snapshots stays readable. Without it, Pulsar closes the namespace's topics. */
     private static String namespaceWithSnapshots(String name) throws Exception {
         String prefix = namespace(name);
+        Compactions.onlyOnRequest(broker.broker().getAdminClient(), "public/" + name);
         writeSnapshot(prefix, List.of(1, 2));
         return prefix;
     }
