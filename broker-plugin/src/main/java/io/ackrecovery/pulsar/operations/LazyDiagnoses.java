@@ -23,6 +23,11 @@ record LazyDiagnoses(LazyTool<Diagnoses> tool) implements Diagnoses {
     }
 
     @Override
+    public CompletionStage<?> diagnoseClusterWithoutSearch(Brokers brokers, Caller caller) {
+        return tool.call(started -> started.diagnoseClusterWithoutSearch(brokers, caller));
+    }
+
+    @Override
     public CompletionStage<?> topicFacts(String topic, @Nullable String subscription) {
         return tool.call(started -> started.topicFacts(topic, subscription));
     }

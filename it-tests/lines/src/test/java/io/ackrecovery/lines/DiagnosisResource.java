@@ -55,7 +55,7 @@ record DiagnosisResource(RunningBroker broker) {
         return find.apply(answer).orElseThrow();
     }
 
-    private JsonNode get(String path) throws Exception {
+    JsonNode get(String path) throws Exception {
         HttpResponse<String> response = HTTP.send(
                 HttpRequest.newBuilder(URI.create(broker.api() + "/api/v1/diagnosis" + path))
                         .build(),

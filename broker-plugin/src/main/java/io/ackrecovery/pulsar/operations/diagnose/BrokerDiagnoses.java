@@ -29,6 +29,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.common.naming.TopicName;
@@ -78,7 +79,7 @@ public final class BrokerDiagnoses implements Diagnoses, AutoCloseable {
                 broker, node, unfinished, new TransactionLookup(broker, settings, node.previews(), thread), loads);
         summary =
                 new LocalSummary(broker, node, unfinished, lastCheck, ready -> skips.any(settings, ready), own, thread);
-        storage = new LocalStorage(local.checks(), loads, thread);
+        storage = new LocalStorage(local.checks(), loads, clock, thread);
     }
 
     private static Thread newThread(Runnable task) {
@@ -104,8 +105,7 @@ public final class BrokerDiagnoses implements Diagnoses, AutoCloseable {
                         .thenCombineAsync(
                                 caller instanceof OnBehalfOf
                                         ? sources.cluster(true)
-                                        : sources.cluster(true)
-                                                .thenCombine(storage.knownEmptiedBookies(), ClusterFacts::with),
+                                        : sources.cluster(true).thenApply(this::withKnownBookies),
                                 (seen, cluster) -> new Explainer(seen, clock.millis()).explain(cluster),
                                 thread))
                 .whenComplete((diagnosis, failure) -> running.release());
@@ -114,12 +114,26 @@ public final class BrokerDiagnoses implements Diagnoses, AutoCloseable {
     /** Takes no permit, so that open dashboards cannot block the diagnosis of a topic. */
     @Override
     public CompletionStage<ClusterDiagnosis> diagnoseCluster(Brokers brokers, Caller caller) {
+        return explain(
+                brokers, caller, facts -> facts.thenCombineAsync(storage.emptiedBookies(), ClusterFacts::with, thread));
+    }
+
+    @Override
+    public CompletionStage<ClusterDiagnosis> diagnoseClusterWithoutSearch(Brokers brokers, Caller caller) {
+        return explain(brokers, caller, facts -> facts.thenApplyAsync(this::withKnownBookies, thread));
+    }
+
+    private CompletableFuture<ClusterDiagnosis> explain(
+            Brokers brokers, Caller caller, UnaryOperator<CompletableFuture<ClusterFacts>> addEmptiedBookies) {
         return new ChecksAfterSkip(brokers, caller)
                 .diagnose(
-                        () -> run(() -> sources(brokers, caller)
-                                .cluster(false)
-                                .thenCombineAsync(storage.emptiedBookies(), ClusterFacts::with, thread)),
+                        () -> run(() ->
+                                addEmptiedBookies.apply(sources(brokers, caller).cluster(false))),
                         cluster -> new ClusterExplainer(cluster, clock.millis()).explain());
+    }
+
+    private ClusterFacts withKnownBookies(ClusterFacts facts) {
+        return facts.withEarlier(storage.knownEmptiedBookies());
     }
 
     @Override

@@ -51,6 +51,9 @@ record ClusterExplainer(ClusterFacts seen, long now) {
             lines.add("Not checked: hanging transactions on " + count(unchecked, "broker", "brokers")
                     + " whose periodic check is off or has not run yet. Run find-hanging.");
         }
+        if (!seen.hasSearched()) {
+            lines.add("Not checked: whether bookies have come back empty. Run pulsar-admin ack-recovery diagnose.");
+        }
         lines.add(
                 "Not checked: slow consumers, scalable topics, topic policies and most stored data. audit reads the logs.");
         return lines;

@@ -26,18 +26,24 @@ record ClusterFacts(
         SortedMap<String, String> missing,
         Optional<BookieFacts> bookies,
         Optional<Integer> coordinators,
-        EmptiedBookies emptied) {
+        EmptiedBookies emptied,
+        boolean hasSearched) {
 
     ClusterFacts(
             List<BrokerFacts> brokers,
             SortedMap<String, String> missing,
             Optional<BookieFacts> bookies,
             Optional<Integer> coordinators) {
-        this(brokers, missing, bookies, coordinators, EmptiedBookies.NONE);
+        this(brokers, missing, bookies, coordinators, EmptiedBookies.NONE, false);
     }
 
     ClusterFacts with(EmptiedBookies found) {
-        return new ClusterFacts(brokers, missing, bookies, coordinators, found);
+        return new ClusterFacts(brokers, missing, bookies, coordinators, found, true);
+    }
+
+    /** With the result of a search that an earlier diagnosis has run. */
+    ClusterFacts withEarlier(EmptiedBookies found) {
+        return new ClusterFacts(brokers, missing, bookies, coordinators, found, false);
     }
 
     static ClusterFacts of(Gathered gathered, Optional<BookieFacts> bookies, Optional<Integer> coordinators) {

@@ -81,6 +81,9 @@ record ClusterFindings(ClusterFacts seen) {
         EmptiedBookieAdvice advice = new EmptiedBookieAdvice(seen.emptied());
         Draft draft = new Draft(Cause.BOOKIES_EMPTIED, advice.summary())
                 .inCluster(seen.emptied().bookies().size());
+        if (!seen.hasSearched()) {
+            draft.detail("This is the result of an earlier search. Before you act, run diagnose without a topic.");
+        }
         advice.details().forEach(draft::detail);
         return draft.steps(advice.advice(BookieAdvice.REPAIR));
     }

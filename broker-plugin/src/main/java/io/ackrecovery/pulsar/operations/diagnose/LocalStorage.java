@@ -15,6 +15,7 @@ import io.ackrecovery.pulsar.operations.diagnose.StorageFacts.Symptom;
 import io.ackrecovery.store.internal.Problem;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -40,21 +41,22 @@ final class LocalStorage {
     private static final Duration TIMEOUT = Duration.ofSeconds(7);
 
     private static final Duration STANDSTILL = Duration.ofMillis(500);
-    private static final Duration SHORT_WAIT = Duration.ofSeconds(1);
     private static final int MAX_SCANS = 3;
     private static final int MAX_LISTED = 32;
 
     private final LedgerChecks checks;
     private final FailedLoads loads;
+    private final RecentSearch recent;
     private final Executor thread;
     private final SnapshotScans scans = new SnapshotScans();
     private final EmptiedBookieSearch emptied = new EmptiedBookieSearch();
     private @Nullable CompletableFuture<StorageFacts> latest;
 
-    LocalStorage(LedgerChecks checks, FailedLoads loads, Executor thread) {
+    LocalStorage(LedgerChecks checks, FailedLoads loads, InstantSource clock, Executor thread) {
         this.checks = checks;
         this.loads = loads;
         this.thread = thread;
+        recent = new RecentSearch(clock);
     }
 
     CompletableFuture<StorageFacts> collect() {
@@ -66,21 +68,19 @@ final class LocalStorage {
 
     /** Searches the whole Pulsar cluster. A search that takes too long goes on for the next diagnosis. Never fails. */
     CompletableFuture<EmptiedBookies> emptiedBookies() {
-        return searchEmptied(TIMEOUT)
+        CompletableFuture<EmptiedBookies> search = Stages.call(checks.transactions()::storage)
+                .thenCompose(stored -> emptied.run(checks.copies(), stored))
+                .thenApply(recent::keep);
+        return Stages.withTimeout(
+                        TIMEOUT,
+                        search.copy(),
+                        () -> new TimeoutException("the search is still running; try again later"))
                 .exceptionally(failure -> emptied.known().plus(EmptiedBookies.notExamined(Causes.text(failure))));
     }
 
-    /** For a topic, whose diagnosis must not depend on that search: what is known after a short wait. Never fails. */
-    CompletableFuture<EmptiedBookies> knownEmptiedBookies() {
-        return searchEmptied(SHORT_WAIT)
-                .handle((found, failure) -> emptied.known().findings());
-    }
-
-    private CompletableFuture<EmptiedBookies> searchEmptied(Duration patience) {
-        return Stages.withTimeout(
-                patience,
-                Stages.call(checks.transactions()::storage).thenCompose(stored -> emptied.run(checks.copies(), stored)),
-                () -> new TimeoutException("the search is still running; try again later"));
+    /** Starts no search. Thread-safe. */
+    EmptiedBookies knownEmptiedBookies() {
+        return recent.findings();
     }
 
     private CompletableFuture<StorageFacts> look() {

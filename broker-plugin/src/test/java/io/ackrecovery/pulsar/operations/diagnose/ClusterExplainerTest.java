@@ -18,10 +18,13 @@ import io.ackrecovery.store.internal.Advice;
 import io.ackrecovery.store.internal.BookieAdvice;
 import io.ackrecovery.store.internal.Problem;
 import io.ackrecovery.supervisor.status.RecoveryPhase;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -169,6 +172,25 @@ class ClusterExplainerTest {
     void anUnfinishedSearchForEmptiedBookiesIsNoAllClear() {
         assertThat(explain(EmptiedBookies.notExamined("slow")).incomplete())
                 .containsExactly("Not examined: whether bookies have come back empty: slow.");
+    }
+
+    @Test
+    void withoutASearchAnEarlierResultIsShownAsSuchUntilItExpires() {
+        AtomicReference<Instant> now = new AtomicReference<>(Instant.EPOCH);
+        RecentSearch recent = new RecentSearch(now::get);
+        Supplier<ClusterDiagnosis> poll = () -> new ClusterExplainer(
+                        ClusterFacts.of(gathered, bookies, coordinators).withEarlier(recent.findings()), NOW)
+                .explain();
+        EmptiedBookies found = new EmptiedBookies(List.of("a"), List.of("a"), 3, 0, List.of(), List.of(), "slow");
+        assertThat(explain(recent.keep(found)).toString()).doesNotContain("earlier search", "Not checked: whether");
+
+        now.set(Instant.ofEpochSecond(599));
+        assertThat(poll.get().findings().toString()).contains("bookies_emptied", "earlier search");
+        assertThat(poll.get().incomplete()).isEmpty();
+
+        now.set(Instant.ofEpochSecond(600));
+        assertThat(poll.get().findings()).isEmpty();
+        assertThat(poll.get().checked()).anyMatch(line -> line.startsWith("Not checked: whether bookies"));
     }
 
     private ClusterDiagnosis explain() {

@@ -24,6 +24,11 @@ public interface Diagnoses {
         throw unsupported();
     }
 
+    /** Like {@link #diagnoseCluster}, for a caller that polls: starts no search of all ledgers. */
+    default CompletionStage<?> diagnoseClusterWithoutSearch(Brokers brokers, Caller caller) {
+        return diagnoseCluster(brokers, caller);
+    }
+
     /** A summary of what is wrong in this broker, in a format for brokers only. */
     default CompletionStage<?> brokerFacts(boolean onlyCoordinators) {
         throw unsupported();

@@ -20,6 +20,7 @@ public record DiagnosisRequests(Optional<Diagnoses> diagnoses, Optional<Brokers>
     private static final String TOPIC = "topic";
     private static final String SUBSCRIPTION = "subscription";
     private static final String TRANSACTIONS = "transactions";
+    private static final String SEARCH = "search";
     private static final String ONLY = "only";
     private static final String COORDINATORS = "coordinators";
 
@@ -52,8 +53,13 @@ public record DiagnosisRequests(Optional<Diagnoses> diagnoses, Optional<Brokers>
 
     public CompletionStage<Answer> diagnoseCluster(Request request) {
         refuseIfAddressed(request);
-        request.allowParameters(List.of());
-        return here().diagnoseCluster(brokers.orElseThrow(), request.caller()).thenApply(Answer::ok);
+        request.allowParameters(List.of(SEARCH));
+        CompletionStage<?> diagnosis = switch (request.parameter(SEARCH)) {
+            case "", "true" -> here().diagnoseCluster(brokers.orElseThrow(), request.caller());
+            case "false" -> here().diagnoseClusterWithoutSearch(brokers.orElseThrow(), request.caller());
+            default -> throw new Refusal(400, "search must be true or false");
+        };
+        return diagnosis.thenApply(Answer::ok);
     }
 
     public CompletionStage<Answer> brokerFacts(Request request) {

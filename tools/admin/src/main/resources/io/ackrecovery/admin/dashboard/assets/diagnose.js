@@ -76,7 +76,7 @@ export function watchHealth(access) {
   async function poll() {
     clearTimeout(timer);
     const mine = ++latest;
-    const {ok, status, body} = await request(access, "GET", "api/v1/diagnosis/cluster");
+    const {ok, status, body} = await request(access, "GET", "api/v1/diagnosis/cluster?search=false");
     if (mine !== latest) {
       return;
     }
