@@ -18,7 +18,6 @@ import io.ackrecovery.log.internal.loss.LastLedgerRecovery;
 import io.ackrecovery.log.internal.loss.LedgerCopies;
 import io.ackrecovery.log.internal.loss.LedgerEnd;
 import io.ackrecovery.log.internal.loss.RegisteredBookies;
-import io.ackrecovery.log.internal.loss.StoredLosses;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -100,18 +99,7 @@ class LostDiskTest {
         await().until(() -> copies(withHole).of(FIRST, 2).get().exists()
                 && copies(withHole).of(SECOND, 2).get().exists());
         ledgers.add(withHole);
-        LedgerHandle repaired = write(3, 3, 5);
         format();
-
-        // As autorecovery can.
-        close(ledgers.get(7), -1);
-        close(ledgers.get(9), 1);
-        close(repaired, 0);
-        new StoredLosses(bookies.metadataStore())
-                .update("log", losses -> losses.withEnd(repaired.getId(), 1))
-                .get();
-        recover(repaired).get();
-        assertThat(metadata(repaired).getLastEntryId()).isZero();
 
         bookies.stopBookie(1);
         assertThatThrownBy(() -> recover(ledgers.get(2)).get()).hasCauseInstanceOf(LogUnavailable.class);
@@ -135,7 +123,7 @@ class LostDiskTest {
     }
 
     @Test
-    void aCutByBookKeepersOwnRecoveryIsNamedAndUndoneIfItIsProven() throws Exception {
+    void aCutByBookKeepersOwnRecoveryIsNamedAndStays() throws Exception {
         start(2);
         List<LedgerHandle> ledgers = new ArrayList<>();
         for (int i = 0; i < 40; i++) {
@@ -154,14 +142,9 @@ class LostDiskTest {
 
         assertThat(emptied().cut()).isNotEmpty().hasSize(cut);
         for (LedgerHandle ledger : ledgers) {
-            long end = metadata(ledger).getLastEntryId();
-            // The last entry carries the confirmation of the one before it.
-            boolean isProven = end < ledger.getLastAddConfirmed() - 1;
+            LedgerMetadata closed = metadata(ledger);
             recover(ledger).get();
-            assertThat(metadata(ledger).getLastEntryId()).isEqualTo(isProven ? ledger.getLastAddConfirmed() : end);
-            for (long kept = end + 1; kept <= metadata(ledger).getLastEntryId(); kept++) {
-                assertOnAllItsBookies(ledger, kept);
-            }
+            assertThat(metadata(ledger).getLastEntryId()).isEqualTo(closed.getLastEntryId());
         }
     }
 

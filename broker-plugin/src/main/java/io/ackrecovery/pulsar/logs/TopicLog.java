@@ -99,7 +99,7 @@ public record TopicLog(
                 .whenComplete((idle, never) -> answered.set(true));
     }
 
-    /** False if an emptied bookie may have made BookKeeper cut the log, which only opening it undoes. */
+    /** False if an emptied bookie denies the open ledger, which can then look shorter than it is. */
     private CompletableFuture<Boolean> hasTrustedEnd(Ledgers ledgers) {
         StoredMetadata stored =
                 new StoredMetadata(ledgers.factory().getMetaStore(), ledgers.client(), ledgers.config());

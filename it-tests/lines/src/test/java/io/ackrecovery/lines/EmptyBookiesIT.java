@@ -14,7 +14,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import org.apache.bookkeeper.client.LedgerMetadataBuilder;
+import org.apache.bookkeeper.client.BookKeeper.DigestType;
+import org.apache.bookkeeper.client.LedgerHandle;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.bookkeeper.mledger.ManagedLedger;
 import org.apache.pulsar.client.api.Consumer;
@@ -30,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class EmptyBookiesIT {
     private static final String TOPIC = "persistent://public/default/orders";
 
-    /** A log that was cut to nothing looks idle. */
+    /** On the empty bookie, each log looks idle. */
     @ParameterizedTest(name = "keep idle logs closed: {0}")
     @ValueSource(booleans = {false, true})
     void logsWithACopyLoadWholeAndByThemselves(boolean keepsClosed, @TempDir Path folder) throws Exception {
@@ -71,7 +72,7 @@ class EmptyBookiesIT {
         }
     }
 
-    /** Empties a bookie. The last ledgers of the logs stay open, but each second one is cut, as by autorecovery. */
+    /** Empties a bookie. The last ledgers of the logs stay open. */
     private static void crash(FragileCluster cluster) throws Exception {
         List<LedgerMetadata> open = new ArrayList<>();
         for (ManagedLedger log : cluster.broker
@@ -87,16 +88,60 @@ class EmptyBookiesIT {
         Coordinators.of(cluster.broker.broker()).unload(0);
         for (LedgerMetadata ledger : open) {
             Pause.until(() -> cluster.metadata(ledger.getLedgerId()).isClosed());
-            cluster.store(
-                    open.indexOf(ledger) % 2 == 0
-                            ? ledger
-                            : LedgerMetadataBuilder.from(ledger)
-                                    .withClosedState()
-                                    .withLastEntryId(-1)
-                                    .withLength(0)
-                                    .build());
+            cluster.store(ledger);
         }
         cluster.replaceDisk(0);
+    }
+
+    /** BookKeeper's own recovery is right only if the bookie with the copy answers first. */
+    @Test
+    void noCoordinatorReusesAnId(@TempDir Path folder) throws Exception {
+        try (FragileCluster cluster = new FragileCluster(folder, 2, 2)) {
+            Coordinators coordinators = Coordinators.of(cluster.broker.broker());
+            List<Integer> all = KeyedTopic.range(1, 7);
+            for (int id : all) {
+                coordinators.load(id);
+                coordinators.beginMany(id, id);
+                LedgerMetadata open = cluster.metadata(Collections.max(coordinators.ledgers(id)));
+                coordinators.unload(id);
+                Pause.until(() -> cluster.metadata(open.getLedgerId()).isClosed());
+                cluster.store(open);
+            }
+            cluster.replaceDisk(0);
+
+            List<Integer> next = new ArrayList<>();
+            for (int id : all) {
+                coordinators.loadEventually(id);
+                next.add(Math.toIntExact(coordinators.begin(id).getLeastSigBits()));
+            }
+            assertThat(next).isEqualTo(all);
+        }
+    }
+
+    @Test
+    void onlyAnExplicitDiagnosisOfThePulsarClusterSearchesAllLedgers(@TempDir Path folder) throws Exception {
+        try (FragileCluster cluster = new FragileCluster(folder, 2, 2)) {
+            RunningBroker broker = cluster.broker;
+            broker.client().produce(TOPIC, 1);
+            LedgerHandle unrelated =
+                    broker.broker().getBookKeeperClient().createLedger(2, 2, DigestType.CRC32C, new byte[0]);
+            unrelated.addEntry(new byte[1]);
+            unrelated.close();
+            cluster.replaceDisk(0);
+            List<String> withoutSearch = List.of("?topic=" + TOPIC, "/cluster?search=false");
+            int lookups = broker.tap().lookups(unrelated.getId());
+
+            for (String path : withoutSearch) {
+                assertThat(cluster.diagnosis.get(path).toString()).doesNotContain("bookies_emptied");
+            }
+            assertThat(broker.tap().lookups(unrelated.getId())).isEqualTo(lookups);
+
+            cluster.diagnosis.ofCluster("bookies_emptied");
+            assertThat(broker.tap().lookups(unrelated.getId())).isGreaterThan(lookups);
+            for (String path : withoutSearch) {
+                assertThat(cluster.diagnosis.get(path).toString()).contains("bookies_emptied", "earlier search");
+            }
+        }
     }
 
     /** With the quorums 3/3/2, one bookie after another. */

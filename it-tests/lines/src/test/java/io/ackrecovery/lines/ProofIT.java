@@ -291,7 +291,7 @@ class ProofIT {
     }
 
     @Test
-    void aCoordinatorStillSkipsIdsAfterARecoveryOnNewerBookies() throws Exception {
+    void aCoordinatorKeepsItsCounterAfterARecoveryOnNewerBookies() throws Exception {
         Coordinators coordinators = Coordinators.of(broker.broker());
         long ledger = newLedgerOf(32);
         bookies.withoutCookies(DOOMED, () -> null);
@@ -300,7 +300,7 @@ class ProofIT {
         coordinators.unload(32);
         coordinators.load(32);
 
-        assertThat(coordinators.begin(32).getLeastSigBits()).isGreaterThan(Integer.MAX_VALUE);
+        assertThat(coordinators.begin(32).getLeastSigBits()).isZero();
     }
 
     private static long newLedgerOf(long coordinator) throws Exception {

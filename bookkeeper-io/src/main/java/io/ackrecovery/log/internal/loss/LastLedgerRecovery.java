@@ -25,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps BookKeeper from cutting the last ledger of a log on the word of a bookie that has come back empty. It collects
+ * Keeps BookKeeper from cutting the open ledger of a log on the word of a bookie that has come back empty. It collects
  * the facts for an {@link EndRuling} and obeys it. Asks no bookie unless the cookies give a reason.
  *
  * @param store the local metadata store of the Pulsar cluster
@@ -37,23 +37,22 @@ public record LastLedgerRecovery(BookKeeper client, MetadataStore store, String 
     /** A bookie that hangs must not use up the time of an attempt, because the others may suffice. */
     private static final long SILENT_AFTER_SECONDS = 5;
 
-    /** For the first question about a closed ledger, which a stock broker opens without waiting for a bookie. */
-    private static final long CLOSED_SILENT_AFTER_SECONDS = 1;
-
-    /** Collects the facts, and changes nothing. */
+    /** Collects the facts, and changes nothing. Makes no request for a closed ledger. */
     public CompletableFuture<EndRuling> examine(LedgerMetadata ledger) {
+        if (ledger.isClosed()) {
+            return completedFuture(new EndRuling(ledger, List.of(), Map.of()));
+        }
         LedgerCopies copies = new LedgerCopies(client, store, ledger);
-        long seconds = ledger.isClosed() ? CLOSED_SILENT_AFTER_SECONDS : SILENT_AFTER_SECONDS;
         return younger(copies)
-                .thenCompose(younger -> ask(younger, seconds, copies::last).thenCompose(answers -> {
+                .thenCompose(younger -> ask(younger, copies::last).thenCompose(answers -> {
                     EndRuling first = new EndRuling(ledger, younger, answers);
-                    List<BookieId> others =
-                            first.emptied().isEmpty() && younger.stream().noneMatch(first::isOriginal)
-                                    ? List.of()
-                                    : lastEnsemble(ledger).stream()
-                                            .filter(bookie -> !younger.contains(bookie))
-                                            .toList();
-                    return ask(others, SILENT_AFTER_SECONDS, copies::last).thenApply(all -> {
+                    if (first.emptied().isEmpty()) {
+                        return completedFuture(first);
+                    }
+                    List<BookieId> others = lastEnsemble(ledger).stream()
+                            .filter(bookie -> !younger.contains(bookie))
+                            .toList();
+                    return ask(others, copies::last).thenApply(all -> {
                         all.putAll(answers);
                         return new EndRuling(ledger, younger, all);
                     });
@@ -67,34 +66,28 @@ public record LastLedgerRecovery(BookKeeper client, MetadataStore store, String 
 
     /**
      * Like {@link #requireRecoverable}, and closes the ledger if its copies show the end. Only for the owner, before it
-     * opens the log: no broker has acted on a wrong end while the ledger is the last. An end that a repair chose stays.
+     * opens the log.
      */
     public CompletableFuture<Void> recover(EndRuling ruling) {
         if (ruling.verdict() != Verdict.FROM_COPIES) {
             return requireRecoverable(ruling);
         }
-        long id = ruling.ledger().getLedgerId();
-        return new StoredLosses(store)
-                .latest(log)
-                .thenCompose(givenUp -> ruling.ledger().isClosed() && givenUp.concerns(id)
-                        ? completedFuture(null)
-                        : LedgerEnd.beginRecovery(client, id).thenCompose(current -> close(ruling, current)))
+        return LedgerEnd.beginRecovery(client, ruling.ledger().getLedgerId())
+                .thenCompose(current -> close(ruling, current))
                 .exceptionallyCompose(failure -> failedFuture(unavailable(ruling, failure)));
     }
 
     /** Fences only the sound bookies: the others are no ack quorum, so the writer can confirm nothing more. */
     private CompletableFuture<Void> close(EndRuling ruling, Versioned<LedgerMetadata> current) {
         LedgerMetadata ledger = current.getValue();
-        if (ledger.isClosed() != ruling.ledger().isClosed()
+        if (ledger.isClosed()
                 || !ledger.getAllEnsembles().equals(ruling.ledger().getAllEnsembles())) {
             return failedFuture(new IllegalStateException("another client has changed the ledger"));
         }
         Copies copies = new LedgerCopies(client, store, ledger);
         List<BookieId> sound = ruling.sound();
         return requireAll(sound, copies::fence)
-                .thenApply(lastEntries -> ledger.isClosed()
-                        ? LedgerEnd.after(ledger.getLastEntryId(), lastEntries)
-                        : LedgerEnd.of(ledger, 0, lastEntries))
+                .thenApply(lastEntries -> LedgerEnd.of(ledger, 0, lastEntries))
                 .thenCompose(end -> lastWithoutHole(copies, sound, end)
                         .thenCompose(last -> length(copies, last)
                                 .thenCompose(bytes -> LedgerEnd.close(client, current, last, bytes)))
@@ -146,7 +139,6 @@ public record LastLedgerRecovery(BookKeeper client, MetadataStore store, String 
     private static CompletableFuture<Long> length(Copies copies, long entry) {
         return ask(
                         entry < 0 ? List.of() : Striping.bookiesOf(copies.ledger(), entry),
-                        SILENT_AFTER_SECONDS,
                         bookie -> copies.of(bookie, entry))
                 .thenApply(answers ->
                         answers.values().stream().mapToLong(Copy::length).reduce(0, Math::max));
@@ -161,10 +153,11 @@ public record LastLedgerRecovery(BookKeeper client, MetadataStore store, String 
     }
 
     private static CompletableFuture<Map<BookieId, Copy>> ask(
-            List<BookieId> bookies, long seconds, Function<BookieId, CompletableFuture<Copy>> request) {
+            List<BookieId> bookies, Function<BookieId, CompletableFuture<Copy>> request) {
         return each(
                 bookies,
-                bookie -> request.apply(bookie).completeOnTimeout(Copy.none(Reply.NONE), seconds, TimeUnit.SECONDS));
+                bookie -> request.apply(bookie)
+                        .completeOnTimeout(Copy.none(Reply.NONE), SILENT_AFTER_SECONDS, TimeUnit.SECONDS));
     }
 
     private static CompletableFuture<List<BookieId>> younger(LedgerCopies copies) {

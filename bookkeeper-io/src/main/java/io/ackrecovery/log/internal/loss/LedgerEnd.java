@@ -26,11 +26,7 @@ public record LedgerEnd(long confirmed, long highest) {
         if (ledger.isClosed()) {
             return new LedgerEnd(ledger.getLastEntryId(), ledger.getLastEntryId());
         }
-        return after(Math.max(counted, ledger.getAllEnsembles().lastKey()) - 1, lastEntries);
-    }
-
-    /** The range that begins no earlier than an entry which is known to be confirmed. */
-    static LedgerEnd after(long known, Collection<Copy> lastEntries) {
+        long known = Math.max(counted, ledger.getAllEnsembles().lastKey()) - 1;
         return new LedgerEnd(
                 lastEntries.stream().mapToLong(Copy::confirmed).reduce(known, Math::max),
                 lastEntries.stream().mapToLong(Copy::entry).reduce(known, Math::max));

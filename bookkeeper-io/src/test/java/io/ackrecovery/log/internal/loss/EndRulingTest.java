@@ -47,10 +47,17 @@ class EndRulingTest {
         "2, 2, *unknown *unknown, TRUSTED",
         "2, 2, full *empty, FROM_COPIES",
         "2, 2, empty *empty, FROM_COPIES",
-        "2, 2, full *first, FROM_COPIES",
+        "2, 2, full *first, TRUSTED",
         "2, 2, full first, TRUSTED",
         "2, 2, full *away, TRUSTED",
-        "2, 2, full *hanging, FROM_COPIES",
+        "2, 2, full *hanging, TRUSTED",
+        "2, 2, full *faulty, TRUSTED",
+        "2, 2, *hanging *away, TRUSTED",
+        "2, 2, away *hanging, TRUSTED",
+        "2, 2, *hanging *empty, WAIT",
+        "2, 2, corrupt *fenced, FROM_COPIES",
+        "3, 2, full *behind *behind, TRUSTED",
+        "3, 2, full away *hanging, TRUSTED",
         "2, 2, away *empty, WAIT",
         "2, 2, faulty *empty, WAIT",
         "2, 2, *unknown *empty, WAIT",
@@ -72,40 +79,15 @@ class EndRulingTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "9, full *empty, TRUSTED",
-        "-1, empty *empty, TRUSTED",
-        "8, full full, TRUSTED",
-        // The entry after the end may be a write that has failed.
-        "8, full *empty, DOUBTFUL",
-        "8, full *behind, DOUBTFUL",
-        "-1, first *empty, DOUBTFUL",
-        "-1, first *fenced, DOUBTFUL",
-        // A last-add-confirmed proves the cut.
-        "7, full *empty, FROM_COPIES",
-        "7, corrupt *empty, DOUBTFUL",
-        "-1, full *empty, FROM_COPIES",
-        "0, full *first, FROM_COPIES",
-        "7, full *away, FROM_COPIES",
-        "8, full *away, DOUBTFUL",
-        // Only a bookie that a recovery has fenced can have caused a cut.
-        "-1, away *fenced, DOUBTFUL",
-        "-1, *fenced *fenced, DOUBTFUL",
-        "-1, *fenced *empty, DOUBTFUL",
-        "-1, *away *empty, DOUBTFUL",
-        "9, *empty *empty, DOUBTFUL",
-        "9, *full *full, TRUSTED",
-        "-1, away *empty, DOUBTFUL",
-        "-1, *empty *empty, TRUSTED"
-    })
-    void aClosedLedger(long last, String bookies, Verdict expected) {
+    @CsvSource({"9, full *empty", "8, full *empty", "-1, full *fenced", "-1, away *empty", "9, *empty *empty"})
+    void aClosedLedgerIsLeftAlone(long last, String bookies) {
         assertThat(verdict(
                         ledger(2, 2, ids(bookies))
                                 .withClosedState()
                                 .withLastEntryId(last)
                                 .withLength(0),
                         bookies))
-                .isEqualTo(expected);
+                .isEqualTo(Verdict.TRUSTED);
     }
 
     @ParameterizedTest

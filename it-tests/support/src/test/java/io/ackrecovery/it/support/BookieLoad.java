@@ -61,7 +61,7 @@ public final class BookieLoad {
     }
 
     /** From now on, the bookie answers that it lacks these entries of the ledger. */
-    void hide(long ledger, LongPredicate entries) {
+    public void hide(long ledger, LongPredicate entries) {
         hidden.put(ledger, entries);
     }
 
