@@ -1,9 +1,8 @@
 package io.ackrecovery.pulsar.pendingack;
 
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.Map;
-import java.util.Set;
+import io.ackrecovery.store.internal.CumulativeHolder;
+import io.ackrecovery.store.record.TxnId;
+import java.util.Comparator;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.bookkeeper.mledger.Position;
@@ -13,7 +12,6 @@ import org.apache.bookkeeper.mledger.util.PositionAckSetUtil;
 import org.apache.pulsar.broker.transaction.pendingack.proto.PendingAckMetadata;
 import org.apache.pulsar.broker.transaction.pendingack.proto.PendingAckMetadataEntry;
 import org.apache.pulsar.broker.transaction.pendingack.proto.PendingAckOp;
-import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.api.proto.CommandAck.AckType;
 
 /**
@@ -23,28 +21,14 @@ import org.apache.pulsar.common.api.proto.CommandAck.AckType;
  */
 final class CumulativeAcks {
 
-    /** The last acknowledgement of each transaction that has not ended. */
-    private final Map<TxnID, PendingAckMetadataEntry> open = new HashMap<>();
-
-    /** The transaction whose acknowledgement was accepted; null if there is none. */
-    private TxnID accepted;
-
-    /** The last committed acknowledgement; null if there is none. */
-    private PendingAckMetadataEntry committed;
-
-    /** Transactions whose acknowledgement the cursor has passed, before or after the broker checked it. */
-    private final Set<TxnID> passed = new HashSet<>();
-
-    /** Whether the holder may be a transaction whose acknowledgement was trimmed: no holder has ended yet. */
-    private boolean isAtStart = true;
-    /** Whether such a transaction may have aborted, so that the next acknowledgement was accepted. */
-    private boolean isInDoubt;
-
-    private final Supplier<Position> markDelete;
+    private final CumulativeHolder<PendingAckMetadataEntry> holder;
 
     /** @param markDelete the current position of the subscription */
     CumulativeAcks(Supplier<Position> markDelete) {
-        this.markDelete = markDelete;
+        holder = new CumulativeHolder<>(
+                Comparator.comparing(
+                        record -> position(record.getPendingAckMetadataAt(0)), PositionAckSetUtil::compareToWithAckSet),
+                record -> position(record.getPendingAckMetadataAt(0)).compareTo(markDelete.get()) <= 0);
     }
 
     /**
@@ -52,70 +36,24 @@ final class CumulativeAcks {
      * acknowledged single messages. Must not keep the record, which the caller reuses.
      */
     void replay(PendingAckMetadataEntry record, Consumer<PendingAckMetadataEntry> handle) {
-        TxnID transaction = new TxnID(record.getTxnidMostBits(), record.getTxnidLeastBits());
+        TxnId transaction = new TxnId(record.getTxnidMostBits(), record.getTxnidLeastBits());
         if (record.getPendingAckOp() == PendingAckOp.ACK) {
-            acknowledge(transaction, record);
+            holder.onAck(transaction, new PendingAckMetadataEntry().copyFrom(record));
             return;
         }
-        PendingAckMetadataEntry ended = open.remove(transaction);
-        // As in Pulsar's replay, such a transaction then counts as the holder, and the others as refused.
-        boolean wasHolder = passed.remove(transaction) && record.getAckType() == AckType.Cumulative;
-        if (record.getPendingAckOp() == PendingAckOp.COMMIT && record.getAckType() == AckType.Cumulative) {
-            if (ended != null) {
-                handle.accept(ended);
-                handle.accept(record);
-                committed = ended;
-            }
-            // Only the transaction whose acknowledgement was accepted can commit, so all others were refused.
-            open.clear();
-            passed.clear();
-            accepted = null;
-            isAtStart = false;
-        } else if (wasHolder || transaction.equals(accepted)) {
-            accepted = null;
-            isAtStart = false;
-        } else if (isAtStart && ended == null && record.getAckType() == AckType.Cumulative) {
-            isAtStart = false;
-            isInDoubt = true;
-        }
-    }
-
-    private void acknowledge(TxnID transaction, PendingAckMetadataEntry record) {
-        if (committed != null && !isAfter(record, committed)) {
-            return; // Was refused.
-        }
-        if (isPassed(record)) {
-            if (accepted == null) {
-                passed.add(transaction);
-                // An earlier one beyond the cursor was refused: otherwise this transaction would be the holder.
-                open.computeIfPresent(transaction, (same, earlier) -> isPassed(earlier) ? earlier : null);
-            }
-        } else if (accepted == null || isInDoubt && !transaction.equals(accepted)) {
-            isInDoubt = false;
-            accepted = transaction;
-            open.remove(transaction); // Was refused.
-        }
-        PendingAckMetadataEntry last = open.get(transaction);
-        if (last == null || isAfter(record, last)) {
-            open.put(transaction, new PendingAckMetadataEntry().copyFrom(record));
-        }
+        holder.onEnd(
+                        transaction,
+                        record.getPendingAckOp() == PendingAckOp.COMMIT,
+                        record.getAckType() == AckType.Cumulative)
+                .ifPresent(committed -> {
+                    handle.accept(committed);
+                    handle.accept(record);
+                });
     }
 
     /** Passes on the acknowledgement of the transaction that is still open. Call this once, after the last record. */
     void finish(Consumer<PendingAckMetadataEntry> handle) {
-        if (accepted != null) {
-            handle.accept(open.get(accepted));
-        }
-    }
-
-    private boolean isPassed(PendingAckMetadataEntry record) {
-        return position(record.getPendingAckMetadataAt(0)).compareTo(markDelete.get()) <= 0;
-    }
-
-    private static boolean isAfter(PendingAckMetadataEntry one, PendingAckMetadataEntry other) {
-        return PositionAckSetUtil.compareToWithAckSet(
-                        position(one.getPendingAckMetadataAt(0)), position(other.getPendingAckMetadataAt(0)))
-                > 0;
+        holder.held().ifPresent(handle);
     }
 
     /** The acknowledged position, with its ack set if it is inside a batch. */

@@ -7,12 +7,15 @@ import io.ackrecovery.log.survey.LedgerFacts;
 import io.ackrecovery.store.PendingAckEntry;
 import io.ackrecovery.store.PendingAckTarget;
 import io.ackrecovery.store.hanging.Traces;
+import io.ackrecovery.store.internal.CumulativeHolder;
+import io.ackrecovery.store.record.AckType;
 import io.ackrecovery.store.record.AckedPosition;
 import io.ackrecovery.store.record.OpenTransaction;
 import io.ackrecovery.store.record.PendingAckRecord;
 import io.ackrecovery.store.record.PendingAckState;
 import io.ackrecovery.store.record.TxnId;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,12 +33,15 @@ final class SubscriptionReading implements PendingAckTarget {
     private final PendingAckState state = new PendingAckState();
     private final Traces traces;
     private final StoredCursor subscription;
-    private final CumulativeHolder holder;
+    private final CumulativeHolder<AckedPosition> holder;
 
     SubscriptionReading(Set<TxnId> wanted, Traces traces, StoredCursor subscription) {
         this.traces = traces;
         this.subscription = subscription;
-        holder = new CumulativeHolder(subscription.markDelete());
+        holder = new CumulativeHolder<>(
+                Comparator.comparing(AckedPosition::position)
+                        .thenComparingInt(SubscriptionReading::firstUnacknowledged),
+                acked -> !entry(acked).isAfter(subscription.markDelete()));
         this.wanted = wanted;
     }
 
@@ -48,7 +54,13 @@ final class SubscriptionReading implements PendingAckTarget {
     }
 
     private void apply(LogPosition at, PendingAckRecord record) {
-        holder.apply(record);
+        if (record instanceof PendingAckRecord.CumulativeAck ack) {
+            holder.onAck(ack.txnId(), ack.position());
+        } else if (record instanceof PendingAckRecord.Commit commit) {
+            holder.onEnd(commit.txnId(), true, commit.ackType() == AckType.CUMULATIVE);
+        } else if (record instanceof PendingAckRecord.Abort abort) {
+            holder.onEnd(abort.txnId(), false, abort.ackType() == AckType.CUMULATIVE);
+        }
         traces.add(record);
         if (wanted.contains(record.txnId())) {
             state.apply(at, record);
@@ -68,7 +80,7 @@ final class SubscriptionReading implements PendingAckTarget {
             List<AckedPosition> individual = open.individual().stream()
                     .filter(acked -> !isDeleted(acked, subscription))
                     .toList();
-            Optional<AckedPosition> cumulative = open.cumulative().filter(acked -> holder.is(open.txnId()));
+            Optional<AckedPosition> cumulative = holder.held().filter(acked -> holder.is(open.txnId()));
             Optional<LedgerFacts> ledger =
                     Optional.ofNullable(byId.get(open.first().ledgerId()));
             if (cumulative.isPresent() || !individual.isEmpty()) {
@@ -101,6 +113,11 @@ final class SubscriptionReading implements PendingAckTarget {
                         && acked.batchSize() != AckedPosition.NO_BATCH_SIZE
                         && IntStream.range(0, acked.batchSize())
                                 .allMatch(index -> others.get(index) || subscription.isDeleted(entry, index));
+    }
+
+    /** Pulsar orders the cumulative acknowledgements of one batch by this index. */
+    private static int firstUnacknowledged(AckedPosition acked) {
+        return BitSet.valueOf(acked.ackSet()).stream().findFirst().orElse(Integer.MAX_VALUE);
     }
 
     private static LogPosition entry(AckedPosition acked) {

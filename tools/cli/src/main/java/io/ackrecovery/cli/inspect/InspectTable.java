@@ -125,7 +125,7 @@ final class InspectTable {
     private void print(OpenTransactionReport open, boolean hangs) {
         out.printf("%s, records from entry %s to %s%n", open.transaction(), open.firstRecord(), open.lastRecord());
         if (open.holdsUpTo() != null) {
-            out.printf("    holds a cumulative acknowledgement up to %s%n", open.holdsUpTo());
+            out.printf("    has logged a cumulative acknowledgement up to %s, accepted or refused%n", open.holdsUpTo());
         }
         List<String> held = open.holds();
         if (!held.isEmpty()) {

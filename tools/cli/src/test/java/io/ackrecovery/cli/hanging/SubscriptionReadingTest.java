@@ -7,14 +7,23 @@ import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.bookkeeper.StoredCursor;
 import io.ackrecovery.store.PendingAckEntry;
 import io.ackrecovery.store.hanging.Traces;
+import io.ackrecovery.store.record.AckType;
 import io.ackrecovery.store.record.AckedPosition;
+import io.ackrecovery.store.record.PendingAckRecord;
+import io.ackrecovery.store.record.PendingAckRecord.Abort;
+import io.ackrecovery.store.record.PendingAckRecord.Commit;
 import io.ackrecovery.store.record.PendingAckRecord.CumulativeAck;
 import io.ackrecovery.store.record.TxnId;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SubscriptionReadingTest {
+
+    private static final TxnId FIRST = new TxnId(0, 1);
+    private static final TxnId SECOND = new TxnId(0, 2);
 
     /** After an unload, Pulsar delivers these messages although the transaction is open. */
     @Test
@@ -31,5 +40,47 @@ class SubscriptionReadingTest {
                         .get(open)
                         .text())
                 .isEqualTo("holds a cumulative acknowledgement up to 5:4");
+    }
+
+    @Test
+    void theAbortOfAHolderThatTheCursorHasPassedLeavesNoHolder() {
+        AckedPosition passed = new AckedPosition(LogPosition.EARLIEST.ledgerId(), LogPosition.EARLIEST.entryId());
+
+        assertThat(holds(
+                        new CumulativeAck(FIRST, passed),
+                        new CumulativeAck(SECOND, new AckedPosition(5, 9)),
+                        new Abort(FIRST, AckType.CUMULATIVE)))
+                .isEmpty();
+    }
+
+    @Test
+    void namesTheAcceptedPositionOfATransactionThatWasRefusedBefore() {
+        assertThat(holds(
+                        new CumulativeAck(FIRST, new AckedPosition(5, 1)),
+                        new CumulativeAck(SECOND, new AckedPosition(5, 9)),
+                        new Abort(FIRST, AckType.CUMULATIVE),
+                        new CumulativeAck(SECOND, new AckedPosition(5, 4))))
+                .containsExactly("(0,2) 5:4");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"14, 0", "12, 0", "8, 1", "0, 1"})
+    void onlyALaterMessageOfACommittedBatchIsAccepted(long unacknowledged, int holders) {
+        assertThat(holds(
+                        new CumulativeAck(FIRST, new AckedPosition(5, 1, 4, new long[] {12})),
+                        new Commit(FIRST, AckType.CUMULATIVE),
+                        new CumulativeAck(SECOND, new AckedPosition(5, 1, 4, new long[] {unacknowledged}))))
+                .hasSize(holders);
+    }
+
+    private static List<String> holds(PendingAckRecord... records) {
+        Set<TxnId> both = Set.of(FIRST, SECOND);
+        SubscriptionReading reading =
+                new SubscriptionReading(both, new Traces(LogKind.PENDING_ACKS, both), StoredCursor.NONE);
+        reading.apply(List.of(new PendingAckEntry(new LogPosition(9, 0), List.of(records))));
+        return ((ParticipantState.Read) reading.result(List.of()))
+                .holds().entrySet().stream()
+                        .map(each -> each.getKey() + " " + each.getValue().position())
+                        .toList();
     }
 }
