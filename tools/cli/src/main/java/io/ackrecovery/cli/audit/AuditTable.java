@@ -273,6 +273,15 @@ final class AuditTable {
         String every = report.scope().coversAllTopics() && report.shard().equals(Shard.ALL)
                 ? "Every log"
                 : "Every examined log";
+        long lacking = report.logs().stream()
+                .filter(log -> log.kind() == Kind.topic && !log.goneLedgers().isEmpty())
+                .count();
+        if (lacking > 0) {
+            return paint.waiting(
+                    every + " can be replayed" + (report.partial() > 0 ? ", " + report.partial() + " with gaps" : "")
+                            + ". But " + (lacking == 1 ? "1 topic lacks" : lacking + " topics lack")
+                            + " a ledger, and MAY NOT LOAD with deduplication. If a load fails, diagnose that topic.");
+        }
         if (report.partial() > 0) {
             return paint.waiting(every + " would load, but " + report.partial() + " with gaps.");
         }

@@ -25,8 +25,8 @@ record GoneLedgers(LogKind kind, LogSurvey survey) {
 
     private String whyItLoads(LedgerFacts ledger) {
         if (kind == LogKind.TRANSACTION_BUFFER) {
-            return "the replay of transactions does not need the missing messages, but consumers that have not read them do;"
-                    + " not examined: if deduplication needs them, the topic does not load";
+            return "the topic DOES NOT LOAD if deduplication needs the missing messages, which is not examined."
+                    + " Consumers that have not read them need them too; the replay of transactions does not";
         }
         if (ledger.entries() <= 0) {
             return "no entry of the missing ledger is known to the log or a bookie, so a broker takes it for unused";
