@@ -22,6 +22,9 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Stands before an S3 server on loopback, and counts, delays and fails its GET requests. */
 final class S3Gateway implements AutoCloseable {
+    /** Its requests are only forwarded. */
+    static final String HEALTHY_BUCKET = "healthy";
+
     private static final Set<String> OF_CONNECTION =
             Set.of("connection", "content-length", "expect", "host", "transfer-encoding");
 
@@ -91,7 +94,8 @@ final class S3Gateway implements AutoCloseable {
     }
 
     private void serve(HttpExchange exchange) throws IOException, InterruptedException {
-        if (!exchange.getRequestMethod().equals("GET")) {
+        if (!exchange.getRequestMethod().equals("GET")
+                || exchange.getRequestURI().getPath().startsWith("/" + HEALTHY_BUCKET)) {
             forward(exchange, false);
             return;
         }

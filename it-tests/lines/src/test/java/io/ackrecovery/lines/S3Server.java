@@ -75,12 +75,12 @@ final class S3Server implements AutoCloseable {
     }
 
     /** Waits for the server to start. */
-    void createBucket() {
+    void createBucket(String bucket) {
         String date = DateTimeFormatter.RFC_1123_DATE_TIME.format(ZonedDateTime.now(ZoneOffset.UTC));
         byte[] signature = Hashing.hmacSha1(SECRET.getBytes(UTF_8))
-                .hashString("PUT\n\n\n" + date + "\n/" + BUCKET, UTF_8)
+                .hashString("PUT\n\n\n" + date + "\n/" + bucket, UTF_8)
                 .asBytes();
-        HttpRequest request = HttpRequest.newBuilder(URI.create(url + "/" + BUCKET))
+        HttpRequest request = HttpRequest.newBuilder(URI.create(url + "/" + bucket))
                 .version(HttpClient.Version.HTTP_1_1)
                 .header("Date", date)
                 .header(

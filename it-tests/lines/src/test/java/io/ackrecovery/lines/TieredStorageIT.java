@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.JavaProcess;
 import io.ackrecovery.it.support.LogLines;
+import io.ackrecovery.it.support.Metrics;
 import io.ackrecovery.it.support.OperatorShell;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RecoveryResource;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Properties;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -27,9 +29,11 @@ import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.bookkeeper.mledger.LedgerOffloader;
 import org.apache.bookkeeper.mledger.ManagedLedger;
 import org.apache.pulsar.broker.ServiceConfiguration;
+import org.apache.pulsar.client.admin.Namespaces;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.common.naming.TopicName;
+import org.apache.pulsar.common.policies.data.OffloadPoliciesImpl;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -79,7 +83,7 @@ class TieredStorageIT {
                     new ServiceConfiguration().getNumTransactionReplayThreadPoolSize()));
             conf.getProperties().putAll(S3Server.offloaderSettings(gateway.url()));
         });
-        server.createBucket();
+        server.createBucket(OffloaderContract.BUCKET);
         topics = new OffloadedTopics(broker);
         shell = new OperatorShell(folder, broker.broker().getWebServiceAddress());
     }
@@ -226,6 +230,56 @@ class TieredStorageIT {
         assertThat(all).allSatisfy(each -> assertThat(topics.load(each)).succeedsWithin(Pause.TIMEOUT));
         // A load gets an index and the entries. Each of the offloader's two threads may have repeated a request.
         assertThat(gateway.traffic().since(start).gets()).isLessThanOrEqualTo(2L * all.size() + threads + 2);
+    }
+
+    @Test
+    @Timeout(value = 8, unit = TimeUnit.MINUTES)
+    void aHealthyBucketIsNotBlamedForOneThatHangs() throws Exception {
+        String neighbour = namespaceWithHealthyBucket() + "/orders";
+        String healthy = "tiered-storage/" + S3Gateway.HEALTHY_BUCKET;
+        List<String> hanging = IntStream.range(
+                        0, broker.broker().getConfiguration().getNumTransactionReplayThreadPoolSize())
+                .mapToObj(i -> topic + "-" + i)
+                .toList();
+        topics.writeMixed(neighbour);
+        for (String each : hanging) {
+            topics.writeMixed(each);
+        }
+        gateway.set(Fault.HANG);
+        for (String each : hanging) {
+            assertThat(topics.load(each)).isNotDone();
+            awaitField(buffer(each), "waitingFor", STORAGE);
+        }
+        CompletableFuture<Void> loaded = topics.load(neighbour);
+        DiagnosisResource diagnosis = new DiagnosisResource(broker);
+
+        assertThat(List.of(
+                        diagnosis.ofCluster("recovering", STORAGE),
+                        diagnosis.ofTopic(neighbour, "recovering", healthy)))
+                .allSatisfy(finding -> assertThat(finding.toString())
+                        .contains("check every bucket")
+                        .doesNotContain("0 of 0", "Wait.", "waits for " + healthy));
+        assertThat(Metrics.ofPlugin(broker.broker().getWebServiceAddress()).entrySet())
+                .filteredOn(each -> each.getKey().matches(".*reads_in_flight.*tiered.*") && each.getValue() > 0)
+                .singleElement()
+                .asString()
+                .contains(STORAGE);
+        gateway.set(Fault.NONE);
+        assertThat(loaded).succeedsWithin(Pause.TIMEOUT);
+        assertThat(hanging).allSatisfy(each -> assertThat(topics.load(each)).succeedsWithin(Pause.TIMEOUT));
+    }
+
+    private static String namespaceWithHealthyBucket() throws Exception {
+        String namespace = "public/healthy";
+        server.createBucket(S3Gateway.HEALTHY_BUCKET);
+        Properties settings = S3Server.offloaderSettings(gateway.url());
+        settings.setProperty("managedLedgerOffloadBucket", S3Gateway.HEALTHY_BUCKET);
+        Namespaces namespaces = broker.broker().getAdminClient().namespaces();
+        namespaces.createNamespace(namespace);
+        namespaces.setOffloadPolicies(namespace, OffloadPoliciesImpl.create(settings));
+        assertThat(namespaces.getOffloadPolicies(namespace).getManagedLedgerOffloadServiceEndpoint())
+                .isEqualTo(gateway.url());
+        return "persistent://" + namespace;
     }
 
     /** Waits for the timeouts, so it runs only with the measurements. */

@@ -15,9 +15,20 @@ public record TieredStorageAdvice(String storage) {
     public static final String WITHOUT_BROKER = "Only a broker can read tiered storage, so this is no sign of damage."
             + " To check the log, let a broker load it, and diagnose its topic.";
 
+    private static final String SHARED =
+            "All buckets share the broker's offloader threads, so one that hangs holds up the"
+                    + " others: docs/operations.md#a-bucket-hangs.";
+
+    /** For a read that has not failed. A healthy one can take long, too. */
+    public static Step whileWaiting() {
+        return Step.of("If the replay does not advance within a minute, check every bucket that this broker reads. "
+                + SHARED + " An unload would start the replay over.");
+    }
+
     public Step toRestore() {
-        return Step.of("Restore access to " + storage + ": check the offloader's endpoint and credentials, and that the"
-                + " ledger's objects exist.");
+        return Step.of("Restore access to " + storage + ", unless the read has only timed out: check the offloader's"
+                + " endpoint and credentials, and that the ledger's objects exist. After a timeout, check every bucket. "
+                + SHARED);
     }
 
     public Advice forRecovery(Problem problem, Advice.Log log, Advice.Known known) {

@@ -233,10 +233,8 @@ record ClusterFindings(ClusterFacts seen) {
         draft.inCluster(group.count()).since(group.since());
         for (RecoveryFacts example : group.examples()) {
             RecoveryFacts.Failure failure = example.failure();
-            draft.detail(name(example) + ": "
-                    + (failure == null
-                            ? example.applied() + " of " + example.expected() + " entries"
-                            : failure.text()));
+            draft.detail(
+                    name(example) + ": " + (failure == null ? RecoveryFindings.progress(example) : failure.text()));
             if (!example.topic().isEmpty()) {
                 draft.in(example.topic(), null);
             }
@@ -250,7 +248,7 @@ record ClusterFindings(ClusterFacts seen) {
             draft.detail(TopicFindings.storedOn(group.bookies(), seen.bookiesDown()));
         }
         if (failure == null) {
-            draft.step(Advice.whileReplaying());
+            draft.step(RecoveryFindings.whileReplaying(first));
         } else {
             draft.steps(RecoveryFindings.advice(first, failure));
         }

@@ -1,6 +1,7 @@
 package io.ackrecovery.pulsar.operations.diagnose;
 
 import io.ackrecovery.log.internal.loss.CopyFacts;
+import io.ackrecovery.log.internal.offload.TieredStorage;
 import io.ackrecovery.store.internal.BookieAdvice.Disks;
 import io.ackrecovery.store.internal.Problem;
 import io.ackrecovery.supervisor.status.RecoveryPhase;
@@ -50,6 +51,10 @@ record RecoveryFacts(
         Disks disks() {
             return copies == null && !bookies.isEmpty() ? Disks.KNOWN : Disks.of(copies);
         }
+    }
+
+    boolean waitsForTieredStorage() {
+        return waitingFor != null && TieredStorage.isName(waitingFor);
     }
 
     RecoveryFacts with(CopyFacts copies) {

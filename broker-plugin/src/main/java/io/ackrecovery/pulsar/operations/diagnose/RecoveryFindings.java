@@ -56,27 +56,36 @@ record RecoveryFindings(Observations seen, long now) {
 
     private Draft replaying(String subject, RecoveryFacts recovery) {
         if (recovery.phase() == RecoveryPhase.AWAITING_PERMIT) {
-            return new Draft(
-                            Cause.RECOVERING,
-                            subject + " waits for a permit, because the broker limits how many run at once.")
+            return new Draft(Cause.RECOVERING, subject + " " + progress(recovery))
                     .ends("when other recoveries have finished", null)
                     .step(Advice.forMissingPermit());
         }
+        Draft draft = new Draft(Cause.RECOVERING, subject + " " + progress(recovery)).step(whileReplaying(recovery));
         Long left = recovery.timeLeftInMillis();
-        return new Draft(
-                        Cause.RECOVERING,
-                        subject
-                                + (recovery.applied() == 0
-                                        ? " waits for the first entries of its log."
-                                        : " has replayed " + recovery.applied() + " of " + recovery.expected()
-                                                + " entries.")
-                                + (recovery.waitingFor() == null
-                                        ? ""
-                                        : " Its read waits for " + recovery.waitingFor() + "."))
-                .ends(
-                        left == null ? "when the log is replayed" : "in about " + Draft.span(left),
-                        left == null ? null : now + left)
-                .step(Advice.whileReplaying());
+        return draft.ends(
+                (left == null ? "when the log is replayed" : "in about " + Draft.span(left))
+                        + (recovery.waitsForTieredStorage() ? ", if tiered storage answers" : ""),
+                left == null ? null : now + left);
+    }
+
+    /** What a recovery without a failure does, as sentences that lack their subject. */
+    static String progress(RecoveryFacts recovery) {
+        if (recovery.phase() == RecoveryPhase.AWAITING_PERMIT) {
+            return "waits for a permit, because the broker limits how many run at once.";
+        }
+        // The length of a log is reported with its first entries.
+        String replayed = recovery.applied() == 0
+                ? "waits for the first entries of its log."
+                : "has replayed " + recovery.applied() + " of " + recovery.expected() + " entries.";
+        if (recovery.waitsForTieredStorage()) {
+            return replayed + " Its read of " + recovery.waitingFor()
+                    + " is running, or queued behind reads of any bucket.";
+        }
+        return replayed + (recovery.waitingFor() == null ? "" : " Its read waits for " + recovery.waitingFor() + ".");
+    }
+
+    static Advice.Step whileReplaying(RecoveryFacts recovery) {
+        return recovery.waitsForTieredStorage() ? TieredStorageAdvice.whileWaiting() : Advice.whileReplaying();
     }
 
     private Draft retrying(String subject, RecoveryFacts recovery, Failure failure) {

@@ -30,7 +30,7 @@ record RecoveryGroup(
     private static final Comparator<RecoveryGroup> WORST_FIRST = Comparator.comparing(
                     (RecoveryGroup group) -> !group.stopped)
             .thenComparing(RecoveryGroup::problem, Comparator.nullsLast(Comparator.naturalOrder()))
-            .thenComparing(RecoveryGroup::failsInTieredStorage);
+            .thenComparing(RecoveryGroup::concernsTieredStorage);
 
     static RecoveryGroup of(RecoveryFacts recovery) {
         RecoveryFacts.Failure failure = recovery.failure();
@@ -54,10 +54,11 @@ record RecoveryGroup(
         return new RecoveryGroup(stopped, problem, count, since, sameExamples, bookies);
     }
 
-    private boolean failsInTieredStorage() {
+    private boolean concernsTieredStorage() {
         return examples.stream()
-                .map(RecoveryFacts::failure)
-                .anyMatch(failure -> failure != null && failure.tieredStorage() != null);
+                .anyMatch(each -> each.failure() == null
+                        ? each.waitsForTieredStorage()
+                        : each.failure().tieredStorage() != null);
     }
 
     private RecoveryGroup and(RecoveryGroup other) {

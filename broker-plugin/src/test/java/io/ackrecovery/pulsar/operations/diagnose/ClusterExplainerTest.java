@@ -66,6 +66,34 @@ class ClusterExplainerTest {
     }
 
     @Test
+    void aWaitForTieredStorageIsNotBlamedOnOneBucket() {
+        add(
+                QUIET,
+                Stream.of("bookie:1", "tiered-storage/b")
+                        .map(storage -> new RecoveryFacts(
+                                "t/n/persistent/o-s__transaction_pending_ack",
+                                "persistent://t/n/o",
+                                "s",
+                                RecoveryPhase.RECOVERING,
+                                NOW,
+                                null,
+                                0,
+                                0,
+                                null,
+                                storage,
+                                null)));
+
+        assertThat(explain().findings())
+                .extracting(finding -> Json.tree(finding).toString())
+                .noneMatch(text -> text.contains("0 of 0"))
+                .satisfiesExactly(
+                        bookie -> assertThat(bookie).contains("waits for bookie:1", "Wait."),
+                        bucket -> assertThat(bucket)
+                                .contains("tiered-storage/b", "check every bucket")
+                                .doesNotContain("Wait."));
+    }
+
+    @Test
     void logsBehindOneBookieAreOneFinding() {
         bookies = Optional.of(new BookieFacts(2, List.of(), List.of("down:1"), 2));
         for (int broker = 0; broker < 5; broker++) {
