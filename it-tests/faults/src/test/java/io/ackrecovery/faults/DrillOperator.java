@@ -13,14 +13,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.FutureTask;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -34,9 +34,6 @@ final class DrillOperator {
 
     private static final String TOOL = "pulsar-admin ack-recovery ";
     private static final String REPLICATION_LOCKS = "/ledgers/underreplication/locks";
-    private static final Pattern WITHOUT_POINTER =
-            Pattern.compile("(persistent://\\S+?)(, and repeat the repair with|\\. It uses no compacted ledger)");
-    private static final Pattern COMPLETE = Pattern.compile("Ledger (\\d+) was created [^L]*, and does\\.");
     private static final Pattern TRANSACTION = Pattern.compile("\\(\\d+,\\d+\\)");
 
     /** The end of one transaction can show another. */
@@ -102,25 +99,30 @@ final class DrillOperator {
         }
     }
 
-    /** Chooses as the manual says. The drill truncates no topic, and has no second Pulsar cluster. */
+    /** Chooses the highest last message, as the manual says. The drill truncates no topic, and has no second Pulsar cluster. */
     private String chooseCompacted(String repair) throws Exception {
         String json = shell.paste(repair + " --json");
-        List<String> chosen = new ArrayList<>();
-        for (String step : new ObjectMapper()
-                .readTree(json.substring(json.indexOf('{')))
-                .get("next")
-                .findValuesAsText("text")) {
-            Matcher topic = WITHOUT_POINTER.matcher(step);
-            if (topic.find()) {
-                chosen.add(topic.group(1) + "="
-                        + COMPLETE.matcher(step)
-                                .results()
-                                .reduce((older, newer) -> newer)
-                                .map(found -> found.group(1))
-                                .orElse("none"));
-            }
-        }
-        return chosen.isEmpty() ? "" : " --compacted " + String.join(",", chosen);
+        Map<String, String> chosen = new TreeMap<>();
+        new ObjectMapper()
+                .readTree(json.substring(json.indexOf('{'))).get("candidates").findParents("choice").stream()
+                        .filter(each -> each.get("choice").asText().equals("open"))
+                        .sorted(Comparator.comparing(DrillOperator::lastMessage, Arrays::compare))
+                        .forEach(each -> chosen.put(
+                                each.get("topic").asText(),
+                                each.hasNonNull("lastMessage")
+                                        ? each.get("ledger").asText()
+                                        : "none"));
+        return chosen.isEmpty()
+                ? ""
+                : chosen.entrySet().stream()
+                        .map(each -> each.getKey() + "=" + each.getValue())
+                        .collect(Collectors.joining(",", " --compacted ", ""));
+    }
+
+    private static long[] lastMessage(JsonNode candidate) {
+        return Stream.of(candidate.path("lastMessage").asText("-1").split(":"))
+                .mapToLong(Long::parseLong)
+                .toArray();
     }
 
     void repairUntilKilled(String repair) throws Exception {
@@ -190,13 +192,13 @@ final class DrillOperator {
         for (Map.Entry<String, List<String>> offer : offers.entrySet()) {
             // If its commit got no answer, the application accepts either end.
             Optional<String> right = offer.getValue().stream()
-                    .filter(end -> end.contains(" --commit ")
+                    .filter(end -> end.contains(" --commit")
                             ? has(What.COMMITTING, offer.getKey())
                             : !has(What.COMMITTED, offer.getKey()))
                     .findFirst();
             assertThat(right).as("the right end among %s", offer.getValue()).isPresent();
             // Pulsar may have ended it meanwhile. The next round shows what remains.
-            shell.run(right.orElseThrow());
+            shell.run(right.orElseThrow().replace(" --yes", "") + " --yes");
         }
         return offers.size();
     }

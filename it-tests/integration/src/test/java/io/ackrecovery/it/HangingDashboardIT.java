@@ -46,7 +46,9 @@ class HangingDashboardIT {
                     .contains(
                             transaction + " is unknown to its coordinator, open for at least",
                             "public/default/<i>orders: holds back all messages",
-                            "It must commit.",
+                            "Both ends may be wrong.",
+                            "UNCOMMITTED",
+                            "This command is only a preview.",
                             "The evidence, strongest first:",
                             "1. ");
             for (boolean dark : List.of(true, false)) {

@@ -117,7 +117,7 @@ class AnyBrokerIT {
                 .findFirst()
                 .orElseThrow();
         try (LogLines lines = new LogLines()) {
-            shell.paste(command.replace(TOOL, toolAt(first)));
+            shell.paste(command.replace(TOOL, toolAt(first)) + " --yes");
             assertThat(lines.at(Level.INFO))
                     .anyMatch(line -> line.matches("commit .* by admin at \\S+ forwarded by broker at \\S+: 200.*"))
                     .noneMatch(line -> line.contains("redirected to broker"));

@@ -21,6 +21,8 @@ import java.util.concurrent.TimeUnit;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.ServiceConfiguration;
 import org.apache.pulsar.client.api.Consumer;
+import org.apache.pulsar.client.api.Message;
+import org.apache.pulsar.client.api.SubscriptionType;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.transaction.coordinator.proto.TxnStatus;
@@ -76,13 +78,47 @@ class AuditHangingIT {
                         long stuck = left.get(i).getLeastSigBits();
                         Pause.until(() -> !Coordinators.of(broker).unfinished(0).contains(stuck));
                     } else {
-                        shell.paste(found.get(i).at("/commands/0").asText());
+                        String command = found.get(i).at("/commands/0").asText();
+                        shell.paste(command.contains("late-message") ? command + " --yes" : command);
                     }
                 }
 
                 assertThat(hanging(cluster, 0, "audit", "--fail-on-hanging").get("transactions"))
                         .isEmpty();
                 assertDeliveries(broker);
+            }
+        }
+    }
+
+    @Test
+    void aRefusedCumulativeAcknowledgementHoldsNothing() throws Exception {
+        String topic = TOPIC + "refused";
+        try (BrokerCluster cluster = new BrokerCluster()) {
+            try (RunningBroker stock = cluster.run(BrokerCluster.STOCK, BrokerCluster::useDefaults);
+                    Consumer<Integer> consumer = stock.client().subscribe(topic, SubscriptionType.Exclusive)) {
+                stock.client().produce(topic, 3);
+                List<Message<Integer>> messages = TransactionClient.receive(consumer, 3);
+                Transaction accepted = stock.client().begin();
+                Transaction refused = stock.client().begin();
+                consumer.acknowledgeCumulativeAsync(messages.get(0).getMessageId(), accepted)
+                        .get();
+                assertThat(consumer.acknowledgeCumulativeAsync(messages.get(2).getMessageId(), refused))
+                        .failsWithin(Pause.TIMEOUT);
+                TransactionClient.abort(accepted);
+                stock.client().end(refused.getTxnID(), false);
+                consumer.acknowledgeCumulative(messages.get(1));
+                Pause.until(() -> stock.subscription(topic).getNumberOfEntriesInBacklog(true) == 1);
+            }
+
+            assertThat(hanging(cluster, 0, "audit").get("transactions")).isEmpty();
+
+            try (RunningBroker ours = cluster.run(BrokerCluster.OURS, AuditHangingIT::configure);
+                    Consumer<Integer> consumer = ours.client().subscribe(topic, SubscriptionType.Exclusive)) {
+                Message<Integer> last = TransactionClient.receive(consumer, 1).get(0);
+                assertThat(last.getValue()).isEqualTo(2);
+                assertThat(consumer.acknowledgeCumulativeAsync(
+                                last.getMessageId(), ours.client().begin()))
+                        .succeedsWithin(Pause.TIMEOUT);
             }
         }
     }

@@ -202,7 +202,7 @@ class DiagnoseIT {
                         .isTrue();
             }
         }
-        shell.paste(command);
+        shell.paste(command + " --yes");
         assertThat(delivered(topic)).containsExactly(0, 1, 2, 3);
     }
 

@@ -236,7 +236,7 @@ class HangingIT {
         nearApi.awaitEnded(transaction);
         assertThat(near.broker().getBrokerService().getTopicReference(topic)).isEmpty();
 
-        shell.paste(command(found));
+        shell.paste(command(found) + " --yes");
         Position end = near.loaded(topic).getLastPosition();
         assertThat(nearApi.send(transaction, "commit", topic)).startsWith("200");
         assertThat(near.loaded(topic).getLastPosition()).isEqualTo(end);

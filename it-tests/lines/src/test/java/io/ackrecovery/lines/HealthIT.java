@@ -209,7 +209,8 @@ class HealthIT {
         cases.send(SECOND + "long", Duration.ofHours(3));
         cases.sendAfterCommit(SECOND + "hanging");
 
-        pasteFrom(shell.paste(command(awaitFinding("transaction_hanging", 1), "find-hanging")), "--commit");
+        String found = shell.paste(command(awaitFinding("transaction_hanging", 1), "find-hanging"));
+        pasteFrom(found.replace(" --commit", " --commit --yes"), "--commit");
         pasteFrom(shell.paste(command(awaitFinding("transaction_running", 1), "diagnose")), "abort-transaction");
 
         try (Consumer<Integer> consumer = client.subscribe(SECOND + "hanging")) {

@@ -161,8 +161,10 @@ class ProofIT {
         for (int run = 0; run < 2; run++) {
             JsonNode result = repair.run(true, "incomplete");
             assertThat(result.get("totals")).isEmpty();
-            assertThat(result.at("/next/0/text").asText())
-                    .contains("Ledger " + whole, "and does", "Ledger " + unfinished, "but ends with");
+            assertThat(result.get("candidates"))
+                    .extracting(each -> each.get("ledger") + " " + each.get("readableEntries") + " "
+                            + each.get("lastMessage").equals(each.get("compactedTo")))
+                    .containsExactly(whole + " 30 true", unfinished + " 12 false");
         }
         assertThat(repair.choosing(topic.name(), 0).refusal()).contains("Correct --compacted");
         if (choice.equals("whole")) {
@@ -204,9 +206,9 @@ class ProofIT {
 
         assertThat(bookies.repairOf(namespace)
                         .run(true, "incomplete")
-                        .at("/next/0/text")
+                        .at("/candidates/0/inTopic")
                         .asText())
-                .contains("does not list");
+                .isEqualTo("false");
         bookies.repairOf(namespace)
                 .choosing(snapshots.name(), adopts ? compacted : "none")
                 .repair();

@@ -18,6 +18,8 @@ public final class EndCommand {
     public static final String BEFORE_END = "Without --yes, the command only shows what it would do. If no decision is"
             + " recorded, check in the application whether the transaction was committed.";
 
+    static final String YES = " --yes";
+
     private EndCommand() {}
 
     /**
@@ -25,10 +27,11 @@ public final class EndCommand {
      * @param giveUp whether the coordinator must end it without the topics that were deleted
      */
     public static String of(TxnId transaction, Decision decision, Collection<String> topics, boolean giveUp) {
-        return of(transaction, decision, topics, giveUp, false);
+        return preview(transaction, decision, topics, giveUp, false) + YES;
     }
 
-    static String of(TxnId transaction, Decision decision, Collection<String> topics, boolean giveUp, boolean search) {
+    static String preview(
+            TxnId transaction, Decision decision, Collection<String> topics, boolean giveUp, boolean search) {
         String names =
                 topics.stream().distinct().sorted().map(EndCommand::encoded).collect(Collectors.joining(","));
         // Without --topics, --give-up, --search and --yes, a transaction in doubt ends at once instead of being shown.
@@ -37,7 +40,7 @@ public final class EndCommand {
                 + (names.isEmpty() ? "" : " --topics " + names)
                 + " --" + decision
                 + (giveUp ? " --give-up" : "")
-                + (search || hasNoOtherOption ? " --search" : "") + " --yes";
+                + (search || hasNoOtherOption ? " --search" : "");
     }
 
     /** An option of a custom command cannot be repeated, and a name may contain a comma. */

@@ -123,6 +123,13 @@ public final class Ruling {
             "The coordinator's counter JUMPS far beyond this id, unless it already has. A client that then fails back"
                     + " within a transaction BLOCKS topics of the other Pulsar cluster. A stock broker has no"
                     + " command for that. First see docs/repair.md#geo-replication.";
+    private static final String REUSED =
+            "its id may belong to two transactions, because messages are open although it has ended";
+    private static final String COSTS_OF_REUSE =
+            "The id may belong to two transactions. If a client has failed over from another Pulsar cluster, the open"
+                    + " messages are its own, and a commit delivers UNCOMMITTED results. An abort is refused: it would HIDE"
+                    + " all messages with this id in their topics, also committed ones. Pulsar can do that by itself when a"
+                    + " later transaction ends there. See docs/operations.md#one-id-for-two-transactions.";
     private static final String PASSED_LOSS =
             "An examined log has LOST ENTRIES, which may include messages or markers of this transaction.";
     private static final String RELEASED =
@@ -221,6 +228,19 @@ public final class Ruling {
         return basis.equals(DOUBTFUL_ABORT);
     }
 
+    /**
+     * Whether the open messages may belong to another transaction than the commit marker. A client that has failed over
+     * leaves the same records as one that has sent too late, or as a commit that has skipped a topic. The commit stays
+     * the only allowed end, but no printed command confirms it.
+     */
+    public boolean idMayBeReused() {
+        boolean hasEndedEverywhere = is(FORGOTTEN) && !hasLostRecords() && !has(NEVER_ASSIGNED, OPERATOR_COMMIT);
+        return has(COMMIT_MARKER)
+                && (has(MESSAGES_LATE) || (has(MESSAGES_OPEN) && hasEndedEverywhere))
+                && offers(COMMIT)
+                && !(mayBeRunning() || is(COMMITTING) || scalable.confirms(COMMIT));
+    }
+
     private Basis weighScalableRecord() {
         return switch (scalable) {
             case COMMITTED -> Basis.of(COMMIT, scalable.clause()).unless(has(MESSAGES_ABORTED), HIDDEN);
@@ -271,7 +291,7 @@ public final class Ruling {
     /** The facts behind the outcome, as clauses. The one that decides comes first. */
     public List<String> evidence() {
         if (!isAmbiguous()) {
-            return basis.evidence();
+            return basis.plus(idMayBeReused(), REUSED).evidence();
         }
         return Stream.concat(
                         Stream.of(
@@ -331,7 +351,9 @@ public final class Ruling {
      */
     public List<String> commands(TxnId transaction, Collection<String> topics, boolean hasDeletedTopic) {
         return offered().stream()
-                .map(end -> EndCommand.of(transaction, end, topics, hasDeletedTopic || has(TERMINATED), needsSearch()))
+                .map(end ->
+                        EndCommand.preview(transaction, end, topics, hasDeletedTopic || has(TERMINATED), needsSearch()))
+                .map(preview -> idMayBeReused() ? preview : preview + EndCommand.YES)
                 .toList();
     }
 
@@ -378,13 +400,14 @@ public final class Ruling {
     }
 
     private String sideEffect(Decision end) {
-        return jumps(end) ? (isScalable() ? PASSES_OTHERS : "") + " " + JUMPS : "";
+        return (idMayBeReused() ? " " + COSTS_OF_REUSE : "")
+                + (jumps(end) ? (isScalable() ? PASSES_OTHERS : "") + " " + JUMPS : "");
     }
 
     /** What an offered end does beyond this transaction, for an output that lacks {@link End#effect}. */
     public Optional<String> warning() {
         return Stream.of(Decision.values())
-                .filter(end -> offers(end) && jumps(end))
+                .filter(end -> offers(end) && !sideEffect(end).isEmpty())
                 .findFirst()
                 .map(end -> sideEffect(end).strip());
     }
@@ -400,6 +423,10 @@ public final class Ruling {
         }
         if (!offers(wanted) && mayOverrule(wanted)) {
             return when(!has(LOSS_ACCEPTED), reason() + OVERRULE);
+        }
+        if (wanted == ABORT && idMayBeReused()) {
+            return Optional.of(reason()
+                    + "; an abort can hide committed messages, and the preview of --commit shows what that end costs");
         }
         if (basis.equals(ABORT_MARKER) && has(LOSS_ACCEPTED)) {
             // The application may know of a commit whose markers are trimmed.

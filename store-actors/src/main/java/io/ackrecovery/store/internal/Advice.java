@@ -308,6 +308,12 @@ public record Advice(List<Step> steps) {
             return new Advice(List.of(Step.of(
                     "No end is safe now. Without --yes, end-transaction shows what --commit or --abort needs.")));
         }
+        if (ruling.idMayBeReused()) {
+            return inOrder(new Step(
+                    "Both ends may be wrong. Check in the application which client has sent the open messages.",
+                    List.of(ruling.end(Decision.COMMIT).effect(), "This command is only a preview."),
+                    commands.get(0)));
+        }
         String decided = ruling.outcome() == Ruling.Outcome.CONFLICT
                 ? "Its records contradict each other, and only this end is allowed. Check in the application first."
                 : "End it.";

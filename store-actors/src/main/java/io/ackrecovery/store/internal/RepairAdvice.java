@@ -4,13 +4,10 @@ import io.ackrecovery.store.hanging.AdminCommands;
 import io.ackrecovery.store.internal.Advice.Step;
 import java.util.Collection;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** The part of {@link Advice} that the command {@code repair} prints. */
 public final class RepairAdvice {
-
-    public static final String MAY_BE_CUT =
-            "MORE TOPICS than these may have lost messages. A named bookie runs with an empty disk."
-                    + " Ledgers that were open may have been cut.";
 
     public static final String LOST_MESSAGES =
             "The lost messages stay LOST, even if the bookies return. A compacted ledger keeps its copies of them."
@@ -18,7 +15,8 @@ public final class RepairAdvice {
                     + " Deduplication can drop a lost message that is sent again with its old sequence id.";
 
     public static final String LOST_KEYS =
-            "Keys that only a damaged compacted ledger had are LOST. An older value or a deleted key can come back.";
+            "Keys that only the lost entries of a compacted ledger had are LOST. Its readable entries are kept."
+                    + " An older value or a deleted key can come back.";
 
     public static final String LOST_ACKNOWLEDGEMENTS =
             "Acknowledged messages can COME AGAIN, because some acknowledgements are lost.";
@@ -52,6 +50,23 @@ public final class RepairAdvice {
 
     private RepairAdvice() {}
 
+    /** The repair does not examine whether a running bookie is empty, or only has read errors. */
+    public static String mayBeCut(Collection<?> runningBookies) {
+        return "These named bookies are running: "
+                + listed(runningBookies.stream().map(Object::toString).sorted().toList())
+                + ". If one has come back with an empty disk, MORE TOPICS than these may have lost messages,"
+                + " because ledgers that were open may have been cut.";
+    }
+
+    public static String forWaitingNamespace(String namespace) {
+        return "Namespace " + namespace + " waits for the step that is left to you."
+                + " Until then, its snapshots are not repaired, and its topics are neither loaded nor checked.";
+    }
+
+    private static String listed(List<?> items) {
+        return items.stream().map(Object::toString).collect(Collectors.joining(", "));
+    }
+
     public static Step forPolicies(String namespace) {
         return new Step(
                 "Let namespace " + namespace + " keep all messages, because topic policies may be lost."
@@ -84,25 +99,21 @@ public final class RepairAdvice {
     }
 
     public static Step forUnusedCompacted(String topic, boolean usesOne, List<?> ledgers) {
-        return new Step(
-                "Check the keys of " + topic + ". It uses " + (usesOne ? "a newer" : "no")
-                        + " compacted ledger, but the following ones have its name."
-                        + " That is normal after a crash or a truncation, or with a second Pulsar cluster. "
-                        + "After a load on emptied bookies, keys can be MISSING: "
-                        + COMPACTED + ".",
-                ledgers.stream().map(Object::toString).toList(),
-                null);
+        return Step.of("Check the keys of " + topic + ". It uses " + (usesOne ? "a newer" : "no")
+                + " compacted ledger, but these have its name: " + listed(ledgers) + "."
+                + " That is normal after a crash or a truncation, or with a second Pulsar cluster."
+                + " After a load on emptied bookies, keys can be MISSING: " + COMPACTED + ".");
     }
 
     public static Step toChooseCompacted(String topic, List<?> ledgers) {
-        return new Step(
-                "Choose the compacted ledger of " + topic
-                        + ", and repeat the repair with --compacted TOPIC=LEDGER or TOPIC=none."
-                        + " Keep its clients stopped: on emptied bookies, a load goes on without the compacted keys."
-                        + " The next compaction DELETES the chosen ledger, even if another Pulsar cluster uses it."
-                        + " With none, keys whose messages the topic no longer has are LOST. See " + COMPACTED + ".",
-                ledgers.stream().map(Object::toString).toList(),
-                null);
+        return Step.of("Choose the compacted ledger of " + topic
+                + ", and repeat the repair with --compacted TOPIC=LEDGER, first as a preview. Candidates: "
+                + listed(ledgers) + "."
+                + " Take the one with the highest last message, unless it is from before a truncation or deletion,"
+                + " or from another Pulsar cluster. If it has lost entries, another one may keep more keys."
+                + " With TOPIC=none, keys whose messages the topic no longer has are LOST."
+                + " Keep its clients stopped: on emptied bookies, a load goes on without the compacted keys."
+                + " See " + COMPACTED + ".");
     }
 
     public static Step forIgnoredChoice(String topic, long used) {

@@ -165,6 +165,35 @@ class RulingTest {
         assertThat(Ruling.of(parse(facts)).evidence()).hasSize(2);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "forgotten messages_late, true",
+        "forgotten messages_late operator_commit, true",
+        "forgotten messages_late scalable_unknown, true",
+        "erased messages_late, true",
+        "forgotten messages_open searched_all, true",
+        "forgotten messages_open operator_commit, false",
+        "forgotten messages_open entries_lost, false",
+        "forgotten never_assigned messages_open, false",
+        "erased messages_open, false",
+        "in_doubt messages_open, false",
+        "committing messages_late, false",
+        "forgotten messages_late scalable_committed, false",
+        "forgotten acks_late, false"
+    })
+    void aCommitMarkerDoesNotConfirmMessagesThatMayBeForeign(String names, boolean mayBeReused) {
+        Set<Fact> facts = parse(names + " commit_marker");
+        Ruling ruling = Ruling.of(facts);
+
+        assertThat(commands(facts)).singleElement().matches(command -> command.contains("--yes") != mayBeReused);
+        assertThat(List.of(
+                        ruling.end(COMMIT).effect(),
+                        ruling.end(ABORT).effect(),
+                        ruling.warning().orElse("")))
+                .allMatch(text -> (text.contains("UNCOMMITTED") && text.contains("HIDE")) == mayBeReused);
+        assertThat(ends(end -> allows(ruling, end))).isEqualTo("commit");
+    }
+
     @Test
     void aConflictListsEachFactByItself() {
         assertThat(Ruling.of(parse("forgotten commit_marker acks_aborted messages_aborted"))

@@ -39,6 +39,9 @@ record EndHanging(
     static final String NO_SAFE_END =
             "No end is safe now. Without --yes, end-transaction shows what --commit or --abort needs.";
 
+    static final String CHECK_SENDER =
+            "Both ends may be wrong. Check in the application which client has sent the open messages.";
+
     /** Half of what a broker accepts by default. */
     private static final int MAX_TOPIC_BYTES = 4096;
 
@@ -106,6 +109,9 @@ record EndHanging(
         } else if (confirmed) {
             refuseIfObstructed(previews);
             end(previews, facts, searchFailed, decision.orElseThrow());
+        } else if (idMayBeReused(ruling)) {
+            printEffect(ruling.path(decision.orElse(COMMIT)), decision.orElse(COMMIT));
+            out.note("Nothing was ended. " + CHECK_SENDER);
         } else {
             List<String> ends = decision.map(List::of).orElseGet(() -> offered(ruling));
             ends.forEach(end -> printEffect(ruling.path(end), end));
@@ -117,6 +123,10 @@ record EndHanging(
                             ? NO_SAFE_END
                             : "Repeat the command with --" + String.join(" or --", ends) + " and --yes."));
         }
+    }
+
+    static boolean idMayBeReused(JsonNode ruling) {
+        return ruling.path("idMayBeReused").asBoolean();
     }
 
     static boolean isConflict(JsonNode ruling) {

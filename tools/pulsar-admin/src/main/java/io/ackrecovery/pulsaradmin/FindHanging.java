@@ -100,7 +100,7 @@ record FindHanging(BrokerApi api, Output out) {
                 rulings.put(facts, ruling);
             }
             boolean giveUp = findings.stream()
-                    .anyMatch(finding -> finding.at("/commands/0").asText().contains(" --give-up "));
+                    .anyMatch(finding -> finding.at("/commands/0").asText().contains(" --give-up"));
             for (ObjectNode finding : findings) {
                 apply(ruling, giveUp, finding);
                 combined.put(finding.path("transaction").asText(), ruling);
@@ -110,13 +110,15 @@ record FindHanging(BrokerApi api, Output out) {
 
     private static void apply(JsonNode ruling, boolean giveUp, ObjectNode finding) {
         // The names in a command are encoded, so they contain no option.
-        String subject = finding.at("/commands/0").asText().replaceFirst(" --(commit|abort) .*", "");
+        String subject = finding.at("/commands/0").asText().replaceFirst(" --(commit|abort)( .*)?$", "");
         // Without any of these options, omitting --yes would not give a preview.
         boolean search = ruling.path("needsSearch").asBoolean() || !(giveUp || subject.contains(" --topics "));
-        String flags = (giveUp ? " --give-up" : "") + (search ? " --search" : "");
+        String flags = (giveUp ? " --give-up" : "")
+                + (search ? " --search" : "")
+                + (EndHanging.idMayBeReused(ruling) ? "" : " --yes");
         List<String> ends = subject.isEmpty() ? List.of() : EndHanging.offered(ruling);
         ArrayNode commands = finding.putArray("commands");
-        ends.forEach(end -> commands.add(subject + " --" + end + flags + " --yes"));
+        ends.forEach(end -> commands.add(subject + " --" + end + flags));
         Stream.of("decision", "outcome", "reason", "evidence", "unexamined")
                 .forEach(field -> finding.set(field, ruling.get(field)));
     }
@@ -128,7 +130,10 @@ record FindHanging(BrokerApi api, Output out) {
                 || report.path("incomplete").asBoolean();
     }
 
-    private static String instruction(JsonNode hanging) {
+    private static String instruction(JsonNode hanging, JsonNode ruling) {
+        if (EndHanging.idMayBeReused(ruling)) {
+            return EndHanging.CHECK_SENDER + " For a preview:";
+        }
         if (EndHanging.isConflict(hanging)) {
             return "Its records contradict each other, and only this end is allowed. Check in the application first:";
         }
@@ -157,11 +162,11 @@ record FindHanging(BrokerApi api, Output out) {
             if (hanging.path("kind").asText().equals("in_doubt")) {
                 out.note("  If its client is still running it, let the client end it.");
             }
-            out.note("  " + instruction(hanging));
             JsonNode ruling = rulings.getOrDefault(hanging.path("transaction").asText(), MissingNode.getInstance());
+            out.note("  " + instruction(hanging, ruling));
             for (JsonNode command : hanging.path("commands")) {
                 JsonNode effect =
-                        ruling.at(command.asText().contains(" --commit ") ? "/commit/effect" : "/abort/effect");
+                        ruling.at(command.asText().contains(" --commit") ? "/commit/effect" : "/abort/effect");
                 if (effect.isTextual()) {
                     out.note("  - " + effect.asText());
                 }

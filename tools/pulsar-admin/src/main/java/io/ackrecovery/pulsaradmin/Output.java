@@ -61,23 +61,27 @@ record Output(PrintStream out, boolean json) {
             print(recoveries);
             return;
         }
-        List<List<String>> rows = Stream.concat(
-                        Stream.of(COLUMNS), recoveries.stream().map(Output::row))
+        columns("", COLUMNS, recoveries.stream().map(Output::row));
+    }
+
+    /** Is only printed as text. */
+    void columns(String indent, List<String> headings, Stream<List<String>> cells) {
+        List<List<String>> rows = Stream.concat(Stream.of(headings), cells)
                 .map(row -> row.stream().map(Output::escaped).toList())
                 .toList();
-        int[] widths = IntStream.range(0, COLUMNS.size())
+        int[] widths = IntStream.range(0, headings.size())
                 .map(column -> rows.stream()
                         .mapToInt(row -> row.get(column).length())
                         .max()
                         .orElse(0))
                 .toArray();
         for (List<String> row : rows) {
-            StringBuilder line = new StringBuilder();
+            StringBuilder line = new StringBuilder(indent);
             for (int column = 0; column < row.size(); column++) {
                 line.append(row.get(column))
                         .append(" ".repeat(widths[column] - row.get(column).length() + 2));
             }
-            println(line.toString().stripTrailing());
+            note(line.toString().stripTrailing());
         }
     }
 

@@ -73,6 +73,7 @@ record Repair(BrokerApi api, Output out) {
     private void printPreview(JsonNode report) {
         out.document(report);
         printLosses(report, true);
+        new Candidates(out).print(report.path("candidates"));
         printList("Steps, in this order:", report.path("steps"));
         printList("The repair will NOT be complete:", report.path("unrepaired"));
         if (!report.path("next").isEmpty()) {
@@ -110,6 +111,7 @@ record Repair(BrokerApi api, Output out) {
             out.paragraph("Left to you, before you start the clients:");
             left.forEach(out::step);
         }
+        new Candidates(out).print(report.path("candidates"));
         out.note("");
         printLosses(report, false);
         if (!isComplete) {
@@ -125,7 +127,10 @@ record Repair(BrokerApi api, Output out) {
             String none = isPreview ? " Found no further loss." : " Gave up nothing.";
             out.note(examined + (report.path("unrepaired").isEmpty() ? none : ""));
         } else {
-            out.note(examined + (isPreview ? " Found without a copy:" : " Given up:"));
+            String found = report.path("candidates").findValuesAsText("choice").contains("give_up")
+                    ? " Found without a copy, or given up by your choice:"
+                    : " Found without a copy:";
+            out.note(examined + (isPreview ? found : " Given up:"));
             out.note(ROW.formatted("LOGS", "ENTRIES", "ENDS", "CURSORS", "SCHEMAS", "COMPACTED", "KIND AND TOPICS"));
             totals.forEach(
                     total -> printKind(total, report.path("losses"), isPreview ? TOPICS_PER_KIND : Integer.MAX_VALUE));
@@ -139,7 +144,11 @@ record Repair(BrokerApi api, Output out) {
         }
         printList("These topics have a ledger that may have been cut:", report.path("mayBeCut"));
         printList("An earlier repair has given up entries of:", report.path("repairedEarlier"));
-        printList("Consequences:", report.path("consequences"));
+        if (!report.path("consequences").isEmpty()) {
+            // Never cut off, because --yes accepts each of them.
+            out.paragraph("Consequences:");
+            report.path("consequences").forEach(each -> out.wrap("  - ", each.asText()));
+        }
     }
 
     private void printKind(JsonNode total, JsonNode losses, int limit) {

@@ -535,6 +535,26 @@ class AckRecoveryCommandsTest {
     }
 
     @Test
+    void aPreviewHasATableOfCandidatesAndEveryConsequence() throws Exception {
+        broker.on("GET brokers", 200, TWO_BROKERS)
+                .on("POST brokers/a/repairs?bookies=b1&namespace=&confirmed=false", 200, """
+                        {"state": "previewed", "consequences": [%s"The eleventh."], "candidates": [
+                          {"topic": "t", "ledger": 13, "created": "then", "readableEntries": 30, "lostEntries": 0,
+                           "lastMessage": "7:29", "compactedTo": "7:30", "inTopic": true, "choice": "use"},
+                          {"topic": "t", "ledger": 14, "created": "later", "readableEntries": 1, "lostEntries": 2,
+                           "lastMessage": null, "compactedTo": "9:1", "inTopic": false, "choice": "give_up"}]}
+                        """.formatted(
+                                "\"One.\", ".repeat(10)));
+
+        assertThat(run("repair", Map.of("--bookies", "b1"))).contains("The eleventh.", """
+                Compacted ledgers with the name of t:
+                  LEDGER  CREATED  READABLE  LOST  LAST MESSAGE  COMPACTED TO  IN TOPIC  CHOICE
+                  13      then     30        0     7:29          7:30          yes       use
+                  14      later    1         2     -             9:1           no        give up
+                """);
+    }
+
+    @Test
     void aRepairBeginsWithItsConclusionAndWhatIsLeft() throws Exception {
         String quiet = "{\"checkedAt\": \"now\", \"count\": 0}";
         broker.on("GET brokers", 200, TWO_BROKERS)

@@ -270,7 +270,8 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
                 ruling.needsSearch(),
                 view(ruling, Decision.COMMIT),
                 view(ruling, Decision.ABORT),
-                ruling.evidence());
+                ruling.evidence(),
+                ruling.idMayBeReused());
     }
 
     private static RulingView.End view(Ruling ruling, Decision decision) {

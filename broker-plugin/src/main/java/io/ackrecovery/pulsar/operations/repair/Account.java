@@ -46,7 +46,10 @@ final class Account {
         damage.compacted()
                 .filter(compacted -> compacted.ledger().isAny())
                 .ifPresent(compacted -> gaveUp(
-                        Damage.none(damage.log()).withCompacted(compacted),
+                        Damage.none(damage.log())
+                                .withCompacted(compacted)
+                                .withCandidates(damage.candidates())
+                                .with(Damage.Trait.CHOSEN, damage.hasChosenNone()),
                         damage.compactedId()
                                 .map(id -> "replaced the damaged compacted ledger " + id)
                                 .orElse("gave up the compacted ledger")));

@@ -30,11 +30,12 @@ record Adoption(Pointer pointer, List<Candidate> candidates, Optional<Long> choi
         Damage withNone =
                 topic.withCompacted(new Compacted(LedgerLoss.none(NONE).withEnd(LedgerLoss.End.LOST), start, false));
         if (choice.equals(Optional.of(NONE)) && !(pointer == Pointer.ABSENT && candidates.isEmpty())) {
-            return withNone;
+            return chosen(withNone);
         }
         Optional<Candidate> adopted = candidates.stream().filter(this::adopts).findAny();
         if (adopted.isPresent()) {
-            return topic.withCompacted(adopted.get().adopted());
+            Damage linked = topic.withCompacted(adopted.get().adopted());
+            return choice.isPresent() ? chosen(linked) : linked;
         }
         if (pointer == Pointer.ABSENT || (pointer == Pointer.LOST && candidates.isEmpty())) {
             return topic.withCandidates(candidates);
@@ -43,6 +44,10 @@ record Adoption(Pointer pointer, List<Candidate> candidates, Optional<Long> choi
         return candidates.stream().allMatch(each -> each.ledger().lastReadable() < 0)
                 ? withNone
                 : topic.withCandidates(candidates).with(Trait.UNDECIDED, true);
+    }
+
+    private Damage chosen(Damage topic) {
+        return topic.withCandidates(candidates).with(Trait.CHOSEN, true);
     }
 
     private boolean adopts(Candidate candidate) {

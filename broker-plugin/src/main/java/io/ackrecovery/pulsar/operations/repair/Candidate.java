@@ -8,7 +8,7 @@ import java.util.Optional;
  * A closed compacted ledger that names a topic, and to which the topic's compactor does not point. A crash, a truncation,
  * a deleted topic or another Pulsar cluster can have left it, so the name proves nothing.
  *
- * @param compactedTo the last message that its compaction meant to write
+ * @param compactedTo the last message that its compaction meant to examine. Pulsar leaves it out if its key was deleted
  * @param lastMessage the message in its last entry; empty if it has none, or that cannot be read
  * @param isListed whether the topic lists the ledger of {@code compactedTo}
  */
@@ -33,13 +33,13 @@ record Candidate(
         return new Damage.Compacted(ledger, lastMessage.orElse(compactedTo), true);
     }
 
+    long readableEntries() {
+        return ledger.lastEntry() + 1 - ledger.gone().cardinality();
+    }
+
     @Override
     public String toString() {
-        return "Ledger " + id() + " was created " + created + ", and has " + (ledger.lastEntry() + 1) + " entries, "
-                + ledger.gone().cardinality() + " of them lost. It should end with message " + compactedTo
-                + (isListed ? " of this topic" : ", whose ledger this topic does not list")
-                + lastMessage
-                        .map(last -> last.equals(compactedTo) ? ", and does." : ", but ends with " + last + ".")
-                        .orElse(", but its end cannot be read.");
+        return "ledger " + id() + " (" + readableEntries() + " readable "
+                + (readableEntries() == 1 ? "entry)" : "entries)");
     }
 }

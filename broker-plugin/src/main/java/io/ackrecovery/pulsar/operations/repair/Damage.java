@@ -20,7 +20,7 @@ import org.apache.pulsar.common.naming.TopicName;
  * What one managed ledger has lost with the named bookies: plain facts, and what follows from them.
  *
  * @param cursors the ledgers of its cursors, by their encoded names
- * @param candidates the compacted ledgers under its name that it does not use
+ * @param candidates the compacted ledgers under its name to which its compactor does not point
  * @param schemas the ledgers of those versions of the topic's schema that are gone
  */
 record Damage(
@@ -75,6 +75,8 @@ record Damage(
         EXPIRING,
         /** The compactor's cursor has lost the id of its compacted ledger, and an operator must choose one. */
         UNDECIDED,
+        /** An operator has chosen its compacted ledger, or none, and that choice is not stored yet. */
+        CHOSEN,
         /** The entries that would be merged into its new compacted ledger include transactional messages. */
         TRANSACTIONAL,
         /** Its schema has more than one version, so a producer alone cannot restore it. */
@@ -192,6 +194,10 @@ record Damage(
         return TopicName.get(topic()).getNamespace();
     }
 
+    boolean isIn(Set<String> namespacesAndTopics) {
+        return namespacesAndTopics.contains(namespace()) || namespacesAndTopics.contains(topic());
+    }
+
     String managedLedger() {
         return LogKind.managedLedgerOf(log.name());
     }
@@ -224,6 +230,11 @@ record Damage(
 
     boolean hasLostCompacted() {
         return compacted.filter(each -> each.ledger().isAny()).isPresent();
+    }
+
+    /** Whether an operator gives up its compacted ledger, which need not be damaged. */
+    boolean hasChosenNone() {
+        return is(Trait.CHOSEN) && compactedId().isEmpty();
     }
 
     /** Whether its compacted ledger is partly readable, and the topic has also lost entries before the compaction horizon. */

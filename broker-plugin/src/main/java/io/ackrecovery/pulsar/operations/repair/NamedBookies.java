@@ -39,7 +39,7 @@ final class NamedBookies {
         running = registered.get();
     }
 
-    /** The named bookies that run, and so have come back without their data. */
+    /** The named bookies that run, with an empty disk or a faulty one. */
     Set<BookieId> running() {
         return Sets.intersection(named, running);
     }

@@ -16,6 +16,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.pulsar.compaction.Compactor;
 
 /** What a repair does about the damage, and what it leaves to people: pure functions of the survey's facts. */
 record Plan(List<Damage> damaged) {
@@ -52,9 +53,7 @@ record Plan(List<Damage> damaged) {
     Step step(Stage stage, Set<String> blocked) {
         return new Step(
                 stage,
-                where(each -> stage.appliesTo(each)
-                                && !blocked.contains(each.namespace())
-                                && !blocked.contains(each.topic()))
+                where(each -> stage.appliesTo(each) && !each.isIn(blocked))
                         .collect(Collectors.groupingBy(stage::targetOf, TreeMap::new, Collectors.toList())));
     }
 
@@ -80,16 +79,21 @@ record Plan(List<Damage> damaged) {
 
     List<String> consequences() {
         List<String> all = new ArrayList<>();
+        where(each -> each.is(Trait.CHOSEN)).forEach(each -> all.add(new Choice(each).consequence()));
         BiConsumer<Predicate<Damage>, String> ifAny =
                 (condition, text) -> where(condition).findAny().ifPresent(any -> all.add(text));
         ifAny.accept(
                 each -> each.kind() == Kind.TOPIC && (each.hasGoneEntries() || each.hasLostEnd()),
                 RepairAdvice.LOST_MESSAGES);
-        ifAny.accept(each -> each.kind() == Kind.TOPIC && each.hasLostCompacted(), RepairAdvice.LOST_KEYS);
+        ifAny.accept(
+                each -> each.kind() == Kind.TOPIC && each.hasLostCompacted() && !each.hasChosenNone(),
+                RepairAdvice.LOST_KEYS);
         ifAny.accept(
                 each -> each.kind() == Kind.SUBSCRIPTION
                         ? each.isAny()
-                        : each.kind() == Kind.TOPIC && !each.cursors().isEmpty(),
+                        : each.kind() == Kind.TOPIC
+                                && !Set.of(Compactor.COMPACTION_SUBSCRIPTION)
+                                        .containsAll(each.cursors().keySet()),
                 RepairAdvice.LOST_ACKNOWLEDGEMENTS);
         ifAny.accept(Stage.PROTECT::appliesTo, RepairAdvice.LOST_TRANSACTIONS);
         ifAny.accept(Damage::hasLostSnapshots, RepairAdvice.LOST_SNAPSHOTS);
@@ -103,6 +107,18 @@ record Plan(List<Damage> damaged) {
     List<String> unrepaired() {
         return damaged.stream()
                 .flatMap(each -> Unrepaired.of(each).map(left -> left.describe(each)).stream())
+                .toList();
+    }
+
+    /** After a repair: the damage that {@link #unrepaired} does not name. A blocked namespace gets one sentence. */
+    List<String> remaining() {
+        Set<String> blocked = blocked();
+        Predicate<Damage> waits = each -> each.kind().isSystemTopic() && blocked.contains(each.namespace());
+        return Stream.concat(
+                        where(waits).map(Damage::namespace).distinct().map(RepairAdvice::forWaitingNamespace),
+                        where(each -> each.isAny() && Unrepaired.of(each).isEmpty())
+                                .filter(waits.and(Damage::hasLostSnapshots).negate())
+                                .map(each -> each + " is still damaged."))
                 .toList();
     }
 
@@ -126,7 +142,9 @@ record Plan(List<Damage> damaged) {
                 .sorted()
                 .toList();
         return Stream.concat(
-                        where(each -> !each.candidates().isEmpty() && !each.is(Trait.UNDECIDED))
+                        where(each -> !each.candidates().isEmpty()
+                                        && !each.is(Trait.UNDECIDED)
+                                        && !each.is(Trait.CHOSEN))
                                 .map(each -> RepairAdvice.forUnusedCompacted(
                                         each.topic(), each.compacted().isPresent(), each.candidates())),
                         loaded.isEmpty() ? Stream.empty() : Stream.of(RepairAdvice.forEarlierLoad(loaded)))

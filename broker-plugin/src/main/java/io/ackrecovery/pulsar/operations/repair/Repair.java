@@ -109,7 +109,7 @@ final class Repair {
         Plan lost = hasBegun ? new Plan(account.losses()) : plan;
         List<String> consequences = new ArrayList<>(lost.consequences());
         named.filter(bookies -> !bookies.running().isEmpty())
-                .ifPresent(emptied -> consequences.add(0, RepairAdvice.MAY_BE_CUT));
+                .ifPresent(bookies -> consequences.add(0, RepairAdvice.mayBeCut(bookies.running())));
         List<Advice.Step> next = new ArrayList<>(rest.decisions());
         next.addAll(plan.checks());
         next.addAll(plan.ignored(request.compacted()));
@@ -130,6 +130,7 @@ final class Repair {
                 RepairReport.byTopic(lost),
                 plan.topicsThatAre(Trait.MAY_BE_CUT),
                 plan.topicsThatAre(Trait.REPAIRED),
+                candidates(hasBegun),
                 consequences,
                 (hasBegun ? account.steps() : plan.steps())
                         .stream().map(step -> step + ".").toList(),
@@ -138,6 +139,16 @@ final class Repair {
                 next.stream()
                         .map(step -> new Diagnosis.Step(step.text(), step.command()))
                         .toList());
+    }
+
+    /** Those of the topics that a step names, and in a preview also of those with a choice. */
+    private List<RepairReport.CandidateRow> candidates(boolean hasBegun) {
+        return Stream.concat(
+                        rest.damaged().stream().filter(each -> each.is(Trait.UNDECIDED)),
+                        plan.damaged().stream()
+                                .filter(each -> !each.is(Trait.UNDECIDED) && !(hasBegun && each.is(Trait.CHOSEN))))
+                .flatMap(topic -> topic.candidates().stream().map(each -> RepairReport.CandidateRow.of(topic, each)))
+                .toList();
     }
 
     private List<String> unrepaired() {
@@ -217,13 +228,13 @@ final class Repair {
                     .ofTopics(logs, broker.getAdminClient());
         }
         problems.addAll(unrepaired());
-        rest.damaged().stream().filter(Damage::isAny).forEach(each -> {
-            readable.remove(each.log());
-            if (Unrepaired.of(each).isEmpty()) {
-                problems.add(each + " is still damaged.");
-            }
-        });
-        problems.addAll(new RestartCheck(survey).problems(logs));
+        problems.addAll(rest.remaining());
+        rest.damaged().stream().filter(Damage::isAny).forEach(each -> readable.remove(each.log()));
+        Set<String> blocked = rest.blocked();
+        problems.addAll(new RestartCheck(survey)
+                .problems(logs.stream()
+                        .filter(log -> !Damage.none(log).isIn(blocked))
+                        .toList()));
         problems.addAll(work.failures(
                 "Reading past the losses",
                 loaded.stream().filter(each -> readable.contains(each.log())).toList(),

@@ -2,6 +2,8 @@ package io.ackrecovery.pulsar.operations.repair;
 
 import io.ackrecovery.admin.TermNames;
 import io.ackrecovery.admin.diagnose.Diagnosis;
+import io.ackrecovery.log.LogPosition;
+import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -9,9 +11,10 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The answer about a repair; openapi.json describes the fields. It names every topic with a loss. Other lists are cut off.
+ * The answer about a repair; openapi.json describes the fields. It names every topic with a loss or a candidate. Other lists are cut off.
  *
  * @param problems why the repair has not begun, has stopped, or is incomplete
  */
@@ -24,6 +27,7 @@ record RepairReport(
         List<Loss> losses,
         List<String> mayBeCut,
         List<String> repairedEarlier,
+        List<CandidateRow> candidates,
         List<String> consequences,
         List<String> steps,
         List<String> unrepaired,
@@ -84,11 +88,44 @@ record RepairReport(
         }
     }
 
+    /** A {@link Candidate}, and what the repair does with it. */
+    record CandidateRow(
+            String topic,
+            long ledger,
+            String created,
+            long readableEntries,
+            long lostEntries,
+            @Nullable String lastMessage,
+            String compactedTo,
+            boolean inTopic,
+            String choice) {
+
+        static CandidateRow of(Damage topic, Candidate candidate) {
+            return new CandidateRow(
+                    topic.topic(),
+                    candidate.id(),
+                    candidate.created().truncatedTo(ChronoUnit.SECONDS).toString(),
+                    candidate.readableEntries(),
+                    candidate.ledger().gone().cardinality(),
+                    candidate.lastMessage().map(LogPosition::toString).orElse(null),
+                    candidate.compactedTo().toString(),
+                    candidate.isListed(),
+                    choiceOf(topic, candidate));
+        }
+
+        private static String choiceOf(Damage topic, Candidate candidate) {
+            if (topic.is(Damage.Trait.CHOSEN)) {
+                return new Choice(topic).adopts(candidate) ? "use" : "give_up";
+            }
+            return topic.compacted().isPresent() ? "replaced" : "open";
+        }
+    }
+
     static RepairReport running(String id, String progress) {
         List<String> none = List.of();
         String state = TermNames.of(State.RUNNING);
         return new RepairReport(
-                id, state, progress, 0, List.of(), List.of(), none, none, none, none, none, none, List.of());
+                id, state, progress, 0, List.of(), List.of(), none, none, List.of(), none, none, none, none, List.of());
     }
 
     static List<Loss> byKind(Plan plan) {

@@ -15,7 +15,7 @@ enum Stage {
     /** First, because Pulsar deletes all versions of a schema when it misses one. */
     SCHEMAS("Drop the lost versions of %s", "schema"),
     LEDGERS("Unload %s, and give up the lost entries for good", "topic"),
-    COMPACTED("Copy what is readable of %s to a new compacted ledger", "topic"),
+    COMPACTED("Give %s a new compacted ledger", "topic"),
     SNAPSHOTS("Give up the lost snapshots of %s", "namespace"),
     /** Before a load can end a transaction. */
     PROTECT("Protect the transactions that %s may have forgotten", "coordinator"),

@@ -93,6 +93,33 @@ class AdoptionTest {
         }
     }
 
+    /** The topic's first ledger is 4 or, after a trim, 9. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            proven            | -1 | 9 | gives up ledger 1 (2 readable entries) for good; ALL these keys are LOST | lost entries
+            proven            | -1 | 7 | from ledger 7 on, so keys that were last written before that are LOST    | ALL
+            allLost           | -1 | 9 | gives up its compacted ledger                                           | ALL
+            proven            |  1 | 4 | ledger 1 (2 readable entries) for its messages up to 7:9                | LOST
+            unlisted          |  3 | 9 | DELETES ledger 3, even if another Pulsar cluster uses it                | LOST
+            unfinished        |  2 | 9 | up to 7:4; ends before 7:9; were deleted; interrupted                   | gives up
+            proven unfinished |  1 | 4 | gives up ledger 2; can come back                                        | interrupted
+            proven unfinished |  2 | 4 | gives up ledger 1                                                       | come back
+            startLost         |  4 | 4 | ledger 4 (1 readable entry); only the lost entries                      | gives up
+            """)
+    void statesWhatAChoiceLoses(String candidates, long choice, long firstLedger, String said, String notSaid) {
+        Plan plan = new Plan(List.of(new Adoption(
+                        Adoption.Pointer.LOST,
+                        Stream.of(candidates.split(" ")).map(CANDIDATES::get).toList(),
+                        Optional.of(choice))
+                .applyTo(TOPIC, new LogPosition(firstLedger, -1))));
+
+        assertThat(plan.consequences().toString())
+                .contains(TOPIC.topic())
+                .contains(said.split("; "))
+                .doesNotContain(notSaid);
+        assertThat(plan.checks()).isEmpty();
+    }
+
     @Test
     void readsChoicesAsPeopleTypeThem() {
         assertThat(RepairRequest.choices("")).isEmpty();

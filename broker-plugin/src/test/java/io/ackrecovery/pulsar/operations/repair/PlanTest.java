@@ -10,6 +10,7 @@ import io.ackrecovery.log.survey.FoundLog;
 import io.ackrecovery.pulsar.operations.repair.Damage.Compacted;
 import io.ackrecovery.pulsar.operations.repair.Damage.Trait;
 import io.ackrecovery.pulsar.operations.repair.LedgerLoss.End;
+import io.ackrecovery.store.internal.RepairAdvice;
 import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
 import java.util.List;
@@ -196,6 +197,23 @@ class PlanTest {
         Plan plan = new Plan(List.of(lost(POLICIES, HOLES).with(Trait.EXPIRING, true), lost(TOPIC, HOLES), elsewhere));
 
         assertThat(plan.step(Stage.LOAD).logs()).containsExactly(elsewhere);
+    }
+
+    @Test
+    void aBlockedNamespaceIsOneProblemAndHidesNoOther() {
+        Damage elsewhere = lost(topic("t/other", "__transaction_buffer_snapshot"), HOLES);
+        Plan plan = new Plan(List.of(
+                lost(POLICIES, HOLES).with(Trait.EXPIRING, true),
+                lost(SNAPSHOTS, HOLES),
+                lost(SEGMENTS, HOLES),
+                lost(TOPIC, HOLES),
+                elsewhere));
+
+        assertThat(plan.remaining())
+                .containsExactly(
+                        RepairAdvice.forWaitingNamespace("t/n"),
+                        TOPIC + " is still damaged.",
+                        elsewhere + " is still damaged.");
     }
 
     @Test

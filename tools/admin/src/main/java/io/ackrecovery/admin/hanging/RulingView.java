@@ -12,7 +12,21 @@ public record RulingView(
         boolean needsSearch,
         End commit,
         End abort,
-        List<String> evidence) {
+        List<String> evidence,
+        boolean idMayBeReused) {
+
+    /** For an id that only one transaction has. */
+    public RulingView(
+            String outcome,
+            @Nullable String decision,
+            String reason,
+            @Nullable String unexamined,
+            boolean needsSearch,
+            End commit,
+            End abort,
+            List<String> evidence) {
+        this(outcome, decision, reason, unexamined, needsSearch, commit, abort, evidence, false);
+    }
 
     /** With the reason as the only evidence. */
     public RulingView(

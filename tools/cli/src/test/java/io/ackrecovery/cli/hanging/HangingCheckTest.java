@@ -107,7 +107,9 @@ class HangingCheckTest {
 
         HangingTransaction found = check().transactions().get(0);
 
-        assertThat(found.commands()).containsExactly(command(Decision.COMMIT));
+        assertThat(found.commands())
+                .as("the open message follows the marker")
+                .containsExactly(command(Decision.COMMIT).replace(" --yes", ""));
     }
 
     @ParameterizedTest

@@ -22,7 +22,10 @@ function element(tag, ...children) {
   return created;
 }
 
-function instruction(decision, outcome) {
+function instruction(decision, outcome, isPreview) {
+  if (isPreview) {
+    return "Both ends may be wrong. Check in the application which client has sent the open messages.";
+  }
   if (decision === null) {
     return "No decision was found. Check in the application whether it was committed, then run one of the commands.";
   }
@@ -39,14 +42,16 @@ function evidence(reason) {
 }
 
 function hangingItem({transaction, kind, decision, outcome, reason, warnings = [], participants, commands, node}) {
+  // A command lacks --yes if the id may belong to two transactions.
+  const isPreview = commands.some((command) => !command.endsWith(" --yes"));
   return element("li",
     element("b", `${transaction}${node ? ` on ${node}` : ""} ${KINDS[kind] ?? kind}`), element("span"),
     ...participants.map((each) =>
       element("p", `${topicName(each)}${each.subscription === null ? "" : `, subscription ${each.subscription}`}: ${each.state}`)),
     ...warnings.map((warning) => element("p", warning)),
-    element("p", instruction(decision, outcome)),
+    element("p", instruction(decision, outcome, isPreview)),
     ...evidence(reason),
-    element("p", "Omit --yes for a preview."),
+    element("p", isPreview ? "This command is only a preview." : "Omit --yes for a preview."),
     ...commands.map((command) => element("code", command)));
 }
 
