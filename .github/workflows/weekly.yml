@@ -16,7 +16,7 @@ jobs:
           - weekly install build pulsar-4.2 faults-4.2
           - weekly install build pulsar-5.0 faults-5.0
           - weekly install build applications across-lines
-          - weekly install build drills
+          - weekly install build drills replacement
           - weekly install build volumes damaged-upgrade
     runs-on: ubuntu-24.04
     # The scripts install what they need from Debian's packages.

@@ -313,6 +313,18 @@ class ReleaseArchiveIT {
         }
     }
 
+    /** Under {@code --reuse-values}, Helm keeps each earlier value that the file omits. */
+    @Test
+    void theBookieValuesEmptyTheScriptOfEarlierReleases() throws IOException {
+        JsonNode values =
+                new ObjectMapper().valueToTree(yaml("bookie-values.yaml").get(0));
+
+        assertThat(values.at("/bookkeeper/additionalCommand").textValue()).isEmpty();
+        assertThat(values.at("/bookkeeper/configData/ACK_RECOVERY_BEFORE_BOOKIE")
+                        .textValue())
+                .isEmpty();
+    }
+
     @Test
     void theNodeManifestUsesTheImageOfThisVersion() throws IOException {
         List<Map<String, Object>> documents = yaml("node.yaml");

@@ -16,13 +16,14 @@ record Disaster(Fate fate, boolean brokerCrashes, boolean hasSegments, boolean r
     static final List<String> RETENTION = List.of("defaultRetentionTimeInMinutes=60", "defaultRetentionSizeInMB=100");
 
     enum Fate {
+        /** Their machines return under new ids, after the repair. */
         GONE,
         /** Under their old ids, before the repair. */
         BACK_EMPTY,
         /** After the repair. */
         BACK_WITH_DATA,
-        /** Empty and under their old ids, after the repair and BookKeeper's {@code recover}. */
-        BACK_AFTER_RECOVER,
+        /** Empty and under their old ids, after the repair and a restart of the brokers. */
+        BACK_AFTER_RESTART,
         /** Empty, with their cookies and the data integrity check, before the diagnosis. */
         BACK_WITH_CHECK
     }
@@ -31,7 +32,7 @@ record Disaster(Fate fate, boolean brokerCrashes, boolean hasSegments, boolean r
         int turn = (int) ((seed - 1) % 6);
         return new Disaster(
                 switch (loss) {
-                    case TWO_VOLUMES -> Fate.BACK_AFTER_RECOVER;
+                    case TWO_VOLUMES -> Fate.BACK_AFTER_RESTART;
                     case TWO_CHECKED_VOLUMES -> Fate.BACK_WITH_CHECK;
                     default -> Fate.values()[turn % 3];
                 },

@@ -10,6 +10,7 @@ import io.ackrecovery.it.support.PluginFiles;
 import io.ackrecovery.log.bookkeeper.LedgerDamage;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -18,6 +19,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.bookkeeper.client.BookKeeper;
+import org.apache.bookkeeper.client.BookKeeperAdmin;
+import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.pulsar.client.admin.PulsarAdmin;
 import org.apache.pulsar.client.api.MessageId;
 import org.apache.pulsar.client.api.Producer;
@@ -104,9 +107,9 @@ final class Drill {
         startApplication(before);
         awaitCommits(before, 1);
         tables.begin();
-        start(List.of(SURVIVOR));
+        cluster.startAndAwait(List.of(SURVIVOR));
         IdleSubscriptions idle = new IdleSubscriptions(client, history, options.seed(), options.subscriptions());
-        start(List.of(PulsarCluster.SPARE));
+        cluster.startAndAwait(List.of(PulsarCluster.SPARE));
         tables.grow();
         awaitCommits(before, COMMITS_PER_PHASE);
         return idle;
@@ -122,7 +125,7 @@ final class Drill {
             cluster.kill(bookie);
         }
         if (disaster.brokerCrashes()) {
-            start(List.of(crashed));
+            cluster.startAndAwait(List.of(crashed));
         } else {
             awaitTrafficOnOtherBookies();
         }
@@ -174,8 +177,8 @@ final class Drill {
                 cluster.empty(bookie);
                 cluster.awaitUnregistered(bookie);
             }
-            start(DOOMED);
-        } else if (disaster.fate() == Fate.BACK_AFTER_RECOVER) {
+            cluster.startAndAwait(DOOMED);
+        } else if (disaster.fate() == Fate.BACK_AFTER_RESTART) {
             for (String bookie : DOOMED) {
                 awaitRefusedStart(bookie);
             }
@@ -186,7 +189,7 @@ final class Drill {
             for (String bookie : DOOMED) {
                 cluster.format(bookie);
             }
-            start(DOOMED);
+            cluster.startAndAwait(DOOMED);
         }
         operator.preview(printed);
         if (disaster.repairIsKilled()) {
@@ -201,20 +204,72 @@ final class Drill {
                             .map(event -> event.where().replace("persistent://", ""))
                             .collect(Collectors.toSet()));
         }
-        if (disaster.fate() == Fate.BACK_AFTER_RECOVER) {
-            String ids = DOOMED.stream().map(cluster::bookieId).collect(Collectors.joining(","));
-            cluster.bookKeeperShell(
-                    SURVIVOR, "recover", "--force", "--skipUnrecoverableLedgers", "--deleteCookie", ids);
-            start(DOOMED);
-        } else if (disaster.fate() != Fate.BACK_WITH_CHECK) {
-            operator.restoreCopies(result, SURVIVOR);
-        }
+        restoreCopies(result);
         operator.requireNoFindings();
         if (disaster.fate() == Fate.BACK_EMPTY) {
             cluster.bookKeeperShell(SURVIVOR, "autorecovery", "--enable");
         } else if (disaster.fate() == Fate.BACK_WITH_DATA) {
-            start(DOOMED);
+            cluster.startAndAwait(DOOMED);
         }
+    }
+
+    /** Follows the last step of the repair's result. */
+    private void restoreCopies(String result) throws Exception {
+        BookieReplacement replace = new BookieReplacement(cluster);
+        assertThat(result).containsIgnoringWhitespaces("new ids, or restart all brokers");
+        if (disaster.fate() == Fate.BACK_EMPTY || disaster.fate() == Fate.BACK_WITH_CHECK) {
+            replace.restartBrokers();
+        }
+        if (disaster.fate() != Fate.BACK_WITH_CHECK) {
+            PulsarCluster.awaitRecovery().untilAsserted(() -> replace.paste(SURVIVOR, result));
+        }
+        if (disaster.fate() == Fate.GONE) {
+            for (String bookie : DOOMED) {
+                cluster.rename(bookie);
+                cluster.empty(bookie);
+            }
+            cluster.startAndAwait(DOOMED);
+        } else if (disaster.fate() == Fate.BACK_AFTER_RESTART) {
+            repeatUntilCopied(replace, result);
+            replace.restartBrokers();
+            for (String bookie : DOOMED) {
+                assertThat(replace.paste(SURVIVOR, BookieReplacement.commandOf("repair.md", cluster.bookieId(bookie))))
+                        .as("the ledgers without a copy")
+                        .contains("ensembles");
+                cluster.format(bookie);
+            }
+            cluster.startAndAwait(DOOMED);
+        }
+    }
+
+    private void repeatUntilCopied(BookieReplacement replace, String result) throws Exception {
+        BookKeeper bookKeeper = cluster.bookKeeper();
+        try {
+            PulsarCluster.awaitRecovery().untilAsserted(() -> {
+                replace.paste(SURVIVOR, result);
+                assertThat(withOneCopy(bookKeeper)).isEmpty();
+            });
+        } finally {
+            bookKeeper.close();
+        }
+        say("The copies are restored.");
+    }
+
+    private List<String> withOneCopy(BookKeeper bookKeeper) throws Exception {
+        List<String> doomed = DOOMED.stream().map(cluster::bookieId).toList();
+        List<String> found = new ArrayList<>();
+        for (long id : new BookKeeperAdmin(bookKeeper).listLedgers()) {
+            LedgerMetadata ledger = bookKeeper.getLedgerMetadata(id).get();
+            if (ledger.getAllEnsembles().keySet().stream()
+                    .filter(first -> !ledger.isClosed() || first <= ledger.getLastEntryId())
+                    .anyMatch(first -> LedgerDamage.copiesOf(ledger, first)
+                                    .filter(doomed::contains)
+                                    .count()
+                            == 1)) {
+                found.add(id + " " + ledger.toSafeString());
+            }
+        }
+        return found;
     }
 
     private void awaitRefusedStart(String bookie) throws Exception {
@@ -261,14 +316,7 @@ final class Drill {
         for (String broker : PulsarCluster.BROKERS) {
             cluster.kill(broker);
         }
-        start(PulsarCluster.BROKERS);
-    }
-
-    private void start(List<String> servers) throws IOException {
-        for (String server : servers) {
-            cluster.start(server);
-        }
-        cluster.awaitReady();
+        cluster.startAndAwait(PulsarCluster.BROKERS);
     }
 
     private void startApplication(Path history) throws IOException {

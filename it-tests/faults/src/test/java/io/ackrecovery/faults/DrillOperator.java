@@ -159,17 +159,6 @@ final class DrillOperator {
         return commands(shell.run(TOOL + "find-hanging").output(), TOOL + "end-transaction ");
     }
 
-    /** Runs BookKeeper's command from this output on the host of that bookie. */
-    void restoreCopies(String output, String bookie) throws Exception {
-        String shellCommand = "bookkeeper shell ";
-        cluster.bookKeeperShell(
-                bookie,
-                commands(output, shellCommand)
-                        .get(0)
-                        .substring(shellCommand.length())
-                        .split(" "));
-    }
-
     void requireNoFindings() throws IOException {
         // A bookie may still be copying its entries back.
         String diagnosis = PulsarCluster.awaitRecovery()

@@ -97,7 +97,10 @@ public final class FaultRun {
             PluginFiles plugin = options.release().isPresent()
                     ? PluginFiles.released(options.release().get())
                     : PluginFiles.current();
-            if (!options.loss().needsRepair()) {
+            if (options.loss() == Loss.ALL_IN_TURN || options.loss() == Loss.ALL_WITHOUT_RESTART) {
+                new ReplacementDrill(cluster, options).run(plugin);
+                status = 0;
+            } else if (options.loss() == Loss.VOLUME || options.loss() == Loss.VOLUME_AND_COOKIE) {
                 new VolumeDrill(cluster, options).run(plugin);
                 status = 0;
             } else if (options.drill() > 0) {

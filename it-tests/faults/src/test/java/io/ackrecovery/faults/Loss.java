@@ -6,18 +6,18 @@ import java.util.Locale;
 enum Loss {
     /** Two bookies; see {@link Disaster}. */
     BOOKIES,
-    /** The volume of one bookie with the shipped Helm values. */
+    /** The volume of one bookie, which returns by the manual's steps. */
     VOLUME,
     /** The volume and the cookie of one bookie. */
     VOLUME_AND_COOKIE,
     /** The volumes of two bookies. */
     TWO_VOLUMES,
     /** The volumes of two bookies with BookKeeper's data integrity check. */
-    TWO_CHECKED_VOLUMES;
-
-    boolean needsRepair() {
-        return this != VOLUME && this != VOLUME_AND_COOKIE;
-    }
+    TWO_CHECKED_VOLUMES,
+    /** The volumes of all bookies, one after the other. */
+    ALL_IN_TURN,
+    /** The control of {@link #ALL_IN_TURN}, with steps that lose messages. */
+    ALL_WITHOUT_RESTART;
 
     @Override
     public String toString() {

@@ -71,9 +71,12 @@ final class PulsarCluster implements AutoCloseable {
     /** What must work again after the last fault does so within this time. */
     static final Duration RECOVERY = Duration.ofMinutes(2);
 
-    /** BookKeeper's data integrity check, and the wire protocol that Pulsar's own file sets. */
+    /** As in Pulsar's own {@code bookkeeper.conf}. */
+    static final String WIRE_PROTOCOL = "useV2WireProtocol=true";
+
+    /** BookKeeper's data integrity check. */
     static final List<String> INTEGRITY_CHECK =
-            List.of("dataIntegrityChecking=true", "dataIntegrityStampMissingCookies=true", "useV2WireProtocol=true");
+            List.of("dataIntegrityChecking=true", "dataIntegrityStampMissingCookies=true", WIRE_PROTOCOL);
 
     /** The size of a bookie's disk if the hosts are isolated. */
     private static final int DISK_MEBIBYTES = 768;
@@ -86,6 +89,9 @@ final class PulsarCluster implements AutoCloseable {
 
     /** Time for a process to start on a busy machine. */
     static final Duration START = Duration.ofMinutes(4);
+
+    /** {@code decommissionbookie} sleeps for up to five minutes between its checks. */
+    private static final Duration SHELL_COMMAND = Duration.ofMinutes(12);
 
     private static final String BOOKIE_DRIVER =
             "-Dbookkeeper.metadata.bookie.drivers=org.apache.pulsar.metadata.bookkeeper.PulsarMetadataBookieDriver";
@@ -103,9 +109,9 @@ final class PulsarCluster implements AutoCloseable {
     private final Set<String> stopped = ConcurrentHashMap.newKeySet();
     private final Map<String, String> providers = new ConcurrentHashMap<>();
     private final Map<String, Integer> generations = new ConcurrentHashMap<>();
+    private final Map<String, String> idSuffixes = new ConcurrentHashMap<>();
     private final Consumer<String> restarted;
     private final ScheduledExecutorService operator = Executors.newSingleThreadScheduledExecutor();
-    private volatile boolean hasBookieValues;
     private volatile List<String> bookieSettings = List.of();
     private String[] application;
     private long providerChanged;
@@ -225,7 +231,12 @@ final class PulsarCluster implements AutoCloseable {
     }
 
     String bookieId(String bookie) {
-        return bookie + "-" + generation(bookie);
+        return bookie + "-" + generation(bookie) + idSuffixes.getOrDefault(bookie, "");
+    }
+
+    /** From its next start, the bookie has a new id at its old address. */
+    void rename(String bookie) {
+        idSuffixes.merge(bookie, "-new", String::concat);
     }
 
     private int generation(String bookie) {
@@ -316,16 +327,14 @@ final class PulsarCluster implements AutoCloseable {
             process = JavaProcess.server(home, prefix, "org.apache.zookeeper.server.ZooKeeperServerMain", "zoo.cfg");
         } else if (isBookie(name)) {
             writeBookieConf(name);
-            process = hasBookieValues
-                    ? BookieContainer.start(home, prefix, BOOKIE_DRIVER, CLIENT_DRIVER)
-                    : JavaProcess.server(
-                            home,
-                            prefix,
-                            BOOKIE_DRIVER,
-                            CLIENT_DRIVER,
-                            "org.apache.bookkeeper.server.Main",
-                            "--conf",
-                            "bookkeeper.conf");
+            process = JavaProcess.server(
+                    home,
+                    prefix,
+                    BOOKIE_DRIVER,
+                    CLIENT_DRIVER,
+                    "org.apache.bookkeeper.server.Main",
+                    "--conf",
+                    "bookkeeper.conf");
         } else if (BROKERS.contains(name)) {
             process = JavaProcess.broker(home, prefix, "conf/" + provider(name) + ".conf");
         } else {
@@ -337,37 +346,36 @@ final class PulsarCluster implements AutoCloseable {
     /** The storage class is that of Pulsar's distribution, not BookKeeper's default. */
     private void writeBookieConf(String bookie) throws IOException {
         Files.writeString(folder.resolve(bookie).resolve("bookkeeper.conf"), """
-                bookieId=%1$s-%2$d
-                bookiePort=%3$d
-                advertisedAddress=%4$s
-                listeningInterface=%5$s
+                bookieId=%1$s
+                bookiePort=%2$d
+                advertisedAddress=%3$s
+                listeningInterface=%4$s
                 allowLoopback=true
-                metadataServiceUri=metadata-store:%6$s
+                metadataServiceUri=metadata-store:%5$s
                 httpServerEnabled=true
                 httpServerClass=org.apache.bookkeeper.http.vertx.VertxHttpServer
-                httpServerHost=%4$s
-                httpServerPort=%7$d
+                httpServerHost=%3$s
+                httpServerPort=%6$d
                 statsProviderClass=org.apache.pulsar.broker.stats.prometheus.metrics.PrometheusMetricsProvider
-                journalDirectory=%10$s/journal
-                ledgerDirectories=%10$s/ledgers
-                ledgerStorageClass=%11$s
+                journalDirectory=%9$s/journal
+                ledgerDirectories=%9$s/ledgers
+                ledgerStorageClass=%10$s
                 dbStorage_writeCacheMaxSizeMb=16
                 dbStorage_readAheadCacheMaxSizeMb=16
                 journalPreAllocSizeMB=1
                 journalMaxSizeMB=16
                 logSizeLimit=33554432
                 diskCheckInterval=1000
-                diskUsageThreshold=%9$s
+                diskUsageThreshold=%8$s
                 diskUsageWarnThreshold=0.65
-                minUsableSizeForHighPriorityWrites=%8$d
+                minUsableSizeForHighPriorityWrites=%7$d
                 minUsableSizeForIndexFileCreation=1000000
                 minUsableSizeForEntryLogCreation=1000000
                 autoRecoveryDaemonEnabled=true
                 auditorPeriodicCheckInterval=0
-                %12$s
+                %11$s
                 """.formatted(
-                        bookie,
-                        generation(bookie),
+                        bookieId(bookie),
                         port(bookie),
                         hosts.address(bookie),
                         hosts.networkInterface(),
@@ -384,11 +392,6 @@ final class PulsarCluster implements AutoCloseable {
     /** Further lines of {@code bookkeeper.conf}, for the next start of each bookie. */
     void setBookieSettings(List<String> lines) {
         bookieSettings = lines;
-    }
-
-    /** From their next start, the bookies run the command of the shipped Helm values. */
-    void useBookieValues() {
-        hasBookieValues = true;
     }
 
     /** Returns the file that takes the space. Only if the hosts are isolated. */
@@ -425,8 +428,8 @@ final class PulsarCluster implements AutoCloseable {
         bookKeeperShell(bookie, "bookieformat", "-nonInteractive", "-force", "-deleteCookie");
     }
 
-    /** Runs {@code bookkeeper shell} on the host of a bookie. It must succeed. */
-    void bookKeeperShell(String bookie, String... arguments) throws IOException, InterruptedException {
+    /** Runs {@code bookkeeper shell} on the host of a bookie. It must succeed. Returns its output. */
+    String bookKeeperShell(String bookie, String... arguments) throws IOException, InterruptedException {
         String[] main = Stream.concat(
                         Stream.of(
                                 BOOKIE_DRIVER,
@@ -438,9 +441,11 @@ final class PulsarCluster implements AutoCloseable {
                 .toArray(String[]::new);
         Path home = Files.createDirectories(folder.resolve(bookie).resolve("shell"));
         try (JavaProcess shell = JavaProcess.server(home, hosts.prefix(bookie), main)) {
+            Awaitility.await().atMost(SHELL_COMMAND).until(() -> !shell.isAlive());
             assertThat(shell.awaitExit())
                     .as("%s, see %s", List.of(arguments), home)
                     .isZero();
+            return shell.newOut();
         }
     }
 
@@ -469,6 +474,13 @@ final class PulsarCluster implements AutoCloseable {
     synchronized void start(String name) throws IOException {
         stopped.remove(name);
         launch(name);
+    }
+
+    void startAndAwait(List<String> servers) throws IOException {
+        for (String server : servers) {
+            start(server);
+        }
+        awaitReady();
     }
 
     void signal(String name, String signal) throws IOException, InterruptedException {

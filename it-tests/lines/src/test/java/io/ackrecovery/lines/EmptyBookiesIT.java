@@ -205,7 +205,8 @@ class EmptyBookiesIT {
     }
 
     private static String restore(List<String> bookies) {
-        return "bookkeeper shell recover --force " + (bookies.size() > 1 ? "--skipUnrecoverableLedgers " : "")
+        return "bookkeeper shell "
+                + (bookies.size() > 1 ? "recover --force --skipUnrecoverableLedgers " : "decommissionbookie -bookieid ")
                 + String.join(",", new TreeSet<>(bookies));
     }
 

@@ -18,6 +18,26 @@ public final class BookieAdvice {
     public static final String EMPTY_DISK = "If a bookie refuses to start with an empty disk, check its mounts."
             + " Do not format it or delete its cookie by hand: follow docs/lost-disk.md.";
 
+    /**
+     * Comes before any step that deletes the cookie, after which an empty bookie can start by itself. An empty disk has
+     * no fences, so an idle writer that still knows the id could write to a closed ledger.
+     */
+    static final String NEW_ID_OR_RESTART =
+            "Give it a new bookieId. If it must keep its id, restart all brokers while it"
+                    + " is down, or confirmed messages can be LOST later.";
+
+    static final String DECOMMISSION = "bookkeeper shell decommissionbookie -bookieid ";
+
+    /**
+     * After a repair, {@code decommissionbookie} waits for the ledgers without a copy, and autorecovery pauses after each.
+     * This keeps the cookies, and so the empty bookies stay down.
+     */
+    static final String RECOVER = "bookkeeper shell recover --force --skipUnrecoverableLedgers ";
+
+    static final String AFTER_REPAIR =
+            "Restore the missing copies. Give empty bookies new ids, or restart all brokers before"
+                    + " they return under the old ones. If they are back, restart all brokers now: docs/repair.md#bring-the-bookies-back.";
+
     /** What is known about the bookies of unreadable data. */
     public enum Disks {
         /** The ledger was deleted, or the failure names none. */
@@ -84,14 +104,14 @@ public final class BookieAdvice {
         return Advice.inOrder(
                 Step.of("Start them. Recoveries and consumers then continue by themselves. " + EMPTY_DISK),
                 // No command to paste, because a bookie that still has its disks cannot start without its cookie.
-                Step.of("If only one bookie has lost a disk, restore its copies. Once it is listed here, run"
-                        + " 'bookkeeper shell recover --force --deleteCookie ID', and start it with empty directories"
-                        + " after that has succeeded. Add a bookie first if too few remain for an ensemble."
-                        + " A new id at the old address is safe only once the old id is listed here."),
+                Step.of("If only one bookie has lost a disk, wait until it is listed here. " + NEW_ID_OR_RESTART
+                        + " Add a bookie if too few remain for an ensemble. With autorecovery running, run '"
+                        + DECOMMISSION
+                        + "ID' for the old id. Start the bookie with empty directories after that has succeeded."),
                 REPAIR,
                 Step.of(
                         "A retired bookie counts as down while it has a cookie. Keep the cookie if its id may be used again."
-                                + " Otherwise delete it after the repair and BookKeeper's recovery,"
+                                + " Otherwise delete it once its copies are restored,"
                                 + " with 'bookkeeper shell cookie_delete HOST:PORT'. For an id of another form, delete"
                                 + " /ledgers/cookies/ID in BookKeeper's metadata store."));
     }

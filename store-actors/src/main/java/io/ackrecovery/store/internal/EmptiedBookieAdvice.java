@@ -49,6 +49,7 @@ public record EmptiedBookieAdvice(EmptiedBookies found) {
         boolean mayHaveLost = found.withoutCopy() > 0 || found.bookies().size() > 1;
         // A bookie with the data integrity check can have lost only one directory, and hold the last copy of an entry.
         List<String> toStop = mayHaveLost ? found.unprotected() : found.bookies();
+        String ids = quoted(String.join(",", toStop));
         List<Step> steps = new ArrayList<>();
         if (mayHaveLost) {
             steps.add(Step.of("Check the mounts first: a bookie that has started without its disk looks empty too."
@@ -73,13 +74,15 @@ public record EmptiedBookieAdvice(EmptiedBookies found) {
         }
         if (mayHaveLost) {
             steps.add(repair);
-        }
-        if (!toStop.isEmpty()) {
+            if (!toStop.isEmpty()) {
+                steps.add(Step.of(BookieAdvice.AFTER_REPAIR, BookieAdvice.RECOVER + ids));
+            }
+        } else {
+            steps.add(Step.of("Wait until diagnose reports it as down. " + BookieAdvice.NEW_ID_OR_RESTART));
             steps.add(Step.of(
-                    "Let BookKeeper restore the copies on other bookies. Add a bookie first if too few remain for an"
-                            + " ensemble. Start the stopped ones only after this command has succeeded, and with their disks in place.",
-                    "bookkeeper shell recover --force " + (mayHaveLost ? "--skipUnrecoverableLedgers " : "")
-                            + quoted(String.join(",", toStop))));
+                    "With autorecovery running, decommission the old id. Add a bookie first if too few remain for an ensemble."
+                            + " After this has succeeded, check the mounts, and start the bookie with empty directories.",
+                    BookieAdvice.DECOMMISSION + ids));
         }
         return new Advice(steps);
     }

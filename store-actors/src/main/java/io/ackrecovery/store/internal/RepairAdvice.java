@@ -155,8 +155,8 @@ public final class RepairAdvice {
     /** @param bookies ids that need no quotes in a shell */
     public static Step toCopyTheRest(Collection<String> bookies, boolean isAllRepaired) {
         return new Step(
-                "Let BookKeeper restore the missing copies, unless its autorecovery does.",
+                BookieAdvice.AFTER_REPAIR,
                 isAllRepaired ? List.of() : List.of("Repair all namespaces first."),
-                "bookkeeper shell recover --force --skipUnrecoverableLedgers " + String.join(",", bookies));
+                BookieAdvice.RECOVER + String.join(",", bookies));
     }
 }

@@ -11,12 +11,18 @@ import org.junit.jupiter.api.Test;
 class BookieAdviceTest {
 
     @Test
-    void aBookieThatIsDownIsRecoveredBeforeItStartsEmpty() {
+    void aBookieThatIsDownIsDecommissionedBeforeItStartsEmpty() {
         Advice advice = BookieAdvice.forBookiesDown();
 
         assertThat(text(advice))
-                .containsSubsequence("mounts", "listed here", "recover --force --deleteCookie ID", "start it")
-                .doesNotContain("dataIntegrity");
+                .containsSubsequence(
+                        "mounts",
+                        "listed here",
+                        "new bookieId",
+                        "restart all brokers",
+                        "decommissionbookie -bookieid ID",
+                        "Start the bookie")
+                .doesNotContain("dataIntegrity", "shell recover");
         assertThat(advice.steps())
                 .as("nothing to paste while its disk may be intact")
                 .allMatch(step -> step.command() == null);
@@ -26,7 +32,13 @@ class BookieAdviceTest {
     void oneEmptyBookieGetsTheSameStepsWithAndWithoutTheIntegrityCheck() {
         assertThat(emptied(List.of("a"), List.of(), 0))
                 .endsWith(emptied(List.of("a"), List.of("a"), 0))
-                .containsSubsequence("only if you can keep it down", "Stop a now", "recover --force a")
+                .containsSubsequence(
+                        "only if you can keep it down",
+                        "Stop a now",
+                        "as down",
+                        "new bookieId",
+                        "restart all brokers",
+                        "decommissionbookie -bookieid a")
                 .doesNotContain("repair");
     }
 
@@ -42,7 +54,16 @@ class BookieAdviceTest {
     @Test
     void aCheckingBookieThatMayHaveTheLastCopyKeepsRunning() {
         assertThat(emptied(List.of("a", "b"), List.of("b"), 1))
-                .contains("Stop b now", "do not restart", "--skipUnrecoverableLedgers b");
+                .contains("Stop b now", "do not restart", "new ids, or restart all brokers")
+                .endsWith("--skipUnrecoverableLedgers b");
+    }
+
+    @Test
+    void afterARepairNoOldIdReturnsWithoutARestartOfTheBrokers() {
+        Advice.Step step = RepairAdvice.toCopyTheRest(List.of("a", "b"), true);
+
+        assertThat(step.text()).contains("new ids, or restart all brokers");
+        assertThat(step.command()).endsWith("a,b").doesNotContain("deleteCookie");
     }
 
     private static String emptied(List<String> bookies, List<String> withoutCheck, int withoutCopy) {

@@ -179,7 +179,7 @@ class ClusterExplainerTest {
     }
 
     @Test
-    void oneEmptiedBookieIsStoppedAndRecovered() {
+    void oneEmptiedBookieIsStoppedAndDecommissioned() {
         List<String> one = List.of("a;b");
         Finding refilling = explain(new EmptiedBookies(one, List.of(), 3, 0, List.of(), List.of(), null))
                 .findings()
@@ -189,10 +189,10 @@ class ClusterExplainerTest {
                 .get(0);
 
         assertThat(refilling.toString())
-                .contains("bookies_emptied", "Stop a;b", "recover --force 'a;b'")
+                .contains("bookies_emptied", "Stop a;b", "decommissionbookie -bookieid 'a;b'")
                 .doesNotContain("may have been cut", "repair");
         assertThat(formatted.toString())
-                .contains("Stop a;b", "may have been cut", "orders", "recover --force 'a;b'")
+                .contains("Stop a;b", "may have been cut", "orders", "decommissionbookie -bookieid 'a;b'")
                 .doesNotContain("repair");
     }
 
