@@ -13,8 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.apache.bookkeeper.mledger.Position;
-import org.apache.bookkeeper.mledger.impl.ManagedCursorImpl;
 import org.apache.bookkeeper.mledger.impl.ManagedLedgerImpl;
 
 /**
@@ -25,7 +23,7 @@ public final class ManagedLedgerLog extends BookKeeperLog {
     private final LogParts parts;
     private final LogPosition topicStart;
     private final boolean owning;
-    private final boolean skipsDeleted;
+    private final DeletedEntries deleted;
     private final Consumer<LogPosition> beforeTrim;
 
     private ManagedLedgerLog(
@@ -44,7 +42,9 @@ public final class ManagedLedgerLog extends BookKeeperLog {
         this.parts = parts;
         this.topicStart = null;
         this.owning = owning;
-        this.skipsDeleted = skipsDeleted;
+        this.deleted = skipsDeleted
+                ? DeletedEntries.of(parts.cursor(), LedgerChain.of(parts.managedLedger()), first())
+                : DeletedEntries.NONE;
         this.beforeTrim = beforeTrim;
     }
 
@@ -89,7 +89,7 @@ public final class ManagedLedgerLog extends BookKeeperLog {
         this.parts = parts;
         this.topicStart = after;
         this.owning = false;
-        this.skipsDeleted = false;
+        this.deleted = DeletedEntries.NONE;
         this.beforeTrim = upTo -> {};
     }
 
@@ -137,16 +137,7 @@ public final class ManagedLedgerLog extends BookKeeperLog {
     /** The owner of a coordinator's log deletes the entries of each transaction that has ended. */
     @Override
     LogPosition skipDeleted(LogPosition from) {
-        if (!skipsDeleted || parts.cursor().getTotalNonContiguousDeletedMessagesRange() == 0) {
-            return from;
-        }
-        Position entry = Positions.toManagedLedger(from);
-        if (!parts.cursor().isMessageDeleted(entry)) {
-            return from;
-        }
-        return parts.cursor() instanceof ManagedCursorImpl cursor
-                ? Positions.fromManagedLedger(cursor.getNextAvailablePosition(entry))
-                : from.next();
+        return deleted.skip(from);
     }
 
     /** Uses the state of the managed ledger in memory, without a remote call. */

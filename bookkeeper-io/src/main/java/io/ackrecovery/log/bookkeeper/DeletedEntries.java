@@ -1,0 +1,51 @@
+package io.ackrecovery.log.bookkeeper;
+
+import io.ackrecovery.log.LogPosition;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.apache.bookkeeper.mledger.ManagedCursor;
+import org.apache.bookkeeper.mledger.Position;
+import org.apache.bookkeeper.mledger.impl.ManagedCursorImpl;
+
+/**
+ * The entries that a cursor had deleted individually when its log was opened. A copy, because the cursor answers under
+ * a lock, for which no actor or callback may wait. Immutable.
+ */
+final class DeletedEntries {
+
+    static final DeletedEntries NONE = new DeletedEntries();
+
+    /** From the first entry of each range to the position after it. */
+    private final NavigableMap<LogPosition, LogPosition> ranges = new TreeMap<>();
+
+    private DeletedEntries() {}
+
+    /** Takes the lock of the cursor. Asks entry by entry, because the type of its ranges differs between the lines. */
+    static DeletedEntries of(ManagedCursor cursor, LedgerChain chain, LogPosition first) {
+        if (cursor.getTotalNonContiguousDeletedMessagesRange() == 0) {
+            return NONE;
+        }
+        DeletedEntries deleted = new DeletedEntries();
+        deleted.ranges.put(LogPosition.EARLIEST, first);
+        LogPosition entry = first;
+        while (!entry.isAfter(chain.end())) {
+            Position position = Positions.toManagedLedger(entry);
+            LogPosition next = entry.next();
+            if (cursor.isMessageDeleted(position)) {
+                if (cursor instanceof ManagedCursorImpl stored) {
+                    next = Positions.fromManagedLedger(stored.getNextAvailablePosition(position));
+                }
+                deleted.ranges.put(entry, next);
+            }
+            entry = chain.nextValid(next);
+        }
+        return deleted;
+    }
+
+    /** The position after the range that has this entry, or the entry itself. */
+    LogPosition skip(LogPosition entry) {
+        Map.Entry<LogPosition, LogPosition> range = ranges.floorEntry(entry);
+        return range != null && range.getValue().isAfter(entry) ? range.getValue() : entry;
+    }
+}
