@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.receptionist.Receptionist;
 
@@ -25,7 +26,7 @@ final class AnswerCollector {
 
     /** @param asked addresses of the nodes that must answer */
     static Behavior<Object> create(ClusterGuardian.Ask ask, Set<String> asked, Duration limit) {
-        return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
+        Behavior<Object> collecting = Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             timers.startSingleTimer(new AnswerTimeout(), limit);
             AnswerCollector collector = new AnswerCollector(ask, asked);
             ActorRef<Object> self = context.getSelf();
@@ -40,6 +41,8 @@ final class AnswerCollector {
                     .onMessage(AnswerTimeout.class, due -> collector.end())
                     .build();
         }));
+        // The timer still answers the request.
+        return Behaviors.supervise(collecting).onFailure(SupervisorStrategy.resume());
     }
 
     private Behavior<Object> onAnswer(PeerReply answer) {

@@ -5,6 +5,7 @@ import io.ackrecovery.supervisor.policy.Causes;
 import io.ackrecovery.supervisor.policy.Ticker;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.Done;
@@ -13,6 +14,8 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.PreRestart;
+import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -36,7 +39,7 @@ final class ClusterRestarter extends AbstractBehavior<ClusterRestarter.Command> 
     private final Duration endTimeout;
     private final Ticker ticker;
     private final RandomGenerator random;
-    private boolean restart;
+    private final AtomicBoolean hasStarted;
     private int failures;
     private long startedAt;
     private CompletableFuture<Void> leaving;
@@ -65,8 +68,10 @@ final class ClusterRestarter extends AbstractBehavior<ClusterRestarter.Command> 
             AtomicReference<ActorSystem<ClusterGuardian.Ask>> current,
             ClusterSettings settings,
             Ticker ticker,
-            RandomGenerator random) {
+            RandomGenerator random,
+            AtomicBoolean hasStarted) {
         super(context);
+        this.hasStarted = hasStarted;
         this.timers = timers;
         this.starter = starter;
         this.current = current;
@@ -84,10 +89,17 @@ final class ClusterRestarter extends AbstractBehavior<ClusterRestarter.Command> 
             ClusterSettings settings,
             Ticker ticker,
             RandomGenerator random) {
-        return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
+        // Outlives a restart of this actor: a node that starts again must not found a second cluster.
+        AtomicBoolean hasStarted = new AtomicBoolean();
+        Behavior<Command> restarter = Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             context.getSelf().tell(new StartDue());
-            return new ClusterRestarter(context, timers, starter, current, settings, ticker, random);
+            return new ClusterRestarter(context, timers, starter, current, settings, ticker, random, hasStarted);
         }));
+        return Behaviors.supervise(restarter)
+                .onFailure(SupervisorStrategy.restartWithBackoff(
+                        settings.restartBackoff().min(),
+                        settings.restartBackoff().max(),
+                        0));
     }
 
     @Override
@@ -98,6 +110,7 @@ final class ClusterRestarter extends AbstractBehavior<ClusterRestarter.Command> 
                 .onMessage(Ended.class, this::onEnded)
                 .onMessage(Leave.class, this::onLeave)
                 .onSignal(PostStop.class, stopped -> onPostStop())
+                .onSignal(PreRestart.class, failed -> onPreRestart())
                 .build();
     }
 
@@ -110,15 +123,23 @@ final class ClusterRestarter extends AbstractBehavior<ClusterRestarter.Command> 
         return this;
     }
 
+    private Behavior<Command> onPreRestart() {
+        if (leaving != null) {
+            getContext().getSelf().tell(new Leave(leaving));
+        }
+        return onPostStop();
+    }
+
     private Behavior<Command> onStartDue() {
         try {
+            boolean restart = hasStarted.get();
             ActorSystem<ClusterGuardian.Ask> system = starter.start(restart);
             if (!restart && settings.isUnprotected()) {
                 log.warn(
                         "Cluster port accepts nodes without TLS, set ack-recovery.cluster.tls: address={}",
                         settings.bindAddress());
             }
-            restart = true;
+            hasStarted.set(true);
             startedAt = ticker.nanos();
             current.set(system);
             getContext().pipeToSelf(system.getWhenTerminated(), (done, failure) -> new Ended(system, true));

@@ -1,6 +1,7 @@
 package io.ackrecovery.cli.node;
 
 import io.ackrecovery.log.LogKind;
+import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.supervisor.RecoverySupervisor;
 import io.ackrecovery.supervisor.RecoverySupervisor.Close;
 import io.ackrecovery.supervisor.RecoverySupervisor.Recover;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -66,10 +68,12 @@ final class LogWatch extends AbstractBehavior<LogWatch.Message> {
             boolean skipLostData,
             CompletionTimes completed,
             ActorRef<RecoverySupervisor.Command> supervisor) {
-        return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
+        Behavior<Message> watch = Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             context.getSelf().tell(new ScanDue());
             return new LogWatch(context, timers, watched, settings, skipLostData, completed, supervisor);
         }));
+        // A restart would forget which recoveries to close.
+        return Behaviors.supervise(watch).onFailure(SupervisorStrategy.resume());
     }
 
     @Override
@@ -85,12 +89,13 @@ final class LogWatch extends AbstractBehavior<LogWatch.Message> {
     private Behavior<Message> onScanDue(ScanDue due) {
         getContext()
                 .pipeToSelf(
-                        watched.names().get(),
+                        Stages.call(watched.names()),
                         (names, failure) -> failure == null ? new ScanSucceeded(names) : new ScanFailed(failure));
         return this;
     }
 
     private Behavior<Message> onScanSucceeded(ScanSucceeded scan) {
+        scheduleScan();
         Set<String> current = new HashSet<>(scan.names());
         known.stream().filter(name -> !current.contains(name)).forEach(this::close);
         known.retainAll(current);
@@ -102,7 +107,7 @@ final class LogWatch extends AbstractBehavior<LogWatch.Message> {
                 recover(name);
             }
         }
-        return scheduleScan();
+        return this;
     }
 
     private Behavior<Message> onScanFailed(ScanFailed scan) {
