@@ -11,10 +11,10 @@ import io.ackrecovery.log.bookkeeper.Positions;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.buffer.BufferStart.Source;
 import io.ackrecovery.pulsar.logs.BrokerLog;
-import io.ackrecovery.pulsar.logs.BrokerLogs;
 import io.ackrecovery.pulsar.logs.LoadRequest;
 import io.ackrecovery.pulsar.logs.LoadRequest.LogOpener;
 import io.ackrecovery.pulsar.logs.LoadRequest.OpenLog;
+import io.ackrecovery.pulsar.logs.OwnerCalls;
 import io.ackrecovery.pulsar.logs.TxnIds;
 import io.ackrecovery.pulsar.runtime.BrokerSupervision;
 import io.ackrecovery.store.BufferTransactions;
@@ -51,6 +51,7 @@ final class BufferLoadRequest implements LoadRequest {
     private final SupervisedTransactionBuffer buffer;
     private final BrokerSupervision supervision;
     private final String log;
+    private final OwnerCalls calls;
     private final BufferTransactions transactions;
 
     /**
@@ -65,7 +66,7 @@ final class BufferLoadRequest implements LoadRequest {
     /** Completes once, so that all attempts add to {@link #transactions} from the same starting point. */
     private final CompletableFuture<BufferStart> start = new CompletableFuture<>();
 
-    /** Ends after {@link #start} is complete, or fails. Used only by the log's actor. */
+    /** Ends after {@link #start} is complete, or fails. Used only through {@link #calls}. */
     private CompletableFuture<Void> reading = CompletableFuture.completedFuture(null);
 
     /** @param from empty if the snapshot has to be read again */
@@ -83,14 +84,14 @@ final class BufferLoadRequest implements LoadRequest {
                 && topic.getLastPosition().getEntryId() < 0;
         from.ifPresent(this::follow);
         log = LogKind.bufferOf(TopicName.get(topic.getName()).getPersistenceNamingEncoding());
+        calls = supervision.newCalls(log);
         transactions =
                 new BufferTransactions(transaction -> recovery.checkAbortedTransaction(TxnIds.toPulsar(transaction)));
     }
 
     void start() {
         buffer.resume();
-        supervision.failOnEnd(log, this, buffer.getTransactionBufferFuture());
-        supervision.logs().tell(new BrokerLogs.Load(log, this));
+        supervision.load(log, this, buffer.getTransactionBufferFuture());
     }
 
     private void follow(CompletableFuture<BufferStart> read) {
@@ -124,8 +125,13 @@ final class BufferLoadRequest implements LoadRequest {
         return Optional.ofNullable(start.getNow(null)).filter(from -> from.source() == Source.SNAPSHOT);
     }
 
+    @Override
+    public OwnerCalls calls() {
+        return calls;
+    }
+
     private void tell(BrokerLog.Command message) {
-        supervision.logs().tell(new BrokerLogs.ToLog(log, message));
+        supervision.tell(log, message);
     }
 
     /** Asks the buffer, because Pulsar resumes a topic whose deletion fails. */
@@ -178,6 +184,11 @@ final class BufferLoadRequest implements LoadRequest {
     @Override
     public void recovered() {
         if (recovery.hasEnded()) {
+            return;
+        }
+        Optional<Exception> closed = closedReason();
+        if (closed.isPresent()) {
+            failed(closed.get());
             return;
         }
         if (wasOvertakenByRetention()) {
@@ -271,18 +282,16 @@ final class BufferLoadRequest implements LoadRequest {
         recovery.load(snapshot().map(CompletableFuture::completedFuture), supervision);
     }
 
-    /** An actor does nothing for a recovered buffer without transactions in doubt. Any other needs a new topic. */
+    /** A buffer that has not recovered needs a new topic. */
     @Override
     public void reloadAfterCrash() {
         CompletableFuture<Void> ready = buffer.getTransactionBufferFuture();
         boolean hasRecovered = ready.isDone() && !ready.isCompletedExceptionally();
-        if (isReplaced()
-                || topic.isTransferring()
-                || (hasRecovered && (buffer.inDoubt().isEmpty() || buffer.checkIfClosed()))) {
+        if (isReplaced() || topic.isTransferring() || hasRecovered) {
             return;
         }
         // Joins the close with which Pulsar answers a failed recovery.
-        Stages.call(() -> topic.close(!hasRecovered))
+        Stages.call(() -> topic.close(true))
                 .thenCompose(closed -> topic.getBrokerService().getTopic(topic.getName(), false))
                 .exceptionally(failure -> {
                     LOG.warn("Failed to reload topic {}: {}", topic.getName(), Causes.text(failure));
@@ -290,10 +299,15 @@ final class BufferLoadRequest implements LoadRequest {
                 });
     }
 
+    /** Never throws, which would leave the topic half closed. */
     void close() {
-        // After a stop nothing else completes it, and the supervision keeps the topic until then.
-        buffer.getTransactionBufferFuture()
-                .completeExceptionally(new ServiceUnitNotReadyException("Topic " + topic.getName() + " is closed"));
+        try {
+            // After a stop nothing else completes it, and the supervision keeps the topic until then.
+            buffer.getTransactionBufferFuture()
+                    .completeExceptionally(new ServiceUnitNotReadyException("Topic " + topic.getName() + " is closed"));
+        } catch (RuntimeException | LinkageError thrown) {
+            OwnerCalls.report(log, thrown);
+        }
         supervision.unload(log, this);
     }
 

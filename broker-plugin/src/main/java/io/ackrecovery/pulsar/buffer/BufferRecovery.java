@@ -144,17 +144,22 @@ final class BufferRecovery implements AbortedTxnProcessor {
     /** @param from empty if the snapshot has to be read again */
     void load(Optional<CompletableFuture<BufferStart>> from, BrokerSupervision supervision) {
         buffer.thenAccept(ready -> {
-            if (!hasEnded()) {
-                load = new BufferLoadRequest(topic, this, ready, supervision, from);
-                load.start();
-            }
-        });
+                    if (!hasEnded()) {
+                        load = new BufferLoadRequest(topic, this, ready, supervision, from);
+                        load.start();
+                    }
+                })
+                .exceptionally(thrown -> {
+                    fail(Causes.unwrap(thrown));
+                    return null;
+                });
     }
 
     /** The buffer has its transactions, and becomes ready. */
     void complete() {
-        recovered.complete(PositionFactory.LATEST);
+        // First, because an exception must not fail the load of a buffer that is in use.
         mark();
+        recovered.complete(PositionFactory.LATEST);
     }
 
     /** Like {@link #complete}, and writes a snapshot. Pulsar would wait for the next message, and until then each load would read the whole topic. */
@@ -186,10 +191,17 @@ final class BufferRecovery implements AbortedTxnProcessor {
         }
     }
 
+    private boolean isClosed() {
+        return buffer.isDone() && buffer.getNow(null).checkIfClosed();
+    }
+
     /** Marks the topic as one that has transactions. Nothing waits for it: a send must not need the metadata store. */
     private void mark() {
         // A terminated topic would store its ledgers without the empty last one, which its next load needs.
-        if (snapshot.hadTransactions() || topic.getManagedLedger().isTerminated() || marked.getAndSet(true)) {
+        if (snapshot.hadTransactions()
+                || topic.getManagedLedger().isTerminated()
+                || isClosed()
+                || marked.getAndSet(true)) {
             return;
         }
         topic.getManagedLedger()

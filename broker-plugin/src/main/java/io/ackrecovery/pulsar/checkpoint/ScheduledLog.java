@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.commons.lang3.ObjectUtils;
@@ -34,6 +35,8 @@ final class ScheduledLog {
     private final CheckpointSettings settings;
     private final Consumer<CheckpointResult> observer;
     private final LogGrowth growth;
+    private final AtomicBoolean isChecking = new AtomicBoolean();
+    private volatile long entries;
     private CompletableFuture<?> running = CompletableFuture.completedFuture(null);
     private int failures;
     private long notBefore;
@@ -49,13 +52,22 @@ final class ScheduledLog {
         growth = new LogGrowth(settings.minEntries());
     }
 
+    /** As of the last check. */
     long entries() {
-        return log.storage().entries();
+        return entries;
     }
 
-    /** Call this periodically. */
+    /** Call this periodically. Returns at once while an earlier call waits for a lock of the cursor. */
     Need check() {
-        return need(seek(), settings.forSize() ? entries() : 0);
+        if (isChecking.getAndSet(true)) {
+            return Need.NONE;
+        }
+        try {
+            entries = settings.forSize() ? log.storage().entries() : 0;
+            return need(seek(), entries);
+        } finally {
+            isChecking.set(false);
+        }
     }
 
     private Optional<Seek> seek() {
@@ -79,7 +91,7 @@ final class ScheduledLog {
 
     /** Starts the attempt that {@link #check} has asked for. */
     synchronized void start() {
-        if (!isClosing) {
+        if (!isClosing && running.isDone()) {
             running = CompletableFuture.completedFuture(settings.timeout())
                     .thenComposeAsync(this::attempt, setup.worker());
         }

@@ -10,11 +10,11 @@ import io.ackrecovery.log.internal.loss.EndRuling.Verdict;
 import io.ackrecovery.log.internal.loss.LastLedgerRecovery;
 import io.ackrecovery.log.internal.loss.StoredLosses;
 import io.ackrecovery.pulsar.logs.BrokerLog;
-import io.ackrecovery.pulsar.logs.BrokerLogs;
 import io.ackrecovery.pulsar.logs.LoadRequest;
 import io.ackrecovery.pulsar.logs.LoadRequest.LogOpener;
 import io.ackrecovery.pulsar.logs.LoadRequest.OpenLog;
 import io.ackrecovery.pulsar.logs.LogCloser;
+import io.ackrecovery.pulsar.logs.OwnerCalls;
 import io.ackrecovery.pulsar.logs.TxnIds;
 import io.ackrecovery.pulsar.runtime.BrokerSupervision;
 import io.ackrecovery.store.LogRecovery;
@@ -28,7 +28,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.apache.bookkeeper.client.BookKeeper;
@@ -65,6 +65,8 @@ final class CoordinatorLoadRequest implements LoadRequest {
     private final CoordinatorStore store;
     private final Supplier<CompletableFuture<TransactionMetadataStore>> stock;
     private final String log;
+    private final OwnerCalls calls;
+    private final AtomicBoolean checksGivenUp = new AtomicBoolean();
     private final CompletableFuture<TransactionMetadataStore> answer = new CompletableFuture<>();
     /** The attempt that is opening the managed ledger, or has opened it. */
     private final AtomicReference<Object> opening = new AtomicReference<>();
@@ -96,17 +98,22 @@ final class CoordinatorLoadRequest implements LoadRequest {
         this.store = store;
         this.stock = stock;
         log = MLTransactionLogImpl.getMLTransactionLogName(id).getPersistenceNamingEncoding();
+        calls = supervision.newCalls(log);
     }
 
     /** Asks the log's actor to load the log. Completes when the coordinator is ready. */
     CompletableFuture<TransactionMetadataStore> start() {
-        supervision.failOnEnd(log, this, answer);
-        supervision.logs().tell(new BrokerLogs.Load(log, this));
+        supervision.load(log, this, answer);
         return answer;
     }
 
+    @Override
+    public OwnerCalls calls() {
+        return calls;
+    }
+
     private void tell(BrokerLog.Command message) {
-        supervision.logs().tell(new BrokerLogs.ToLog(log, message));
+        supervision.tell(log, message);
     }
 
     /** Brokers can only ask asynchronously whether they own a coordinator, so this may return the result of the previous call. */
@@ -189,7 +196,7 @@ final class CoordinatorLoadRequest implements LoadRequest {
     @Override
     public LogRecovery recovery(ApprovedGaps approved) {
         used.addAll(approved.ledgers());
-        return new TransactionRecovery(log, store.transactions(), approved);
+        return new TransactionRecovery(log, new CoordinatorRecords(store.transactions(), calls), approved);
     }
 
     /** A coordinator is never loaded again with the same store. */
@@ -217,6 +224,8 @@ final class CoordinatorLoadRequest implements LoadRequest {
 
     private void fail(Throwable failure) {
         failed(failure);
+        // Without a client, nothing else would load the coordinator and end its transactions.
+        tell(new BrokerLog.StepFailed(this, failure));
         closeAsync();
     }
 
@@ -253,6 +262,12 @@ final class CoordinatorLoadRequest implements LoadRequest {
     /** The broker logs why an attempt fails. */
     @Override
     public void endGivenUp() {
+        if (answer.isDone() && !checksGivenUp.getAndSet(true)) {
+            calls.run(this::endAgain).whenComplete((none, logged) -> checksGivenUp.set(false));
+        }
+    }
+
+    private void endAgain() {
         for (TxnMeta transaction : store.givenUp(supervision.clock().millis())) {
             LOG.info("Ending transaction {} again, which the broker had given up", transaction.id());
             TxnStatus status = transaction.status();
@@ -267,7 +282,8 @@ final class CoordinatorLoadRequest implements LoadRequest {
     /** Unloads the coordinator if it is loaded, and loads it without waiting for a client. */
     @Override
     public void reload() {
-        loadAfter(this::remove);
+        // The broker refuses a removal until it has processed the failure of a load.
+        loadAfter(() -> answer.isCompletedExceptionally() ? CompletableFuture.completedFuture(null) : remove());
     }
 
     /** Leaves alone a coordinator that a client has loaded since. */
@@ -277,9 +293,6 @@ final class CoordinatorLoadRequest implements LoadRequest {
                 broker.getTransactionMetadataStoreService().getStores().get(id);
         if (loaded == null && answer.isCompletedExceptionally()) {
             loadAfter(() -> closing);
-        } else if (store.belongsTo(loaded)) {
-            // The removal does not wait for the close, and the new actor knows nothing of it.
-            loadAfter(() -> remove().thenCompose(removed -> closing));
         }
     }
 
@@ -336,7 +349,8 @@ final class CoordinatorLoadRequest implements LoadRequest {
         public CompletionStage<PendingAckLog> read(Set<Long> abandoned) {
             return new StoredLosses(broker.getLocalMetadataStore())
                     .of(log)
-                    .thenApply(losses -> new CoordinatorLog(parts, abandoned, losses, firstBatch))
+                    .thenCompose(losses -> calls.call(() -> CompletableFuture.completedFuture(
+                            new CoordinatorLog(parts, abandoned, losses, firstBatch))))
                     .thenApply(store::withDecisions);
         }
 
@@ -359,12 +373,15 @@ final class CoordinatorLoadRequest implements LoadRequest {
             return closed.get().copy();
         }
 
-        /** A log that was opened too late has no store that would close it. */
+        /** A log that was opened too late has no store that would close it. The store may still be on its way. */
         private CompletableFuture<Void> release() {
             Duration timeout = supervision.settings().store().closeTimeout();
-            return opened == this
-                    ? Stages.withTimeout(timeout, Stages.call(store::release), TimeoutException::new)
-                    : new LogCloser(parts, timeout).close(() -> CompletableFuture.completedFuture(null));
+            return calls.within(
+                    timeout,
+                    () -> opened == this && store.getManagedLedger() != null
+                            ? store.release()
+                            : new LogCloser(parts, calls, timeout)
+                                    .close(() -> CompletableFuture.completedFuture(null)));
         }
     }
 }

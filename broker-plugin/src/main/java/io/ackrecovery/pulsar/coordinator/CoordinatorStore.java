@@ -107,10 +107,6 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
         topics = guards.contains(Guard.SKIPPED_TOPIC) ? Optional.of(new SkippedTopic(broker, store)) : Optional.empty();
     }
 
-    boolean belongsTo(TransactionMetadataStore loaded) {
-        return loaded == store;
-    }
-
     TransactionNumbers numbers() {
         return ids;
     }
@@ -325,12 +321,9 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
         return released ? super.closeAsync() : load.closeAsync();
     }
 
-    /** Closes the store and the log. */
+    /** Closes the store and the log, which must be open. */
     CompletableFuture<Void> release() {
         released = true;
-        if (getManagedLedger() == null) {
-            return CompletableFuture.completedFuture(null);
-        }
         boolean closing = store.getState() == MLTransactionMetadataStore.State.Closing;
         return closing ? super.closeAsync() : store.closeAsync();
     }

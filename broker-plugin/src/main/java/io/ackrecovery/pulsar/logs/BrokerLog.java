@@ -11,11 +11,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.ExtensibleBehavior;
 import org.apache.pekko.actor.typed.PostStop;
-import org.apache.pekko.actor.typed.PreRestart;
 import org.apache.pekko.actor.typed.Signal;
+import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.TypedActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
@@ -25,6 +26,9 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  *
  * <p>Phases: {@link Unloaded}, {@link Preparing}, {@link Loading}, then {@link Loaded} or {@link Stopped}; {@link Unloading} leads back.
  * Each phase is a subclass that handles the messages it waits for; this class answers the others.
+ *
+ * <p>An exception never ends this actor: the supervisor knows a recovery by the name of its log, so a new actor could
+ * receive the outcome of an old one. Each phase has its reaction in {@link #onFailure}.
  */
 public abstract class BrokerLog extends ExtensibleBehavior<BrokerLog.Command> {
 
@@ -34,12 +38,25 @@ public abstract class BrokerLog extends ExtensibleBehavior<BrokerLog.Command> {
         this.setup = setup;
     }
 
-    static Behavior<Command> create(LogContext.Shared shared, String log) {
-        return Behaviors.setup(context ->
-                Behaviors.withTimers(timers -> Unloaded.enter(new LogContext(log, shared, context, timers))));
+    static Behavior<Command> create(
+            LogContext.Shared shared, String log, Function<LogContext, Behavior<Command>> firstPhase) {
+        return Behaviors.supervise(Behaviors.<Command>setup(context ->
+                        Behaviors.withTimers(timers -> firstPhase.apply(new LogContext(log, shared, context, timers)))))
+                .onFailure(SupervisorStrategy.resume());
     }
 
     public sealed interface Command {}
+
+    /** A request of the admin API. Its failure is its answer, and does not concern the load. */
+    sealed interface Query extends Command {
+        CompletableFuture<?> answer();
+    }
+
+    /** A step of the load has thrown on another thread. The state of its owner is unknown. */
+    public record StepFailed(LoadRequest load, Throwable failure) implements Command {}
+
+    /** Ends an idle actor, after it has answered the earlier messages. */
+    record Retire() implements Command {}
 
     /**
      * Loads the log for a handle. Ends the current load, if there is one.
@@ -58,29 +75,29 @@ public abstract class BrokerLog extends ExtensibleBehavior<BrokerLog.Command> {
     public record Check() implements Command {}
 
     /** An operator retries a stopped recovery. The answer is empty if it has not stopped; the supervisor then handles the retry. */
-    record Retry(CompletableFuture<Optional<CommandReply>> answer) implements Command {}
+    record Retry(CompletableFuture<Optional<CommandReply>> answer) implements Query {}
 
     /**
      * An operator skips the loss that stopped the recovery. Answered like {@link Retry}.
      *
      * @param lastCause the failure that the operator saw
      */
-    record Skip(String lastCause, CompletableFuture<Optional<CommandReply>> answer) implements Command {}
+    record Skip(String lastCause, CompletableFuture<Optional<CommandReply>> answer) implements Query {}
 
     /** Asks for {@link LoadRequest#awaitsSnapshot}. */
-    record TellAwaitsSnapshot(CompletableFuture<Boolean> answer) implements Command {}
+    record TellAwaitsSnapshot(CompletableFuture<Boolean> answer) implements Query {}
 
     /** An operator lets a transaction buffer read its whole topic. The answer is false if it awaits no snapshot. */
-    record SkipSnapshot(CompletableFuture<Boolean> answer) implements Command {}
+    record SkipSnapshot(CompletableFuture<Boolean> answer) implements Query {}
 
     /** Asks for {@link LoadRequest#doubtful}. */
-    record TellDoubtful(CompletableFuture<List<TxnId>> answer) implements Command {}
+    record TellDoubtful(CompletableFuture<List<TxnId>> answer) implements Query {}
 
     /** Asks what a skip would leave in doubt. Empty if the recovery is running, and its state is not thread-safe. */
-    record TellOpenAtGap(CompletableFuture<Optional<List<TxnId>>> answer) implements Command {}
+    record TellOpenAtGap(CompletableFuture<Optional<List<TxnId>>> answer) implements Query {}
 
     /** An operator ends a transaction that is in doubt. */
-    record EndTransaction(TxnId transaction, boolean commit, CompletableFuture<Void> answer) implements Command {}
+    record EndTransaction(TxnId transaction, boolean commit, CompletableFuture<Void> answer) implements Query {}
 
     /** Opens the log for the recovery. */
     record Open(Set<Long> abandoned, CompletableFuture<PendingAckLog> answer) implements Command {}
@@ -123,16 +140,41 @@ public abstract class BrokerLog extends ExtensibleBehavior<BrokerLog.Command> {
 
     @Override
     public final Behavior<Command> receive(TypedActorContext<Command> context, Command message) {
-        if (!(message instanceof Load load)) {
-            return onMessage(message);
+        if (message instanceof Retire) {
+            return Behaviors.stopped();
         }
+        try {
+            return message instanceof Load load ? onLoadUnlessClosed(load) : onMessage(message);
+        } catch (Exception | LinkageError thrown) {
+            setup.report(thrown);
+            if (message instanceof Query query) {
+                query.answer().completeExceptionally(thrown);
+            } else if (message instanceof Load load) {
+                fail(load.load(), HandleExceptions.unexpected(setup.log(), thrown));
+            } else if (!(message instanceof Check)) {
+                return onFailure(thrown);
+            }
+            return this;
+        }
+    }
+
+    private Behavior<Command> onLoadUnlessClosed(Load load) {
         setup.loadReceived(load.number());
         Optional<Exception> reason = load.load().closedReason();
         if (reason.isPresent()) {
-            load.load().failed(reason.get());
+            fail(load.load(), reason.get());
             return this;
         }
         return onLoad(load.load());
+    }
+
+    /** The reaction to an exception in a step that nothing would repeat. By default, the phase resumes. */
+    Behavior<Command> onFailure(Throwable thrown) {
+        return this;
+    }
+
+    static void fail(LoadRequest load, Throwable failure) {
+        load.calls().run(() -> load.failed(failure));
     }
 
     /** @param next a request whose subscription is in use */
@@ -149,6 +191,7 @@ public abstract class BrokerLog extends ExtensibleBehavior<BrokerLog.Command> {
                 || message instanceof Ended
                 || message instanceof RecoveryClosed
                 || message instanceof CloseEnded
+                || message instanceof StepFailed
                 || message instanceof Check;
     }
 
@@ -161,7 +204,7 @@ public abstract class BrokerLog extends ExtensibleBehavior<BrokerLog.Command> {
         if (message instanceof Unload unload) {
             unload.unloaded().complete(null);
         } else if (message instanceof ReplayRequested requested) {
-            requested.load().failed(HandleExceptions.closedUnderReplay(log));
+            fail(requested.load(), HandleExceptions.closedUnderReplay(log));
         } else if (message instanceof Open open) {
             open.answer().completeExceptionally(new LogClosed("log " + log + " is not loaded", null));
         } else if (message instanceof OwnerConfirmed confirmed) {
@@ -191,12 +234,12 @@ public abstract class BrokerLog extends ExtensibleBehavior<BrokerLog.Command> {
         return true;
     }
 
-    /** Called when this actor stops or restarts. Must answer all waiting callers, and leave its loads to {@link Orphans}. */
+    /** Called when the actor system ends. Must answer all waiting callers, and leave its loads to {@link Orphans}. */
     void onStopped() {}
 
     @Override
     public final Behavior<Command> receiveSignal(TypedActorContext<Command> context, Signal signal) {
-        if (signal == PostStop.instance() || signal == PreRestart.instance()) {
+        if (signal == PostStop.instance()) {
             onStopped();
             return this;
         }

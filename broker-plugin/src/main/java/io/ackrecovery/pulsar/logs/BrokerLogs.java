@@ -9,8 +9,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.SupervisorStrategy;
+import org.apache.pekko.actor.typed.Terminated;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -18,7 +21,10 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The parent of a broker's {@link BrokerLog} actors. Creates one when its log is first loaded, and routes messages by log name. */
+/**
+ * The parent of a broker's {@link BrokerLog} actors. Creates one when its log is first loaded, and routes messages by log
+ * name. Resumes after an exception, because a restart would end all loads.
+ */
 public final class BrokerLogs extends AbstractBehavior<BrokerLogs.Command> {
 
     private static final Logger LOG = LoggerFactory.getLogger(BrokerLogs.class);
@@ -40,7 +46,7 @@ public final class BrokerLogs extends AbstractBehavior<BrokerLogs.Command> {
 
     /** @param checkInterval how often loaded logs are checked */
     public static Behavior<Command> create(SharedSetup setup, Duration checkInterval) {
-        return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
+        Behavior<Command> routing = Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             timers.startTimerWithFixedDelay(new CheckAll(), checkInterval);
             return new BrokerLogs(
                     context,
@@ -52,6 +58,7 @@ public final class BrokerLogs extends AbstractBehavior<BrokerLogs.Command> {
                                     closed -> new ToLog(closed.id(), new BrokerLog.RecoveryClosed())),
                             context.getSelf()));
         }));
+        return Behaviors.supervise(routing).onFailure(SupervisorStrategy.resume());
     }
 
     public sealed interface Command {}
@@ -66,6 +73,9 @@ public final class BrokerLogs extends AbstractBehavior<BrokerLogs.Command> {
     record UnknownStorageFound(String log) implements Command {}
 
     record CheckAll() implements Command {}
+
+    /** Gives one of the {@link WorkingLogs} a new actor. */
+    record Adopt(String log, LoadRequest load, LoadRequest.OpenLog open) implements Command {}
 
     private static final class Child {
         final ActorRef<BrokerLog.Command> actor;
@@ -89,15 +99,33 @@ public final class BrokerLogs extends AbstractBehavior<BrokerLogs.Command> {
                 .onMessage(Load.class, this::onLoad)
                 .onMessage(ToLog.class, this::onToLog)
                 .onMessage(Idle.class, this::onIdle)
+                .onMessage(Adopt.class, this::onAdopt)
                 .onMessage(UnknownStorageFound.class, this::onUnknownStorage)
                 .onMessage(CheckAll.class, check -> onCheckAll())
+                .onSignal(Terminated.class, ended -> onChildDied())
                 .build();
     }
 
     private Behavior<Command> onLoad(Load message) {
-        Child child = children.computeIfAbsent(
-                message.log(), log -> new Child(getContext().spawnAnonymous(BrokerLog.create(shared, log))));
+        Child child = children.computeIfAbsent(message.log(), log -> spawn(log, Unloaded::enter));
         child.actor.tell(new BrokerLog.Load(message.load(), ++child.loads));
+        return this;
+    }
+
+    private Behavior<Command> onAdopt(Adopt message) {
+        children.put(message.log(), spawn(message.log(), setup -> Loaded.adopt(setup, message.load(), message.open())));
+        return this;
+    }
+
+    private Child spawn(String log, Function<LogContext, Behavior<BrokerLog.Command>> firstPhase) {
+        ActorRef<BrokerLog.Command> actor = getContext().spawnAnonymous(BrokerLog.create(shared, log, firstPhase));
+        getContext().watch(actor);
+        return new Child(actor);
+    }
+
+    /** Escalates: the requests in the child's mailbox are lost, and only the end of the actor system answers them. */
+    private Behavior<Command> onChildDied() {
+        getContext().getSystem().terminate();
         return this;
     }
 
@@ -114,7 +142,8 @@ public final class BrokerLogs extends AbstractBehavior<BrokerLogs.Command> {
     private Behavior<Command> onIdle(Idle message) {
         Child child = children.get(message.log());
         if (child != null && child.loads == message.lastLoad()) {
-            getContext().stop(child.actor);
+            getContext().unwatch(child.actor);
+            child.actor.tell(new BrokerLog.Retire());
             children.remove(message.log());
         }
         return this;

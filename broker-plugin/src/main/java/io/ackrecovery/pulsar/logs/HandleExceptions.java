@@ -72,6 +72,11 @@ public final class HandleExceptions {
         return exception;
     }
 
+    /** For an exception before the handle has its store. The handle retries. */
+    static Exception unexpected(String log, Throwable cause) {
+        return transientFailure("Log " + log + " was not loaded: " + Causes.text(cause), cause);
+    }
+
     /** The load's actor or actor system has ended. The handle retries and finds a new one. */
     public static Exception supervisionEnded(String log) {
         return transientFailure(

@@ -13,9 +13,14 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * A request to load a log, by its owner: a pending-ack handle, a transaction coordinator or a transaction buffer. The log's actor uses it to query the broker and
- * to answer the owner, which may make another request after a failure. No method blocks.
+ * to answer the owner, which may make another request after a failure.
+ *
+ * <p>Any method may throw. Those that only answer a question take no lock, and the actor calls them itself. Those that
+ * open, answer, end or reload can wait for a lock of Pulsar, and must be called through {@link #calls}.
  */
 public interface LoadRequest {
+
+    OwnerCalls calls();
 
     /** Why the owner is no longer in use; empty while it is. Reads only local state. */
     Optional<Exception> closedReason();
@@ -87,7 +92,7 @@ public interface LoadRequest {
         return CompletableFuture.failedFuture(new IllegalStateException("the transaction is not in doubt"));
     }
 
-    /** Called periodically while the log is loaded. Ends what the broker has left undone. */
+    /** Called periodically while the log is loaded. Ends what the broker has left undone. Returns at once. */
     default void endGivenUp() {}
 
     /** Loads the owner again: closes the topic first, so that its subscriptions get new handles, or unloads the coordinator. */
@@ -126,7 +131,7 @@ public interface LoadRequest {
         /** Whether the managed ledger was fenced, and so rejects all writes. */
         boolean isFenced();
 
-        /** Closes the log and its store. Idempotent, never fails, and completes within a bounded time. */
+        /** Closes the log and its store. Idempotent, never blocks or fails, and completes within a bounded time. */
         CompletionStage<Void> close();
     }
 }

@@ -2,35 +2,57 @@ package io.ackrecovery.pulsar.logs;
 
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.logs.LoadRequest.OpenLog;
+import io.ackrecovery.store.record.TxnId;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.Behavior;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * After a successful replay: the handle appends to the log and the recovery trims it. Waits for the unload; next is {@link Unloading}. If
- * this actor ends first, the handle keeps its store, which closes the log itself, but the log is no longer trimmed.
+ * the actor system ends first, the next one continues in this phase, without a recovery that would trim the log.
  */
 final class Loaded extends BrokerLog.WithRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(Loaded.class);
 
-    private Loaded(LogContext setup, LoadRequest load, OpenLog log) {
+    /** How long the status waits for {@link #published}. As during the replay, nothing is in doubt before then. */
+    private static final long PUBLISH_SECONDS = 1;
+
+    /** Completes when the owner has the result of the replay. */
+    private final CompletableFuture<Void> published;
+
+    private Loaded(LogContext setup, LoadRequest load, OpenLog log, CompletableFuture<Void> published) {
         super(setup, load, log);
+        this.published = published;
     }
 
     static Behavior<Command> enter(LogContext setup, LoadRequest load, OpenLog log) {
         setup.cancelTimers();
-        return new Loaded(setup, load, log);
+        return new Loaded(setup, load, log, setup.step(load, load::recovered));
+    }
+
+    static Behavior<Command> adopt(LogContext setup, LoadRequest load, OpenLog log) {
+        Loaded loaded = new Loaded(setup, load, log, CompletableFuture.completedFuture(null));
+        // An unload may have come before this actor.
+        return setup.working().contains(setup.log(), load) ? loaded : loaded.unload();
     }
 
     /** Reloads the topic if the log was fenced: otherwise every transactional acknowledgement would fail. */
     @Override
     Behavior<Command> onMessage(Command message) {
         if (message instanceof TellDoubtful tell) {
-            tell.answer().complete(load.doubtful());
+            Stages.forward(doubtful(), tell.answer());
             return this;
         }
+        if (message instanceof StepFailed failed && failed.load() == load) {
+            setup.loadEndedBy(failed.failure());
+            fail(load, HandleExceptions.notReplayed(setup.log()));
+            return unload().thenReload();
+        }
         if (message instanceof EndTransaction end) {
-            Stages.forward(Stages.call(() -> load.end(end.transaction(), end.commit())), end.answer());
+            Stages.forward(load.calls().call(() -> load.end(end.transaction(), end.commit())), end.answer());
             return this;
         }
         if (!(message instanceof Check)) {
@@ -43,16 +65,22 @@ final class Loaded extends BrokerLog.WithRecovery {
             LOG.warn("Log was fenced after its recovery, reloading its topic: log={}", setup.log());
             return unload().thenReload();
         }
-        load.endGivenUp();
         return this;
     }
 
-    /** Only the actor shows transactions in doubt to an operator. */
-    @Override
-    void onStopped() {
-        super.onStopped();
-        if (!load.doubtful().isEmpty()) {
-            setup.orphans().addBlocked(load);
+    private CompletableFuture<List<TxnId>> doubtful() {
+        if (published.isDone()) {
+            return CompletableFuture.completedFuture(load.doubtful());
         }
+        return load.calls()
+                .call(() -> CompletableFuture.completedFuture(load.doubtful()))
+                .exceptionally(refused -> List.of())
+                .completeOnTimeout(List.of(), PUBLISH_SECONDS, TimeUnit.SECONDS);
+    }
+
+    @Override
+    Unloading unload() {
+        setup.working().remove(setup.log(), load);
+        return super.unload();
     }
 }

@@ -2,13 +2,19 @@ package io.ackrecovery.pulsar.logs;
 
 import io.ackrecovery.log.LogClosed;
 import io.ackrecovery.log.LogException;
+import io.ackrecovery.log.LogRefused;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.logs.BrokerLog.Check;
 import io.ackrecovery.pulsar.logs.LoadRequest.LogOpener;
+import io.ackrecovery.store.replay.ReplayTargetFailed;
 import io.ackrecovery.supervisor.RecoverySupervisor.Command;
+import io.ackrecovery.supervisor.policy.Causes;
+import io.ackrecovery.supervisor.status.Gap;
 import io.ackrecovery.supervisor.status.Outcome;
+import io.ackrecovery.supervisor.status.Progress;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -22,6 +28,7 @@ import org.apache.pulsar.broker.service.BrokerServiceException.ServiceUnitNotRea
 final class Loading extends BrokerLog.WithRecovery {
 
     private final LogOpener opener;
+    private final Optional<Throwable> lastingFailure;
     private int pendingOpens;
     private boolean replayRequested;
 
@@ -31,6 +38,7 @@ final class Loading extends BrokerLog.WithRecovery {
     private Loading(LogContext setup, LoadRequest load, LogOpener opener) {
         super(setup, load, null);
         this.opener = opener;
+        lastingFailure = setup.takeLastingFailure();
     }
 
     static Behavior<Command> enter(LogContext setup, LoadRequest load, LogOpener opener) {
@@ -55,6 +63,9 @@ final class Loading extends BrokerLog.WithRecovery {
             replayRequested = true;
             return answerIfRequested();
         }
+        if (message instanceof StepFailed failed && failed.load() == load) {
+            return onFailure(failed.failure());
+        }
         if (message instanceof Ended ended) {
             return onEnded(ended.outcome());
         }
@@ -69,7 +80,7 @@ final class Loading extends BrokerLog.WithRecovery {
         if (message instanceof SkipSnapshot skip && load.awaitsSnapshot()) {
             // Unless the command has timed out.
             if (skip.answer().complete(true)) {
-                load.skipSnapshot();
+                setup.step(load, load::skipSnapshot);
             }
             return this;
         }
@@ -82,6 +93,11 @@ final class Loading extends BrokerLog.WithRecovery {
 
     /** If an earlier request is still pending, the recovery has already timed it out. Opens the log only if it is not open yet. */
     private Behavior<Command> onOpen(Open open) {
+        if (lastingFailure.isPresent()) {
+            String what = "each load of log " + setup.log() + " has failed: " + Causes.text(lastingFailure.get());
+            open.answer().completeExceptionally(new LogRefused(what, lastingFailure.get()));
+            return this;
+        }
         if (pending != null) {
             refuse(setup.log(), pending);
         }
@@ -99,7 +115,8 @@ final class Loading extends BrokerLog.WithRecovery {
         } else if (log == null) {
             pendingOpens++;
             setup.pipeThroughParent(
-                    () -> opener.open(open.abandoned()), (opened, failure) -> new Opened(load, open, opened, failure));
+                    () -> load.calls().call(() -> opener.open(open.abandoned())),
+                    (opened, failure) -> new Opened(load, open, opened, failure));
         }
         return this;
     }
@@ -125,15 +142,10 @@ final class Loading extends BrokerLog.WithRecovery {
         if (log != null) {
             return opened.log().isSameAs(log) ? this : super.onMessage(opened);
         }
-        try {
-            opened.log().provideStore();
-            log = opened.log();
-            // The attempt may have timed out. A stock broker, which just waits, would go on now.
-            setup.endBackoff();
-        } catch (RuntimeException | LinkageError broken) {
-            opened.open().answer().completeExceptionally(broken);
-            opened.log().close();
-        }
+        log = opened.log();
+        setup.step(load, log::provideStore);
+        // The attempt may have timed out. A stock broker, which just waits, would go on now.
+        setup.endBackoff();
         return answerIfRequested();
     }
 
@@ -142,7 +154,9 @@ final class Loading extends BrokerLog.WithRecovery {
             CompletableFuture<PendingAckLog> answer = pending.answer();
             Set<Long> abandoned = pending.abandoned();
             pending = null;
-            Stages.forward(Stages.call(() -> log.read(abandoned)), answer);
+            OwnerCalls calls = load.calls();
+            LoadRequest.OpenLog open = log;
+            Stages.forward(calls.call(() -> open.read(abandoned)).thenApply(read -> new OwnedLog(read, calls)), answer);
         }
         return this;
     }
@@ -151,19 +165,48 @@ final class Loading extends BrokerLog.WithRecovery {
         if (outcome instanceof Outcome.Partial partial && partial.cause() != null) {
             return onEndedEarly(partial);
         }
-        if (outcome instanceof Outcome.Complete || outcome instanceof Outcome.Partial) {
-            setup.clearApprovedGaps();
-            load.recovered();
-            return Loaded.enter(setup, load, log);
+        if (outcome instanceof Outcome.Complete complete) {
+            return onReplayed(complete.progress(), List.of());
+        }
+        if (outcome instanceof Outcome.Partial partial) {
+            return onReplayed(partial.progress(), partial.gaps());
         }
         if (outcome instanceof Outcome.Stopped stopped) {
-            load.stopped(stopped.cause());
+            if (stopped.cause() instanceof ReplayTargetFailed late && late.getCause() == null) {
+                // The owner waits for a lock, and a stock broker would go on after that.
+                return setup.isCoordinator() ? Stopped.untilCallReturns(setup, load, log, late) : startOver(late);
+            }
+            load.calls().run(() -> load.stopped(stopped.cause()));
             return Stopped.enter(setup, load, log, stopped.cause());
         }
         return unload(
                 outcome instanceof Outcome.Refused refused
                         ? HandleExceptions.ofRefusal(refused)
                         : HandleExceptions.closedUnderReplay(setup.log()));
+    }
+
+    private Behavior<Command> onReplayed(Progress progress, List<Gap> gaps) {
+        setup.clearApprovedGaps();
+        setup.working().add(setup.log(), load, log, progress, gaps);
+        return Loaded.enter(setup, load, log);
+    }
+
+    @Override
+    Behavior<Command> onFailure(Throwable thrown) {
+        setup.loadEndedBy(thrown);
+        return startOver(thrown);
+    }
+
+    /** The unload waits for the end of the recovery, so that its outcome cannot reach the next load. */
+    private Behavior<Command> startOver(Throwable cause) {
+        return canHandleRetry()
+                ? unload(HandleExceptions.unexpected(setup.log(), cause))
+                : unload(HandleExceptions.notReplayed(setup.log())).thenReload();
+    }
+
+    /** Once the log is open, a record may be on its way to the handle. */
+    private boolean canHandleRetry() {
+        return log == null && load.isUntouched();
     }
 
     /**
@@ -192,22 +235,21 @@ final class Loading extends BrokerLog.WithRecovery {
         if (pending != null) {
             refuse(setup.log(), pending);
         }
-        load.failed(failure);
+        fail(load, failure);
         return Unloading.enter(setup, load, log, pendingOpens);
     }
 
     @Override
     void onStopped() {
         setup.closeRecovery();
-        boolean handleCanRetry = load.isUntouched();
-        load.failed(
+        boolean handleCanRetry = canHandleRetry();
+        fail(
+                load,
                 handleCanRetry
                         ? HandleExceptions.supervisionEnded(setup.log())
                         : HandleExceptions.closedUnderReplay(setup.log()));
         if (!handleCanRetry) {
             closeThenReload();
-        } else if (log != null) {
-            log.close();
         }
     }
 }

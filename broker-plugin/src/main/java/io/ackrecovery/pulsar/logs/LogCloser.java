@@ -1,11 +1,9 @@
 package io.ackrecovery.pulsar.logs;
 
 import io.ackrecovery.log.bookkeeper.LogParts;
-import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.bookkeeper.mledger.AsyncCallbacks.CloseCallback;
@@ -20,7 +18,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param timeout for each step
  */
-public record LogCloser(LogParts parts, Duration timeout) {
+public record LogCloser(LogParts parts, OwnerCalls calls, Duration timeout) {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogCloser.class);
 
@@ -42,24 +40,20 @@ public record LogCloser(LogParts parts, Duration timeout) {
                 () -> closing(callback -> parts.cursor().asyncClose(callback, null));
         return close.get()
                 .exceptionallyCompose(failure -> Causes.unwrap(failure) instanceof BadVersionException
-                        ? close.get()
+                        ? calls.within(timeout, close)
                         : CompletableFuture.failedFuture(failure));
     }
 
     private CompletableFuture<Void> step(String what, Supplier<CompletableFuture<Void>> call) {
 
-        return Stages.withTimeout(
-                        timeout,
-                        Stages.call(call),
-                        () -> new TimeoutException("no answer within " + timeout.toMillis() + " ms"))
-                .exceptionally(failure -> {
-                    LOG.warn(
-                            "Failed to close the {} of log {}: {}",
-                            what,
-                            parts.managedLedger().getName(),
-                            Causes.text(failure));
-                    return null;
-                });
+        return calls.within(timeout, call).exceptionally(failure -> {
+            LOG.warn(
+                    "Failed to close the {} of log {}: {}",
+                    what,
+                    parts.managedLedger().getName(),
+                    Causes.text(failure));
+            return null;
+        });
     }
 
     private static CompletableFuture<Void> closing(Consumer<CloseCallback> call) {

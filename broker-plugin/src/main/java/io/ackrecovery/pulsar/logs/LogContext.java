@@ -14,6 +14,8 @@ import io.ackrecovery.supervisor.policy.Causes;
 import io.ackrecovery.supervisor.policy.Ticker;
 import io.ackrecovery.supervisor.status.Outcome;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -44,7 +46,11 @@ public final class LogContext {
             Duration watchInterval,
             Ticker ticker,
             RandomGenerator random,
-            Orphans orphans) {}
+            Orphans orphans,
+            WorkingLogs working) {}
+
+    /** Each reload disconnects the consumers of the topic's other subscriptions too. */
+    private static final int MAX_RELOADS_AFTER_EXCEPTIONS = 3;
 
     private final String log;
     private final Shared shared;
@@ -55,6 +61,13 @@ public final class LogContext {
     private int reloads;
     private long lastReload;
     private long lastLoad;
+    private boolean hasReported;
+    private long lastReport;
+
+    /** The exception that has ended the previous load; null if there was none. */
+    private Throwable thrown;
+
+    private int thrownInARow;
 
     LogContext(String log, Shared shared, ActorContext<Command> context, TimerScheduler<Command> timers) {
         this.log = log;
@@ -87,6 +100,39 @@ public final class LogContext {
         Stages.call(call)
                 .handle((value, failure) -> toMessage.apply(value, Causes.unwrap(failure)))
                 .thenAccept(message -> shared.parent().tell(new BrokerLogs.ToLog(log, message)));
+    }
+
+    /** Runs a step without which the load cannot go on. A failure returns as a message. */
+    CompletableFuture<Void> step(LoadRequest load, Runnable step) {
+        ActorRef<Command> self = context.getSelf();
+        return load.calls().run(step).whenComplete((none, failure) -> {
+            if (failure != null) {
+                self.tell(new BrokerLog.StepFailed(load, Causes.unwrap(failure)));
+            }
+        });
+    }
+
+    /** At most once per maximum backoff, because a check that throws is repeated several times a second. */
+    void report(Throwable failure) {
+        long now = shared.ticker().nanos();
+        if (!hasReported || now - lastReport >= shared.reloads().max().toNanos()) {
+            hasReported = true;
+            lastReport = now;
+            OwnerCalls.report(log, failure);
+        }
+    }
+
+    void loadEndedBy(Throwable failure) {
+        thrown = failure;
+    }
+
+    /** The exception with which the next recovery of a subscription must stop, because reloads have not helped. */
+    Optional<Throwable> takeLastingFailure() {
+        thrownInARow = thrown == null ? 0 : thrownInARow + 1;
+        Optional<Throwable> lasting = Optional.ofNullable(thrown)
+                .filter(any -> thrownInARow >= MAX_RELOADS_AFTER_EXCEPTIONS && LogKind.of(log) == LogKind.PENDING_ACKS);
+        thrown = null;
+        return lasting;
     }
 
     void startTimer(TimerKey key, Duration delay) {
@@ -163,6 +209,10 @@ public final class LogContext {
         if (LogKind.of(log) == LogKind.PENDING_ACKS) {
             shared.parent().tell(new BrokerLogs.UnknownStorageFound(log));
         }
+    }
+
+    WorkingLogs working() {
+        return shared.working();
     }
 
     Orphans orphans() {

@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
  * The loads of one broker whose actors have ended, until they are supervised again. Outlives the actor system.
  * Thread-safe; calls no load while it holds its monitor.
  *
- * <p>A log that is in use works without its actor, and might not load again. So it is not among these.
+ * <p>A log that is in use works without its actor, and might not load again. It is among the {@link WorkingLogs}.
  */
 public final class Orphans {
 
@@ -21,7 +21,7 @@ public final class Orphans {
 
     /** Fails a load that has opened nothing. A handle that has received no record asks again by itself. */
     public void interrupt(String log, LoadRequest load) {
-        load.failed(HandleExceptions.supervisionEnded(log));
+        BrokerLog.fail(load, HandleExceptions.supervisionEnded(log));
         if (!load.isUntouched()) {
             addBlocked(load);
         }
@@ -34,7 +34,7 @@ public final class Orphans {
 
     /** Call this periodically while the actors run. */
     public void reload() {
-        takeBlocked().forEach(Orphans::reloadOne);
+        takeBlocked().forEach(load -> load.calls().run(() -> reloadOne(load)));
     }
 
     private static void reloadOne(LoadRequest load) {

@@ -18,13 +18,13 @@ final class Preparing extends BrokerLog {
         setup.cancelTimers();
         setup.startTimer(TimerKey.PREPARED, setup.settings().openTimeout());
         setup.startChecks();
-        setup.pipe(load::prepare, (opener, failure) -> new Prepared(load, opener, failure));
+        setup.pipe(() -> load.calls().call(load::prepare), (opener, failure) -> new Prepared(load, opener, failure));
         return new Preparing(setup, load);
     }
 
     @Override
     Behavior<Command> onLoad(LoadRequest next) {
-        load.failed(HandleExceptions.closedUnderReplay(setup.log()));
+        fail(load, HandleExceptions.closedUnderReplay(setup.log()));
         return enter(setup, next);
     }
 
@@ -48,19 +48,28 @@ final class Preparing extends BrokerLog {
     }
 
     private Behavior<Command> onPrepared(Prepared prepared) {
+        if (prepared.failure() instanceof RuntimeException || prepared.failure() instanceof Error) {
+            return onFailure(prepared.failure());
+        }
         if (prepared.failure() != null) {
             return fail(prepared.failure());
         }
         if (prepared.opener().isEmpty()) {
             setup.reportUnknownStorage();
-            load.useStockStore();
+            load.calls().run(load::useStockStore);
             return Unloaded.enter(setup);
         }
         return Loading.enter(setup, load, prepared.opener().get());
     }
 
+    /** The owner, or its client, asks again after its own backoff. */
+    @Override
+    Behavior<Command> onFailure(Throwable thrown) {
+        return fail(HandleExceptions.unexpected(setup.log(), thrown));
+    }
+
     private Behavior<Command> fail(Throwable failure) {
-        load.failed(failure);
+        fail(load, failure);
         return Unloaded.enter(setup);
     }
 

@@ -21,13 +21,15 @@ import org.apache.pekko.actor.typed.ActorRef;
  * A broker's recoveries, as the admin API sees them. A stopped recovery cannot continue because its handle has failed, so a retry or skip
  * reloads its topic instead. A transaction buffer can also skip its snapshot, of which the supervisor knows nothing.
  */
-public record ReloadingRecoveries(Recoveries supervised, ActorRef<BrokerLogs.Command> logs, Duration answerTimeout)
+public record ReloadingRecoveries(
+        Recoveries supervised, WorkingLogs working, ActorRef<BrokerLogs.Command> logs, Duration answerTimeout)
         implements Recoveries {
 
     @Override
     public CompletionStage<SupervisorStatus> status(String after, int limit) {
         return supervised
                 .status(after, limit)
+                .thenApply(page -> working.withAdopted(page, after, limit))
                 .thenCompose(page -> Stages.forEach(
                                 page.recoveries(), page.recoveries().size(), this::withSnapshot)
                         .thenApply(recoveries -> new SupervisorStatus(
@@ -52,7 +54,7 @@ public record ReloadingRecoveries(Recoveries supervised, ActorRef<BrokerLogs.Com
         return supervised
                 .find(log)
                 .thenCompose(found -> found.isEmpty()
-                        ? CompletableFuture.completedStage(found)
+                        ? CompletableFuture.completedStage(working.findAdopted(log))
                         : withSnapshot(found.get()).thenApply(Optional::of));
     }
 

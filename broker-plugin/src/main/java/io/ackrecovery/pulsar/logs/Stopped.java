@@ -33,11 +33,20 @@ final class Stopped extends BrokerLog.WithRecovery {
         return new Stopped(setup, load, log, cause);
     }
 
+    /** For a coordinator whose stuck call holds up its reload. It stays listed meanwhile. */
+    static Behavior<Command> untilCallReturns(LogContext setup, LoadRequest load, OpenLog log, Throwable cause) {
+        fail(load, cause);
+        log.close();
+        Stopped stopped = new Stopped(setup, load, log, cause);
+        stopped.reload();
+        return stopped;
+    }
+
     /** Clients connect to a coordinator again and again. They get the same answer without I/O until an operator retries. */
     @Override
     Behavior<Command> onLoad(LoadRequest next) {
         if (setup.isCoordinator() && !retried) {
-            next.stopped(cause);
+            next.calls().run(() -> next.stopped(cause));
             return this;
         }
         return super.onLoad(next);
@@ -88,7 +97,7 @@ final class Stopped extends BrokerLog.WithRecovery {
 
     private void reload() {
         retried = true;
-        load.reload();
+        load.calls().run(load::reload);
     }
 
     private Behavior<Command> onSkip(Skip skip) {

@@ -36,7 +36,7 @@ final class Unloaded extends BrokerLog {
     Behavior<Command> onMessage(Command message) {
         if (message instanceof TimerExpired expired && expired.key() == TimerKey.RELOAD) {
             if (toReload.closedReason().isEmpty()) {
-                toReload.reload();
+                toReload.calls().run(toReload::reload);
             }
             toReload = null;
         } else if (message instanceof TimerExpired expired && expired.key() == TimerKey.IDLE) {
@@ -45,6 +45,12 @@ final class Unloaded extends BrokerLog {
             return super.onMessage(message);
         }
         return this;
+    }
+
+    /** Repeats the reload after the next backoff. */
+    @Override
+    Behavior<Command> onFailure(Throwable thrown) {
+        return enter(setup, toReload);
     }
 
     @Override

@@ -50,7 +50,7 @@ final class Unloading extends BrokerLog.WithRecovery {
     /** @param load starts after the unload; replaces another waiting load */
     Unloading thenLoad(LoadRequest load) {
         if (next != null) {
-            next.failed(HandleExceptions.closedUnderReplay(setup.log()));
+            fail(next, HandleExceptions.closedUnderReplay(setup.log()));
         }
         next = load;
         setup.startTimer(TimerKey.PREVIOUS_LOAD, setup.settings().openTimeout());
@@ -138,7 +138,7 @@ final class Unloading extends BrokerLog.WithRecovery {
     }
 
     private void failNext(Throwable failure) {
-        next.failed(failure);
+        fail(next, failure);
         next = null;
     }
 

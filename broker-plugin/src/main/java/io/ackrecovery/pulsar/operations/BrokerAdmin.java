@@ -105,7 +105,7 @@ final class BrokerAdmin {
         Recoveries supervised = Recoveries.of(replay.system(), replay.system().scheduler(), answerTimeout);
         return new AdminContext(
                 replay.broker().getBrokerId(),
-                new ReloadingRecoveries(supervised, replay.logs(), answerTimeout),
+                new ReloadingRecoveries(supervised, replay.working(), replay.logs(), answerTimeout),
                 feed,
                 replay.history(),
                 log -> LogOwners.name(replay.broker().getBrokerService(), replay.users(), log),

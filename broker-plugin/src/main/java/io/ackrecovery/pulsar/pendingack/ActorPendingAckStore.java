@@ -26,6 +26,7 @@ import org.apache.bookkeeper.mledger.Position;
 import org.apache.commons.lang3.tuple.MutablePair;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.ServiceConfiguration;
+import org.apache.pulsar.broker.transaction.pendingack.impl.MLPendingAckReplyCallBack;
 import org.apache.pulsar.broker.transaction.pendingack.impl.MLPendingAckStore;
 import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl;
 import org.apache.pulsar.client.api.transaction.TxnID;
@@ -90,6 +91,16 @@ final class ActorPendingAckStore extends MLPendingAckStore {
 
     @Override
     public void replayAsync(PendingAckHandleImpl handle, ExecutorService executor) {
+        try {
+            requestReplay(handle, executor);
+        } catch (RuntimeException | LinkageError thrown) {
+            load.stepFailed(handle, thrown);
+            new ReplayCall(handle, new MLPendingAckReplyCallBack(handle), executor)
+                    .fail(HandleExceptions.notReplayed(load.log()));
+        }
+    }
+
+    private void requestReplay(PendingAckHandleImpl handle, ExecutorService executor) {
         int maxMessageSize = load.subscription().broker().getConfiguration().getMaxMessageSize();
         LogStorage storage = new ManagedLogStorage(
                 parts,

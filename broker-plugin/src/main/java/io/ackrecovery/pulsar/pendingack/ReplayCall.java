@@ -2,6 +2,7 @@ package io.ackrecovery.pulsar.pendingack;
 
 import io.ackrecovery.pulsar.logs.HandleExceptions;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.apache.pulsar.broker.service.BrokerServiceException.ServiceUnitNotReadyException;
 import org.apache.pulsar.broker.transaction.pendingack.impl.MLPendingAckReplyCallBack;
 import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl;
@@ -11,15 +12,15 @@ record ReplayCall(PendingAckHandleImpl handle, MLPendingAckReplyCallBack callBac
 
     /**
      * @param before runs before the handle becomes ready
-     * @param onClosed runs if the handle was closed during the replay
+     * @param onFailure runs if the handle cannot become ready, as after its executor was shut down
      */
-    void complete(Runnable before, Runnable onClosed) {
+    void complete(Runnable before, Consumer<Throwable> onFailure) {
         onExecutor(() -> {
-            before.run();
             try {
+                before.run();
                 callBack.replayComplete();
-            } catch (RuntimeException closed) {
-                onClosed.run();
+            } catch (RuntimeException | LinkageError thrown) {
+                onFailure.accept(thrown);
             }
             onExecutor(() -> handle.pendingAckHandleFuture()
                     .completeExceptionally(new ServiceUnitNotReadyException("the handle did not become ready")));
@@ -39,8 +40,11 @@ record ReplayCall(PendingAckHandleImpl handle, MLPendingAckReplyCallBack callBac
     }
 
     private void replayFailed(Throwable failure) {
-        ReplayedHandle.passAborts(handle);
-        callBack.replayFailed(failure);
+        try {
+            ReplayedHandle.passAborts(handle);
+        } finally {
+            callBack.replayFailed(failure);
+        }
     }
 
     /** Uses the current thread if the broker's executor has been shut down. */

@@ -9,12 +9,12 @@ import io.ackrecovery.log.internal.loss.StoredLosses;
 import io.ackrecovery.pulsar.checkpoint.CheckpointSchedule;
 import io.ackrecovery.pulsar.guard.Guard;
 import io.ackrecovery.pulsar.logs.BrokerLog;
-import io.ackrecovery.pulsar.logs.BrokerLogs;
 import io.ackrecovery.pulsar.logs.HandleExceptions;
 import io.ackrecovery.pulsar.logs.LoadRequest;
 import io.ackrecovery.pulsar.logs.LoadRequest.LogOpener;
 import io.ackrecovery.pulsar.logs.LoadRequest.OpenLog;
 import io.ackrecovery.pulsar.logs.LogCloser;
+import io.ackrecovery.pulsar.logs.OwnerCalls;
 import io.ackrecovery.pulsar.logs.TopicLog;
 import io.ackrecovery.pulsar.runtime.BrokerSettings;
 import io.ackrecovery.pulsar.runtime.BrokerSupervision;
@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -45,12 +46,14 @@ final class SubscriptionLoadRequest implements LoadRequest {
     private final LiveSubscription subscription;
     private final TopicLog log;
     private final BrokerSupervision recovery;
+    private final OwnerCalls calls;
     private final Supplier<CompletableFuture<PendingAckStore>> stock;
     private final HandleTarget target = new HandleTarget(Ticker.system());
     private final CompletableFuture<PendingAckStore> answer = new CompletableFuture<>();
     private volatile OpenPendingAckLog opened;
     private volatile ReplayCall replay;
     private volatile DeferredAcks deferred;
+    private volatile boolean isClosing;
     private volatile ApprovedGaps approved = ApprovedGaps.NONE;
 
     /** @param stock creates the store with Pulsar's own provider, for logs that are not in BookKeeper */
@@ -63,6 +66,7 @@ final class SubscriptionLoadRequest implements LoadRequest {
         this.log = log;
         this.recovery = recovery;
         this.stock = stock;
+        calls = recovery.newCalls(log.name());
     }
 
     String log() {
@@ -75,13 +79,17 @@ final class SubscriptionLoadRequest implements LoadRequest {
 
     /** Asks the log's actor to load the log, and returns {@link #answer}. */
     CompletableFuture<PendingAckStore> start() {
-        recovery.failOnEnd(log(), this, answer);
-        recovery.logs().tell(new BrokerLogs.Load(log(), this));
+        recovery.load(log(), this, answer);
         return answer;
     }
 
+    @Override
+    public OwnerCalls calls() {
+        return calls;
+    }
+
     private void tell(BrokerLog.Command message) {
-        recovery.logs().tell(new BrokerLogs.ToLog(log(), message));
+        recovery.tell(log(), message);
     }
 
     /** Completes with the handle's store when the log is open, or with the failure that the handle receives. */
@@ -184,8 +192,23 @@ final class SubscriptionLoadRequest implements LoadRequest {
                     }
                     opened.store.continueFrom(target);
                     recovery.checkpoints().add(opened.store.checkpoints());
+                    if (isClosing) {
+                        endCheckpoints();
+                    }
                 },
-                this::closeAsync);
+                thrown -> {
+                    stepFailed(replay.handle(), thrown);
+                    closeAsync();
+                });
+    }
+
+    /** Has the topic reloaded, and the clients of the handle ask again. */
+    void stepFailed(PendingAckHandleImpl handle, Throwable thrown) {
+        if (!(thrown instanceof RejectedExecutionException)) {
+            OwnerCalls.report(log(), thrown);
+        }
+        tell(new BrokerLog.StepFailed(this, thrown));
+        handle.pendingAckHandleFuture().completeExceptionally(HandleExceptions.notReplayed(log()));
     }
 
     @Override
@@ -227,6 +250,7 @@ final class SubscriptionLoadRequest implements LoadRequest {
 
     /** Ends the load and closes the log, even if the log's actor has ended or does not answer. Never fails. */
     CompletableFuture<Void> closeAsync() {
+        isClosing = true;
         return replay == null ? unload() : endCheckpoints().thenCompose(removed -> unload());
     }
 
@@ -236,8 +260,8 @@ final class SubscriptionLoadRequest implements LoadRequest {
     }
 
     private CompletableFuture<Void> unload() {
-        PendingAckHandleImpl handle = subscription.handle();
-        if (replay == null && handle != null) {
+        PendingAckHandleImpl handle = replay == null ? subscription.handle() : null;
+        if (handle != null) {
             // Since Pulsar 5.0, a handle that is closed before it has its store never requests the replay, and never
             // answers its clients.
             handle.pendingAckHandleFuture().completeExceptionally(HandleExceptions.closedUnderReplay(log()));
@@ -278,7 +302,8 @@ final class SubscriptionLoadRequest implements LoadRequest {
         public CompletionStage<PendingAckLog> read(Set<Long> abandoned) {
             return new StoredLosses(subscription.broker().getLocalMetadataStore())
                     .of(parts.managedLedger().getName())
-                    .thenApply(losses -> store.read(abandoned, losses));
+                    .thenCompose(losses ->
+                            calls.call(() -> CompletableFuture.completedFuture(store.read(abandoned, losses))));
         }
 
         @Override
@@ -290,9 +315,9 @@ final class SubscriptionLoadRequest implements LoadRequest {
         public CompletableFuture<Void> close() {
             CompletableFuture<Void> done = new CompletableFuture<>();
             if (closed.compareAndSet(null, done)) {
-                new LogCloser(parts, closeTimeout())
+                new LogCloser(parts, calls, closeTimeout())
                         .close(() -> store == null ? CompletableFuture.completedFuture(null) : store.closeWriter())
-                        .thenRun(() -> done.complete(null));
+                        .whenComplete((none, failure) -> done.complete(null));
             }
             return closed.get().copy();
         }

@@ -3,7 +3,6 @@ package io.ackrecovery.pulsar.runtime;
 import io.ackrecovery.pulsar.cluster.BrokerPeers;
 import io.ackrecovery.pulsar.logs.BrokerLogs;
 import io.ackrecovery.pulsar.logs.LogContext;
-import io.ackrecovery.pulsar.logs.Orphans;
 import io.ackrecovery.store.PendingAckFailurePolicy;
 import io.ackrecovery.store.RecoveryService;
 import io.ackrecovery.store.RecoverySettings;
@@ -20,8 +19,6 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
-import org.apache.pekko.actor.typed.SupervisorStrategy;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pulsar.broker.PulsarService;
 
 /**
@@ -34,7 +31,7 @@ import org.apache.pulsar.broker.PulsarService;
 record BrokerActors(ActorSystem<Command> system, ActorRef<BrokerLogs.Command> logs, Optional<BrokerPeers> peers) {
 
     static BrokerActors start(
-            BrokerSettings settings, PulsarService broker, RecoveryObserver observer, Orphans orphans) {
+            BrokerSettings settings, PulsarService broker, RecoveryObserver observer, BrokerServices services) {
         AtomicReference<ActorRef<BrokerLogs.Command>> logs = new AtomicReference<>();
         ActorSystem<Command> system;
         Optional<BrokerPeers> peers = Optional.empty();
@@ -50,7 +47,7 @@ record BrokerActors(ActorSystem<Command> system, ActorRef<BrokerLogs.Command> lo
             system = system(settings, logs, observer, PermitShare.UNLIMITED);
         }
         ActorRef<BrokerLogs.Command> parent =
-                system.systemActorOf(logsBehavior(system, settings, orphans), "logs", Props.empty());
+                system.systemActorOf(logsBehavior(system, settings, services), "logs", Props.empty());
         logs.set(parent);
         return new BrokerActors(system, parent, peers);
     }
@@ -69,22 +66,22 @@ record BrokerActors(ActorSystem<Command> system, ActorRef<BrokerLogs.Command> lo
     }
 
     private static Behavior<BrokerLogs.Command> logsBehavior(
-            ActorSystem<Command> system, BrokerSettings settings, Orphans orphans) {
+            ActorSystem<Command> system, BrokerSettings settings, BrokerServices services) {
         RecoverySettings recovery = settings.recovery();
-        return Behaviors.supervise(BrokerLogs.create(
-                        (outcomes, closes, parent) -> new LogContext.Shared(
-                                system,
-                                outcomes,
-                                closes,
-                                parent,
-                                recovery.store(),
-                                recovery.skipLostData(),
-                                recovery.supervisor().pacing().backoff(),
-                                settings.watchInterval(),
-                                Ticker.system(),
-                                new SplittableRandom(),
-                                orphans),
-                        recovery.supervisor().housekeepingInterval()))
-                .onFailure(SupervisorStrategy.restart());
+        return BrokerLogs.create(
+                (outcomes, closes, parent) -> new LogContext.Shared(
+                        system,
+                        outcomes,
+                        closes,
+                        parent,
+                        recovery.store(),
+                        recovery.skipLostData(),
+                        recovery.supervisor().pacing().backoff(),
+                        settings.watchInterval(),
+                        Ticker.system(),
+                        new SplittableRandom(),
+                        services.orphans,
+                        services.working),
+                recovery.supervisor().housekeepingInterval());
     }
 }

@@ -2,7 +2,6 @@ package io.ackrecovery.pulsar.runtime;
 
 import io.ackrecovery.admin.BuildInfo;
 import io.ackrecovery.admin.PrometheusText;
-import io.ackrecovery.admin.RecoveryHistory;
 import io.ackrecovery.admin.RecoveryMetrics;
 import io.ackrecovery.admin.internal.JoinedMetric;
 import io.ackrecovery.log.bookkeeper.BatchReads;
@@ -15,18 +14,15 @@ import io.ackrecovery.pulsar.logs.BrokerLogs;
 import io.ackrecovery.pulsar.logs.FoundLogs;
 import io.ackrecovery.pulsar.logs.LoadRequest;
 import io.ackrecovery.pulsar.logs.LogUsers;
-import io.ackrecovery.pulsar.logs.Orphans;
+import io.ackrecovery.pulsar.logs.OwnerCalls;
 import io.ackrecovery.store.RecoverySettings;
 import io.ackrecovery.supervisor.RecoverySupervisor.Command;
 import io.ackrecovery.supervisor.RecoverySupervisor.EndBackoff;
-import io.ackrecovery.supervisor.policy.Causes;
-import io.ackrecovery.supervisor.policy.Ticker;
 import io.ackrecovery.supervisor.status.RecoveryObserver;
 import io.opentelemetry.api.metrics.Meter;
 import io.opentelemetry.api.metrics.ObservableDoubleGauge;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,7 +32,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import javax.servlet.Servlet;
-import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pulsar.PulsarVersion;
@@ -49,28 +44,24 @@ public final class BrokerSupervision {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerSupervision.class);
 
     private final BrokerSettings settings;
-    private final InstantSource clock;
-    private final BatchReads batches;
+    private final BrokerServices services;
     private final ActorSystem<Command> system;
     private final ActorRef<BrokerLogs.Command> logs;
-    private final CheckpointSchedule checkpoints;
     private final Optional<BrokerPeers> peers;
     private final Servlet api;
-    private final LogUsers users = new LogUsers();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
-    private final FoundLogs<AwaitingStore> found = new FoundLogs<>();
     private final Map<LoadRequest, String> unanswered = new ConcurrentHashMap<>();
     private final Set<CompletableFuture<Void>> unloads = ConcurrentHashMap.newKeySet();
-    private final Orphans orphans;
 
     /** Starts the actors. */
     BrokerSupervision(
-            BrokerSettings settings, PulsarService broker, Function<InstantSource, Operations> tools, Orphans orphans) {
-        this.orphans = orphans;
+            BrokerSettings settings,
+            PulsarService broker,
+            Function<InstantSource, Operations> tools,
+            BrokerServices services) {
+        this.services = services;
         this.settings = settings;
-        clock = InstantSource.system();
-        Operations operations = tools.apply(clock);
-        RecoveryHistory history = new RecoveryHistory(settings.admin().maxHistory(), clock);
+        Operations operations = tools.apply(services.clock);
         RecoveryMetrics telemetry =
                 RecoveryMetrics.create(broker.getOpenTelemetry().getMeter(), LogOwners::kind);
         PrometheusText prometheus = new PrometheusText();
@@ -79,35 +70,32 @@ public final class BrokerSupervision {
                 telemetry,
                 RecoveryMetrics.create(prometheus.meter(), LogOwners::kind),
                 operations.observer(),
-                history,
+                services.history,
                 storage);
-        BrokerActors actors = BrokerActors.start(settings, broker, observer, orphans);
+        BrokerActors actors = BrokerActors.start(settings, broker, observer, services);
         system = actors.system();
         logs = actors.logs();
         peers = actors.peers();
         broker.addPrometheusRawMetricsProvider(new BrokerMetrics(prometheus));
-        batches = new BatchReads(
-                settings.recovery().log(),
-                Optional.of(settings.failover()),
-                properties -> newClient(broker, properties));
         List<Meter> meters = List.of(broker.getOpenTelemetry().getMeter(), prometheus.meter());
         peers.ifPresent(cluster -> measure(cluster, meters));
         BrokerReads reads = new BrokerReads(broker, meters);
-        api = operations.start(
-                new Operations.Replay(broker, settings, system, logs, peers, users, batches, history, meters));
-        checkpoints = new CheckpointSchedule(
-                settings.checkpoints(),
-                (delay, task) -> system.scheduler().scheduleOnce(delay, task, system.executionContext()),
-                system.executionContext()::execute,
-                Ticker.system(),
-                history,
-                meters);
-        watch(settings.checkpoints().interval(), checkpoints::check);
+        api = operations.start(new Operations.Replay(
+                broker,
+                settings,
+                system,
+                logs,
+                peers,
+                services.users,
+                services.working,
+                services.batches,
+                services.history,
+                meters));
         storage.start(system);
         watch(settings.bookieProbeInterval(), storage::tick);
         watch(settings.watchInterval(), () -> {
             if (broker.getState() == PulsarService.State.Started) {
-                orphans.reload();
+                services.orphans.reload();
             }
         });
         system.getWhenTerminated().thenRun(storage::close).thenRun(reads::close);
@@ -119,8 +107,9 @@ public final class BrokerSupervision {
             api.destroy();
             ended.complete(null);
         });
-        // Closing a client blocks.
-        system.getWhenTerminated().thenRunAsync(batches::close);
+        // In this order, so that no unload goes to the ended actors once its log has a new one.
+        services.latest = this;
+        services.working.handOverTo(logs);
         Optional<String> untested = UnsupportedPulsar.warning(PulsarVersion.getVersion());
         untested.ifPresent(warning -> LOG.warn("Check the version of Pulsar: {}", warning));
         LOG.info(
@@ -140,20 +129,6 @@ public final class BrokerSupervision {
         }
     }
 
-    /** Uses the broker's settings for TLS and authentication, and as few connections and threads as possible. */
-    private static CompletableFuture<BookKeeper> newClient(PulsarService broker, Map<String, Object> overrides) {
-        Map<String, Object> properties = new HashMap<>(overrides);
-        properties.put("numChannelsPerBookie", 1);
-        properties.put("numWorkerThreads", 1);
-        return broker.getBookKeeperClientFactory()
-                .create(
-                        broker.getConfiguration(),
-                        broker.getLocalMetadataStore(),
-                        broker.getIoEventLoopGroup(),
-                        Optional.empty(),
-                        properties);
-    }
-
     public Servlet api() {
         return api;
     }
@@ -168,42 +143,54 @@ public final class BrokerSupervision {
 
     /** The clock from which the broker takes the times of transactions. */
     public InstantSource clock() {
-        return clock;
+        return services.clock;
     }
 
     public BatchReads batches() {
-        return batches;
+        return services.batches;
     }
 
-    /** The parent of the actors of all logs. */
-    public ActorRef<BrokerLogs.Command> logs() {
-        return logs;
+    public OwnerCalls newCalls(String log) {
+        return new OwnerCalls(log, services.threads);
+    }
+
+    /** Reaches the actor of a working log also after a restart of the actor system. */
+    public void tell(String log, BrokerLog.Command message) {
+        services.latest.logs.tell(new BrokerLogs.ToLog(log, message));
     }
 
     public CheckpointSchedule checkpoints() {
-        return checkpoints;
+        return services.checkpoints;
     }
 
     /** The logs of subscriptions that have not opened them yet. */
     public FoundLogs<AwaitingStore> found() {
-        return found;
+        return services.found;
     }
 
     public LogUsers users() {
-        return users;
+        return services.users;
     }
 
-    /** Fails the load of a log if the actor system has ended, or ends before the load is answered. */
-    public void failOnEnd(String log, LoadRequest load, CompletableFuture<?> answer) {
+    /** Starts a load. Fails it if the actor system has ended, or ends before the load is answered. */
+    public void load(String log, LoadRequest load, CompletableFuture<?> answer) {
         unanswered.put(load, log);
         answer.whenComplete((store, failure) -> unanswered.remove(load));
         if (hasEnded()) {
             failUnanswered();
+        } else {
+            logs.tell(new BrokerLogs.Load(log, load));
         }
     }
 
     /** Also completes if the actor system has ended, or ends first. The caller must then close the log. */
     public CompletableFuture<Void> unload(String log, LoadRequest load) {
+        services.working.remove(log, load);
+        // Pulsar continues its close on the thread that completes this.
+        return services.latest.unloadInActor(log, load).thenRunAsync(() -> {}, services.threads);
+    }
+
+    private CompletableFuture<Void> unloadInActor(String log, LoadRequest load) {
         CompletableFuture<Void> unloaded = new CompletableFuture<>();
         unloads.add(unloaded);
         unloaded.whenComplete((none, failure) -> unloads.remove(unloaded));
@@ -221,7 +208,7 @@ public final class BrokerSupervision {
     }
 
     private void failUnanswered() {
-        unanswered.forEach((load, log) -> orphans.interrupt(log, load));
+        unanswered.forEach((load, log) -> services.orphans.interrupt(log, load));
     }
 
     public boolean hasEnded() {
@@ -250,18 +237,9 @@ public final class BrokerSupervision {
     }
 
     /** Runs the check periodically until the actor system ends. */
-    void watch(Duration interval, Runnable check) {
-        system.scheduler().scheduleWithFixedDelay(interval, interval, logFailures(check), system.executionContext());
-    }
-
-    /** The scheduler cancels a task that throws. */
-    private static Runnable logFailures(Runnable check) {
-        return () -> {
-            try {
-                check.run();
-            } catch (RuntimeException | LinkageError failed) {
-                LOG.warn("Cannot check the state of the broker: {}", Causes.text(failed));
-            }
-        };
+    private void watch(Duration interval, Runnable check) {
+        system.scheduler()
+                .scheduleWithFixedDelay(
+                        interval, interval, () -> CallThreads.logFailure(check), system.executionContext());
     }
 }

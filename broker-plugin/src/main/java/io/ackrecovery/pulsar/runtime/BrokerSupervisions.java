@@ -5,8 +5,6 @@ import io.ackrecovery.admin.BuildInfo;
 import io.ackrecovery.admin.PrometheusText;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.guard.Guard;
-import io.ackrecovery.pulsar.logs.AwaitingStore;
-import io.ackrecovery.pulsar.logs.Orphans;
 import io.ackrecovery.supervisor.policy.Causes;
 import io.opentelemetry.api.metrics.Meter;
 import java.time.InstantSource;
@@ -40,7 +38,7 @@ public final class BrokerSupervisions {
     private static final Map<PulsarService, Set<Guard>> GUARDS = Collections.synchronizedMap(new WeakHashMap<>());
 
     /** Outlasts restarts. Not weak, because a load refers to its broker. */
-    private static final Map<PulsarService, Orphans> ORPHANS = new ConcurrentHashMap<>();
+    private static final Map<PulsarService, BrokerServices> SERVICES = new ConcurrentHashMap<>();
 
     /** Brokers with an invalid setting. */
     private static final Set<PulsarService> INACTIVE =
@@ -102,20 +100,30 @@ public final class BrokerSupervisions {
         ServiceConfiguration conf = broker.getConfiguration();
         BrokerSettings settings = BrokerSettings.read(conf, warning -> LOG.warn("Check this setting: {}", warning));
         GUARDS.putIfAbsent(broker, settings.guards().active());
-        Orphans orphans = ORPHANS.computeIfAbsent(broker, first -> new Orphans());
-        BrokerSupervision supervision = new BrokerSupervision(settings, broker, operations, orphans);
-        supervision.watch(settings.watchInterval(), () -> {
-            PulsarService.State state = broker.getState();
-            if (state == PulsarService.State.Closing) {
-                supervision.leave();
-            } else if (state == PulsarService.State.Closed && BROKERS.remove(broker, supervision)) {
-                ORPHANS.remove(broker);
-                supervision.end();
-            }
-            supervision.found().removeIf(AwaitingStore::answerIfClosed);
+        BrokerServices services = SERVICES.computeIfAbsent(broker, first -> {
+            BrokerServices started = new BrokerServices(settings, broker);
+            started.threads.every(settings.watchInterval(), () -> followState(broker, started));
+            return started;
         });
+        BrokerSupervision supervision = new BrokerSupervision(settings, broker, operations, services);
         supervision.whenEnded().thenRun(() -> onEnded(broker, supervision));
         return supervision;
+    }
+
+    private static void followState(PulsarService broker, BrokerServices services) {
+        PulsarService.State state = broker.getState();
+        if (state == PulsarService.State.Closing) {
+            Optional.ofNullable(BROKERS.get(broker)).ifPresent(BrokerSupervision::leave);
+        } else if (state == PulsarService.State.Closed && SERVICES.remove(broker, services)) {
+            // Waits for a start that is under way.
+            BrokerSupervision last = BROKERS.remove(broker);
+            if (last == null) {
+                services.close();
+            } else {
+                last.whenEnded().thenRunAsync(services::close, services.threads);
+                last.end();
+            }
+        }
     }
 
     /** Precedes the start, which may fail, and outlasts restarts. */
@@ -144,7 +152,6 @@ public final class BrokerSupervisions {
 
     private static void restart(PulsarService broker) {
         if (broker.getState() == PulsarService.State.Closed) {
-            ORPHANS.remove(broker);
             return;
         }
         Stages.call(() -> CompletableFuture.completedFuture(of(broker))).exceptionally(failed -> {

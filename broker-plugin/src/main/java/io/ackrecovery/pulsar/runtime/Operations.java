@@ -5,6 +5,7 @@ import io.ackrecovery.log.bookkeeper.BatchReads;
 import io.ackrecovery.pulsar.cluster.BrokerPeers;
 import io.ackrecovery.pulsar.logs.BrokerLogs;
 import io.ackrecovery.pulsar.logs.LogUsers;
+import io.ackrecovery.pulsar.logs.WorkingLogs;
 import io.ackrecovery.supervisor.RecoverySupervisor.Command;
 import io.ackrecovery.supervisor.status.RecoveryObserver;
 import io.opentelemetry.api.metrics.Meter;
@@ -26,6 +27,7 @@ public interface Operations {
             ActorRef<BrokerLogs.Command> logs,
             Optional<BrokerPeers> peers,
             LogUsers users,
+            WorkingLogs working,
             BatchReads batches,
             RecoveryHistory history,
             List<Meter> meters) {}

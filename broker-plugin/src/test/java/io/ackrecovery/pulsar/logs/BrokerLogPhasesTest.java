@@ -106,6 +106,7 @@ class BrokerLogPhasesTest {
                 LoadRequest.class.getClassLoader(),
                 new Class<?>[] {LoadRequest.class},
                 (proxy, method, arguments) -> switch (method.getName()) {
+                    case "calls" -> new OwnerCalls("log", Runnable::run);
                     case "prepare" -> new CompletableFuture<>();
                     case "closedReason" -> Optional.empty();
                     case "doubtful" -> List.of();

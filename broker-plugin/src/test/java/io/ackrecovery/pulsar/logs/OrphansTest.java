@@ -19,7 +19,7 @@ class OrphansTest {
 
     @Test
     void allBlockedLogsAreReloadedAtOnce() {
-        LoadRequest broken = mock(LoadRequest.class);
+        LoadRequest broken = load("broken");
         doThrow(new IllegalStateException()).when(broken).reloadAfterCrash();
         List.of(load("a"), broken, load("b")).forEach(orphans::addBlocked);
 
@@ -44,6 +44,7 @@ class OrphansTest {
 
     private LoadRequest load(String name) {
         LoadRequest load = mock(LoadRequest.class);
+        when(load.calls()).thenReturn(new OwnerCalls(name, Runnable::run));
         doAnswer(call -> reloaded.add(name)).when(load).reloadAfterCrash();
         return load;
     }

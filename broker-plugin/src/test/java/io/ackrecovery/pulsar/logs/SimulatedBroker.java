@@ -46,7 +46,8 @@ final class SimulatedBroker {
                                         Duration.ofMillis(250),
                                         world::nanos,
                                         new SplittableRandom(2),
-                                        new Orphans()),
+                                        new Orphans(),
+                                        new WorkingLogs()),
                                 settings.supervisor().housekeepingInterval()),
                         name + "-logs",
                         this::started));

@@ -76,6 +76,13 @@ final class SimulatedHandle {
         private boolean hasStore;
         private boolean hasRequested;
         private boolean answered;
+        private final OwnerCalls calls =
+                new OwnerCalls(subscription.log(), broker.world().executor());
+
+        @Override
+        public OwnerCalls calls() {
+            return calls;
+        }
 
         @Override
         public Optional<Exception> closedReason() {

@@ -54,6 +54,7 @@ class UnloadingTest {
                 Duration.ofMillis(250),
                 () -> 0,
                 new Random(1),
-                new Orphans());
+                new Orphans(),
+                new WorkingLogs());
     }
 }

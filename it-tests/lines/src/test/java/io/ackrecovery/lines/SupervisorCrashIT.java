@@ -4,15 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ackrecovery.it.support.BrokerCluster;
+import io.ackrecovery.it.support.Coordinators;
 import io.ackrecovery.it.support.LogLines;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.PluginActors;
 import io.ackrecovery.it.support.RecoveryResource;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.TransactionClient;
+import java.lang.ref.WeakReference;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.apache.pulsar.client.api.Consumer;
+import org.apache.pulsar.client.api.MessageId;
 import org.apache.pulsar.client.api.transaction.Transaction;
+import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.naming.TopicName;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -42,6 +47,8 @@ class SupervisorCrashIT {
         ours = cluster.run(BrokerCluster.OURS, conf -> {
             LostLedger.configure(conf);
             BrokerCluster.serveApi(conf);
+            BrokerCluster.keepMessages(conf);
+            conf.getProperties().setProperty("ackRecoverySupervisorHousekeepingInterval", "1s");
             conf.getProperties().setProperty("ackRecoverySupervisorBackoffMax", "2s");
             // An unload that waited for an ended actor would outlast the test.
             conf.getProperties().setProperty("ackRecoveryStoreCloseTimeout", "1m");
@@ -66,6 +73,57 @@ class SupervisorCrashIT {
 
         assertOnlyTheLastIsLeft(topic, open);
         assertThat(ours.loaded(topic)).isSameAs(loaded);
+        ofSubscription(topic).awaitRecovered();
+    }
+
+    @Test
+    @Order(1)
+    void aSeekOutlastsTheNextUnload() throws Exception {
+        String topic = "persistent://public/default/seeks";
+        TransactionClient.commit(acknowledgeAllButTheLast(topic));
+
+        crash();
+        ours.broker().getAdminClient().topics().resetCursor(topic, TransactionClient.SUBSCRIPTION, MessageId.earliest);
+        ours.unload(topic);
+
+        try (Consumer<Integer> consumer = ours.client().subscribe(topic)) {
+            assertThat(ours.client().deliveredBeforeNext(consumer)).hasSize(36);
+        }
+    }
+
+    @Test
+    @Order(1)
+    void aCoordinatorStillForgetsEndedTransactions() throws Exception {
+        crash();
+
+        TxnID id = Coordinators.of(ours.broker()).begin(0);
+        TxnID asRead = new TxnID(id.getMostSigBits(), id.getLeastSigBits());
+        ours.broker().getTransactionMetadataStoreService().getTxnMeta(asRead).get();
+        WeakReference<TxnID> kept = new WeakReference<>(asRead);
+        asRead = null;
+        ours.client().end(id, true);
+
+        Awaitility.await()
+                .atMost(Pause.TIMEOUT)
+                .pollInterval(Duration.ofSeconds(1))
+                .until(() -> {
+                    System.gc();
+                    return kept.get() == null;
+                });
+    }
+
+    @Test
+    @Order(1)
+    void aLogWhoseActorIsKilledUnloadsLoadsAndIsDeleted() throws Exception {
+        String topic = "persistent://public/default/killed";
+        Transaction open = acknowledgeAllButTheLast(topic);
+
+        PluginActors.of(ours).killLogActors();
+        ours.unload(topic);
+        ours.client().subscribe(topic).close();
+
+        assertOnlyTheLastIsLeft(topic, open);
+        ours.broker().getAdminClient().topics().delete(topic);
     }
 
     /** Before and after the handle has received a record. */
@@ -106,12 +164,14 @@ class SupervisorCrashIT {
         RecoveryResource buffer = new RecoveryResource(
                 ours, TopicName.get(topic).getPersistenceNamingEncoding() + "__transaction_buffer");
         buffer.skipAll();
+        Object loaded = ours.loaded(topic);
 
         crash();
 
         assertThat(buffer.awaitRecovered().get("inDoubt"))
                 .map(JsonNode::asText)
                 .containsExactly(open.getTxnID().toString());
+        assertThat(ours.loaded(topic)).isSameAs(loaded);
         TransactionClient.commit(open);
     }
 

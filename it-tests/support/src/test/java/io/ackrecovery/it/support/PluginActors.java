@@ -3,6 +3,7 @@ package io.ackrecovery.it.support;
 import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.Map;
+import org.apache.commons.lang3.reflect.MethodUtils;
 
 /** The plug-in's actor system in a broker, accessed through the plug-in's class loader. */
 public final class PluginActors {
@@ -20,6 +21,15 @@ public final class PluginActors {
         Class<?> supervisions = broker.pluginLoader().loadClass("io.ackrecovery.pulsar.runtime.BrokerSupervisions");
         Object recovery = ((Map<?, ?>) Interception.field(supervisions, "BROKERS", null)).get(broker.broker());
         return new PluginActors(broker.pluginLoader(), Interception.field(recovery.getClass(), "system", recovery));
+    }
+
+    /** Stops the actors of all logs, as no exception does. */
+    public void killLogActors() throws ReflectiveOperationException {
+        Object logs = MethodUtils.invokeMethod(
+                MethodUtils.invokeMethod(system, "classicSystem"), "actorSelection", "/system/logs/*");
+        Object pill =
+                MethodUtils.invokeStaticMethod(loader.loadClass("org.apache.pekko.actor.PoisonPill"), "getInstance");
+        MethodUtils.invokeMethod(logs, "tell", pill, null);
     }
 
     /** Starts an actor that throws an {@link OutOfMemoryError}. */
