@@ -12,10 +12,10 @@ controlled=(4.0.8 4.2.4 5.0.2)
 # In .ci/run on 4.0 and 5.0, and in .ci/long on 4.2 and 5.0.1.
 short_set=AcknowledgementsIT,AutoSkipIT,CompatibilityTableIT,FixturesLinkIT,LostLedgerIT,OutageIT,ParityIT,WebPortIT
 # In .ci/run on 4.2.
-slow_set=EndingIT,GuardsIT,RepairIT,RepairReadersIT,TakeoverIT,TenantsIT
+slow_set=EndingIT,GuardsIT,RepairIT,RepairReadersIT,TakeoverIT,TenantsIT,ThrowingCallsIT
 # These depend on the version of Pulsar, so .ci/long has them on the oldest and the newest line instead of 4.2.
 version_set=AfterReplayIT,AppendsIT,BatchedCoordinatorIT,BrokerTrimmingIT,CheckpointTrimIT,CumulativeCommitIT,ExportIT
-version_set+=,ForeignSegmentIT,GuardCostsIT,GuardsIT,IdleLogIT,InstalledRepairIT,PlainReplayIT,ReplacedSubscriptionIT
+version_set+=,ForeignSegmentIT,GuardCostsIT,GuardsIT,HeldLocksIT,IdleLogIT,InstalledRepairIT,PlainReplayIT,ReplacedSubscriptionIT
 version_set+=,SeekIT,SeekRepairIT,TopicRecoveryIT,UnavailableTopicIT,UnloadIT,WaitingRequestsIT
 
 maven() {

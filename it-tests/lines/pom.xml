@@ -27,6 +27,7 @@
     <upgrade.from>none</upgrade.from>
     <!-- The JVM verifies here that the plug-in's classes fit those of the line. -->
     <test.jvm.verifier/>
+    <byte-buddy.version>1.18.3</byte-buddy.version>
     <it-tests>${project.basedir}/../..</it-tests>
   </properties>
 
@@ -140,6 +141,18 @@
     <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>net.bytebuddy</groupId>
+      <artifactId>byte-buddy</artifactId>
+      <version>${byte-buddy.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>net.bytebuddy</groupId>
+      <artifactId>byte-buddy-agent</artifactId>
+      <version>${byte-buddy.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
