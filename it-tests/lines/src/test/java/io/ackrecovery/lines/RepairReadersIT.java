@@ -163,7 +163,7 @@ class RepairReadersIT {
         bookies.stop(DOOMED);
 
         RepairResource repair = bookies.repairOf("public/retention");
-        assertThat(repair.preview().at("/next/0/text").asText()).contains(policies.name(), "Ledger " + compacted);
+        assertThat(repair.preview().at("/next/0/text").asText()).contains(policies.name(), "ledger " + compacted);
         repair.choosing(policies.name(), compacted).repair();
 
         assertThat(bookies.admin().topicPolicies().getRetention(topic)).isEqualTo(forGood);
