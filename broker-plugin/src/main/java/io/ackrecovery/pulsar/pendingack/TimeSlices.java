@@ -34,18 +34,18 @@ final class TimeSlices {
         WITHDRAWN
     }
 
-    private final List<PendingAckEntry> entries;
     private final Consumer<PendingAckMetadataEntry> handler;
     private final ObjIntConsumer<LogPosition> onEntry;
     private final Executor executor;
     private final Ticker ticker;
     private final CompletableFuture<Void> applied = new CompletableFuture<>();
     private final AtomicReference<State> state = new AtomicReference<>(State.QUEUED);
-    private final EntryParser entry = new EntryParser();
 
     /** This and the fields below are written by the running slice, and read by others only after {@link #state} has changed. */
     private int parsed;
 
+    private List<PendingAckEntry> entries;
+    private EntryParser entry = new EntryParser();
     private int count;
     private int done;
     private int skip;
@@ -78,6 +78,7 @@ final class TimeSlices {
     /** See {@link io.ackrecovery.store.PendingAckTarget#withdraw}. */
     OptionalInt withdraw() {
         if (state.compareAndSet(State.QUEUED, State.WITHDRAWN) || state.get() == State.DONE) {
+            release();
             return OptionalInt.of(done == count ? parsed : parsed - 1);
         }
         return OptionalInt.empty();
@@ -92,6 +93,7 @@ final class TimeSlices {
         try {
             executor.execute(this::work);
         } catch (Throwable refused) {
+            release();
             applied.completeExceptionally(refused);
         }
     }
@@ -117,11 +119,19 @@ final class TimeSlices {
                     return;
                 }
             }
+            release();
             state.set(State.DONE);
             applied.complete(null);
         } catch (Throwable thrown) {
+            release();
             applied.completeExceptionally(thrown);
         }
+    }
+
+    /** The target keeps its last batch for as long as the subscription is loaded. */
+    private void release() {
+        entries = List.of();
+        entry = new EntryParser();
     }
 
     private void endSlice() {

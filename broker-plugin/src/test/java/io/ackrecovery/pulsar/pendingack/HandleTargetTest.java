@@ -11,6 +11,7 @@ import io.ackrecovery.store.record.AckedPosition;
 import io.ackrecovery.store.record.PendingAckRecord;
 import io.ackrecovery.store.record.TopicPosition;
 import io.ackrecovery.store.record.TxnId;
+import java.lang.ref.WeakReference;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +27,8 @@ import org.apache.bookkeeper.mledger.Position;
 import org.apache.bookkeeper.mledger.PositionFactory;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class HandleTargetTest {
 
@@ -69,6 +72,43 @@ class HandleTargetTest {
 
         assertThat(handled).hasSize(1);
         assertThat(applied.toCompletableFuture()).isCompleted();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"applied", "withdrawn", "failed"})
+    void keepsNothingOfABatchThatHasEnded(String end) {
+        List<WeakReference<Object>> parts = new ArrayList<>();
+        target.attach(
+                record -> {
+                    parts.add(new WeakReference<>(record));
+                    nanos += TimeUnit.SECONDS.toNanos(1);
+                    if (end.equals("failed") && record.getTxnidLeastBits() == 2) {
+                        throw new IllegalStateException("refused");
+                    }
+                },
+                committed::addAll,
+                (entry, records, highest) -> {},
+                MARK_DELETE,
+                executor::add,
+                Optional::empty,
+                Optional::empty);
+        parts.add(applyWeakly(entry(commit(1)), entry(commit(2))));
+        executor.remove().run();
+        System.gc();
+        assertThat(parts).as("the control: a running batch").hasSize(2).noneMatch(part -> part.refersTo(null));
+
+        if (end.equals("withdrawn")) {
+            assertThat(target.withdraw()).hasValue(1);
+        }
+        executor.remove().run();
+        System.gc();
+
+        assertThat(parts).allMatch(part -> part.refersTo(null));
+    }
+
+    private WeakReference<Object> applyWeakly(PendingAckEntry... entries) {
+        target.apply(List.of(entries));
+        return new WeakReference<>(entries[0].payload());
     }
 
     @Test
