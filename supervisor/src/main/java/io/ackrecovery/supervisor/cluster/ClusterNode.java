@@ -125,8 +125,10 @@ public final class ClusterNode {
         }
         CompletableFuture<ClusterAnswers> answer = new CompletableFuture<>();
         system.tell(new ClusterGuardian.Ask(node, question, answer));
-        system.getWhenTerminated()
-                .whenComplete((done, failure) ->
+        // A callback on the termination itself would keep each answer as long as the system runs. anyOf removes its
+        // own.
+        CompletableFuture.anyOf(answer, system.getWhenTerminated().toCompletableFuture())
+                .whenComplete((first, failure) ->
                         answer.completeExceptionally(new IllegalStateException("this node has left the cluster")));
         return answer;
     }
