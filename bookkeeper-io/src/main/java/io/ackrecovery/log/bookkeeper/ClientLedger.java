@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.bookkeeper.client.BKException;
 import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.bookkeeper.net.BookieId;
+import org.apache.bookkeeper.proto.BookieClient;
 import org.apache.bookkeeper.proto.BookieProtocol;
 import org.apache.bookkeeper.proto.BookkeeperInternalCallbacks.BatchedReadEntryCallback;
 import org.apache.bookkeeper.proto.BookkeeperInternalCallbacks.ReadEntryCallback;
@@ -73,15 +74,20 @@ record ClientLedger(
             }
         };
         int bytes = Math.min(maxBytes, batches.maxBatchBytes(own));
-        Runnable send = () -> own.getClientCtx()
-                .getBookieClient()
-                .batchReadEntries(bookie, id, first, count, bytes, response, null, BookieProtocol.FLAG_NONE);
+        Runnable send = () -> {
+            BookieClient connections = own.getClientCtx().getBookieClient();
+            LateBatches.watch(connections, bookie, id);
+            connections.batchReadEntries(bookie, id, first, count, bytes, response, null, BookieProtocol.FLAG_NONE);
+        };
         if (!execute(own, send)) {
             callback.onResponse(BKException.Code.BookieHandleNotAvailableException, List.of());
         }
     }
 
-    /** As in BookKeeper's own batch read, the list is retained, and the caller releases its buffers. */
+    /**
+     * As in BookKeeper's own batch read, the list is retained, and the caller releases its buffers. That reference also
+     * keeps {@link LateBatches} from releasing them.
+     */
     private static List<ByteBuf> take(ByteBufList list) {
         list.retain();
         List<ByteBuf> entries = new ArrayList<>(list.size());

@@ -12,7 +12,7 @@ import org.apache.bookkeeper.proto.BookieRequestHandler;
 import org.apache.bookkeeper.proto.BookieServer;
 
 /** The network in front of one bookie in this JVM. The bookie stays registered whatever happens here. Thread-safe. */
-final class BookieLink {
+public final class BookieLink {
     private final Duration latency;
     private final BookieLoad load = new BookieLoad();
     private volatile CompletableFuture<Void> passable = CompletableFuture.completedFuture(null);
@@ -33,7 +33,7 @@ final class BookieLink {
     }
 
     /** Applies to existing and new connections. Has no effect if the bookie's requests are already intercepted. */
-    static void intercept(BookieServer bookie, Interception.Around around) throws ReflectiveOperationException {
+    public static void intercept(BookieServer bookie, Interception.Around around) throws ReflectiveOperationException {
         Object server = Interception.field(BookieServer.class, "nettyServer", bookie);
         if (Proxy.isProxyClass(Interception.field(server.getClass(), "requestProcessor", server)
                 .getClass())) {
