@@ -38,6 +38,16 @@ class BrokerSettingsTest {
     }
 
     @Test
+    void onlyAnOperatorLimitsTheLogsOfABroker() {
+        assertThat(BrokerSettings.read(brokerConf, true).recovery().supervisor().maxRecoveries())
+                .isEqualTo(10_000_000);
+
+        brokerConf.setProperty("ackRecoverySupervisorMaxRecoveries", "20");
+        assertThat(BrokerSettings.read(brokerConf, true).recovery().supervisor().maxRecoveries())
+                .isEqualTo(20);
+    }
+
+    @Test
     void theDefaultReadTimeoutIsNotBelowThatOfTheClient() {
         ServiceConfiguration conf = new ServiceConfiguration();
         conf.setBookkeeperClientTimeoutInSeconds(5);
