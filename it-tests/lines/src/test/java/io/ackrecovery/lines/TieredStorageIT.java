@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Properties;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.bookkeeper.client.BookKeeper;
@@ -208,6 +209,37 @@ class TieredStorageIT {
         assertThat(delivered())
                 .as("without the skipped messages of transactions")
                 .containsExactly(2, 3, 4, 5);
+    }
+
+    @Test
+    void laterShortReplaysDoNotStarveALongOne() throws Exception {
+        int threads = broker.broker().getConfiguration().getNumTransactionReplayThreadPoolSize();
+        List<String> shorter =
+                IntStream.range(0, 6 * threads).mapToObj(i -> topic + "-" + i).toList();
+        Transaction open = broker.client().begin();
+        topics.write(topic, open, 0, 190, 100);
+        for (String each : shorter) {
+            topics.write(each, open, 0, 5, 100);
+        }
+        gateway.set(Fault.HANG);
+        List<CompletableFuture<?>> later = new CopyOnWriteArrayList<>();
+        CompletableFuture<Long> unfinished = topics.load(topic)
+                .thenApply(
+                        loaded -> later.stream().filter(load -> !load.isDone()).count());
+        awaitField(buffer(topic), "waitingFor", STORAGE);
+        for (String each : shorter) {
+            later.add(topics.load(each));
+        }
+        shorter.forEach(each -> awaitField(buffer(each), "waitingFor", STORAGE));
+
+        gateway.delay(Duration.ofMillis(200));
+        gateway.set(Fault.NONE);
+
+        assertThat(unfinished.get())
+                .as("short replays that end after the long one")
+                .isGreaterThan(threads);
+        assertThat(later).allSatisfy(load -> assertThat(load).succeedsWithin(Pause.TIMEOUT));
+        TransactionClient.abort(open);
     }
 
     @Test

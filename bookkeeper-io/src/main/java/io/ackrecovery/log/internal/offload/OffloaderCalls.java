@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -30,6 +31,10 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // The callbacks only keep the accounts.
 public final class OffloaderCalls {
+    private static final Comparator<Call<?>> BY_AGE = Comparator.<Call<?>>comparingLong(
+                    call -> call.request.priority().number())
+            .thenComparingLong(call -> call.number);
+
     /** Not one for each BookKeeper client: a broker can have several, and they share the offloaders' threads. */
     public static final OffloaderCalls OF_PROCESS = new OffloaderCalls(
             Timing.SYSTEM, Runtime.getRuntime().availableProcessors(), PlatformDependent.maxDirectMemory() / 4);
@@ -54,8 +59,8 @@ public final class OffloaderCalls {
     private final NavigableSet<Call<?>> waiting = new TreeSet<>(Comparator.<Call<?>, Boolean>comparing(
                     call -> !call.request.priority().urgent())
             .thenComparingLong(call -> call.request.priority().entries())
-            .thenComparingLong(call -> call.request.priority().number())
-            .thenComparingLong(call -> call.number));
+            .thenComparing(BY_AGE));
+    private final NavigableSet<Call<?>> waitingByAge = new TreeSet<>(BY_AGE);
 
     /** The oldest first. */
     private final List<Call<?>> running = new ArrayList<>();
@@ -90,6 +95,7 @@ public final class OffloaderCalls {
         synchronized (this) {
             call = new Call<>(request, send, ++lastNumber);
             waiting.add(call);
+            waitingByAge.add(call);
         }
         sendAdmitted();
         return call;
@@ -126,20 +132,38 @@ public final class OffloaderCalls {
 
     private synchronized @Nullable Call<?> admit() {
         sending = false;
-        Call<?> next = waiting.stream()
-                .filter(this::isLedgerIdle)
-                .findFirst()
-                .filter(this::fits)
-                .orElse(null);
+        Call<?> next = next().filter(this::fits).orElse(null);
         if (next != null) {
             next.sentAt = timing.nanos();
             next.advancedAt = next.sentAt;
-            waiting.remove(next);
+            dequeue(next);
             running.add(next);
             keepTicking();
             sending = true;
         }
         return next;
+    }
+
+    /** Urgent logs go first. The oldest logs get half of the places, so that none starves, and the shortest the rest. */
+    private Optional<Call<?>> next() {
+        Optional<Call<?>> shortest = waiting.stream().filter(this::isLedgerIdle).findFirst();
+        return shortest.filter(call -> call.request.priority().urgent())
+                .or(() -> waitingByAge.stream()
+                        .filter(this::isLedgerIdle)
+                        .findFirst()
+                        .filter(oldest -> 2 * runningOlderThan(oldest) < maxCalls))
+                .or(() -> shortest);
+    }
+
+    private long runningOlderThan(Call<?> call) {
+        return running.stream()
+                .filter(other -> !other.hangs() && BY_AGE.compare(other, call) < 0)
+                .count();
+    }
+
+    private boolean dequeue(Call<?> call) {
+        waitingByAge.remove(call);
+        return waiting.remove(call);
     }
 
     private boolean isLedgerIdle(Call<?> call) {
@@ -225,7 +249,7 @@ public final class OffloaderCalls {
         /** Fails the call, unless it was sent. */
         public void withdraw() {
             synchronized (OffloaderCalls.this) {
-                if (!waiting.remove(this)) {
+                if (!dequeue(this)) {
                     return;
                 }
             }

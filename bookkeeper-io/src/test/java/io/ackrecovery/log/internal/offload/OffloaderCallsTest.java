@@ -17,6 +17,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class OffloaderCallsTest {
     private static final long MAX_BYTES = 1_000;
@@ -47,6 +48,54 @@ class OffloaderCallsTest {
 
         sent.get(2).complete(null);
         assertThat(sent.keySet()).containsExactly(1, 2, 3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 6})
+    void laterShortLogsCannotStarveALongOne(int places) {
+        calls.matchStockThreads(places, places);
+        IntStream.rangeClosed(1, 30).forEach(ledger -> submit(ledger, 1));
+        Call<Void> oldest = submitLong(0);
+
+        sent.get(1).complete(null);
+
+        assertThat(oldest.isHeldBack()).isFalse();
+    }
+
+    @Test
+    void longLogsLeaveHalfOfThePlacesToShortOnes() {
+        submitLong(0);
+        submit(2, 1);
+        submitLong(1);
+        submit(3, 1);
+
+        sent.get(2).complete(null);
+
+        assertThat(sent.keySet()).containsExactly(0, 2, 3);
+    }
+
+    @Test
+    void aHangingLogDoesNotCountAsTheOldest() {
+        submitLong(0);
+        now = OffloaderCalls.MAX_SILENCE;
+        submit(2, 1);
+        submitLong(1);
+        submit(3, 1);
+
+        sent.get(2).complete(null);
+
+        assertThat(sent.keySet()).containsExactly(0, 2, 1);
+    }
+
+    @Test
+    void aCoordinatorGoesBeforeTheOldestLog() {
+        submit(1, MAX_BYTES);
+        submitLong(0);
+        submit(2, 1, new Priority(true, 100, 2));
+
+        sent.get(1).complete(null);
+
+        assertThat(sent.keySet()).containsExactly(1, 2, 0);
     }
 
     @Test
@@ -141,8 +190,17 @@ class OffloaderCallsTest {
     }
 
     private Call<Void> submit(int ledger, long bytes) {
+        return submit(ledger, bytes, new Priority(false, 100, ledger));
+    }
+
+    private Call<Void> submitLong(int ledger) {
+        return submit(ledger, 1, new Priority(false, 100_000, ledger));
+    }
+
+    private Call<Void> submit(int ledger, long bytes, Priority priority) {
         return calls.submit(
-                request(ledger, bytes), () -> sent.computeIfAbsent(ledger, id -> new CompletableFuture<>()));
+                new Request("bucket", new UUID(0, ledger), 100, bytes, priority),
+                () -> sent.computeIfAbsent(ledger, id -> new CompletableFuture<>()));
     }
 
     private static Request request(int ledger, long bytes) {
