@@ -4,6 +4,7 @@ import io.ackrecovery.log.bookkeeper.BufferSnapshots;
 import io.ackrecovery.log.bookkeeper.SnapshotDamage;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.buffer.BufferStart.Source;
+import io.ackrecovery.pulsar.compat.StockInternals;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -12,6 +13,7 @@ import java.util.function.Supplier;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.bookkeeper.mledger.PositionFactory;
 import org.apache.pulsar.broker.service.BrokerServiceException.ServiceUnitNotReadyException;
+import org.apache.pulsar.broker.service.TransactionBufferSnapshotServiceFactory;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
 import org.apache.pulsar.broker.transaction.buffer.AbortedTxnProcessor;
 import org.apache.pulsar.common.naming.NamespaceName;
@@ -39,7 +41,7 @@ final class BufferSnapshot {
     private volatile Read last = new Read(CompletableFuture.completedFuture(SKIPPED));
 
     /**
-     * @param claimed by the first of {@link #load} and {@link #skip}
+     * @param claimed by the first of {@link #load}, {@link #skip} and a shared read
      * @param unused completes when it is certain that this read leaves nothing in the processor
      * @param lost whether the search after a failure of Pulsar's reader has found a loss
      */
@@ -82,8 +84,10 @@ final class BufferSnapshot {
             }
             last = read;
         }
+        SnapshotReads.Sharing sharing = new SnapshotReads.Sharing(
+                processor.getClass(), () -> isOrdinary() && !read.claimed().getAndSet(true));
         Stages.forward(
-                reads.read(namespace().toString(), () -> load(read), () -> delayed.complete(null))
+                reads.read(namespace().toString(), () -> load(read), sharing, () -> delayed.complete(null))
                         .thenApply(Optional::ofNullable)
                         .thenApply(this::startAt)
                         .exceptionallyCompose(
@@ -115,6 +119,20 @@ final class BufferSnapshot {
 
     private NamespaceName namespace() {
         return TopicName.get(topic.getName()).getNamespaceObject();
+    }
+
+    /** Whether nothing that this broker has read so far shows a transaction. False in case of doubt. */
+    private boolean isOrdinary() {
+        try {
+            TransactionBufferSnapshotServiceFactory services =
+                    topic.getBrokerService().getPulsar().getTransactionBufferSnapshotServiceFactory();
+            return !closed
+                    && !hadTransactions()
+                    && StockInternals.hasReadNoSnapshot(services.getTxnBufferSnapshotService(), topic.getName())
+                    && StockInternals.hasReadNoSnapshot(services.getTxnBufferSnapshotIndexService(), topic.getName());
+        } catch (RuntimeException brokerIsClosing) {
+            return false;
+        }
     }
 
     private CompletableFuture<Position> load(Read read) {

@@ -1,14 +1,20 @@
 package io.ackrecovery.pulsar.buffer;
 
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.pulsar.compat.StockInternals;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.commons.lang3.exception.ExceptionUtils;
@@ -17,18 +23,37 @@ import org.apache.pulsar.client.api.PulsarClientException;
 /**
  * Reads the snapshots of transaction buffers, one at a time in each namespace: Pulsar 4 has one reader per namespace, and two reads at the
  * same time can take each other's snapshots. Thread-safe.
+ *
+ * <p>A read that finds no snapshot has brought Pulsar's tables up to date. It also answers the topics that were waiting
+ * when it began, and are not in those tables. A later topic needs a later read: its former owner may have written a
+ * first snapshot meanwhile.
  */
 final class SnapshotReads {
 
+    /**
+     * How a topic does without a read of its own.
+     *
+     * @param processor reads with the same class of processor bring the same tables up to date
+     * @param claimIfAbsent returns true if the topic is in none of the tables and takes that as its answer; never throws
+     */
+    record Sharing(Class<?> processor, BooleanSupplier claimIfAbsent) {}
+
     private record Read(
-            Supplier<CompletableFuture<Position>> call, CompletableFuture<Position> answer, Runnable onDelay) {}
+            long number,
+            Supplier<CompletableFuture<Position>> call,
+            Sharing sharing,
+            CompletableFuture<Position> answer,
+            Runnable onDelay) {}
+
+    private final AtomicLong lastNumber = new AtomicLong();
 
     /** The reads that wait, for each namespace in which one is running. Guarded by this object. */
     private final Map<String, Queue<Read>> waiting = new HashMap<>();
 
     /** @param onDelay runs whenever another read meets an outage while this one waits */
-    CompletableFuture<Position> read(String namespace, Supplier<CompletableFuture<Position>> call, Runnable onDelay) {
-        Read read = new Read(call, new CompletableFuture<>(), onDelay);
+    CompletableFuture<Position> read(
+            String namespace, Supplier<CompletableFuture<Position>> call, Sharing sharing, Runnable onDelay) {
+        Read read = new Read(lastNumber.incrementAndGet(), call, sharing, new CompletableFuture<>(), onDelay);
         synchronized (this) {
             Queue<Read> queue = waiting.get(namespace);
             if (queue != null) {
@@ -56,7 +81,14 @@ final class SnapshotReads {
     private void run(String namespace, Read first) {
         for (Optional<Read> read = Optional.of(first); read.isPresent(); read = next(namespace)) {
             CompletableFuture<Position> answer = read.get().answer();
-            CompletableFuture<Position> result = Stages.call(read.get().call());
+            Class<?> processor = read.get().sharing().processor();
+            long lastWaiting = lastNumber.get();
+            List<Read> absent = new ArrayList<>();
+            CompletableFuture<Position> result = Stages.call(read.get().call()).whenComplete((position, failure) -> {
+                if (position == null && failure == null && StockInternals.sharesSnapshotReads()) {
+                    absent.addAll(takeAbsent(namespace, processor, lastWaiting));
+                }
+            });
             if (!result.isDone()) {
                 result.whenComplete((position, failure) -> {
                     if (failure != null && isOutage(failure)) {
@@ -64,11 +96,29 @@ final class SnapshotReads {
                     }
                     next(namespace).ifPresent(following -> run(namespace, following));
                     Stages.forward(result, answer);
+                    absent.forEach(shared -> shared.answer().complete(null));
                 });
                 return;
             }
             Stages.forward(result, answer);
+            absent.forEach(shared -> shared.answer().complete(null));
         }
+    }
+
+    /** Call this before the next read: a new reader fills the tables again, and passes through outdated states. */
+    private List<Read> takeAbsent(String namespace, Class<?> processor, long lastWaiting) {
+        Set<Read> absent = new LinkedHashSet<>();
+        for (Read read : queued(namespace)) {
+            if (read.number() <= lastWaiting
+                    && read.sharing().processor().equals(processor)
+                    && read.sharing().claimIfAbsent().getAsBoolean()) {
+                absent.add(read);
+            }
+        }
+        synchronized (this) {
+            waiting.get(namespace).removeAll(absent);
+        }
+        return List.copyOf(absent);
     }
 
     /** Whether the namespace's reader has failed. A closed topic or a damaged segment concerns only one read. */

@@ -63,6 +63,11 @@ public final class Compatibility {
                 .toList();
     }
 
+    /** Also false if this release does not need it. */
+    boolean has(Member member) {
+        return resolved.containsKey(member);
+    }
+
     /** Never falls back: a caller that has not checked its feature fails. */
     AccessibleObject get(Member member) {
         AccessibleObject found = resolved.get(member);

@@ -14,6 +14,7 @@ public enum Feature {
     COORDINATOR_METRICS("metrics of batched coordinator writes", COORDINATOR_RECOVERY),
     BUFFER_RECOVERY("recovery of transaction buffers", null),
     STORING_WHILE_STOPPED("storing messages while a recovery has stopped", BUFFER_RECOVERY),
+    SHARED_SNAPSHOT_READS("shared snapshot reads of topics without transactions", BUFFER_RECOVERY),
     SNAPSHOT_AFTER_REPLAY("snapshots of idle topics after a replay", BUFFER_RECOVERY);
 
     private final String text;

@@ -8,6 +8,7 @@ import static io.ackrecovery.pulsar.compat.Feature.DISPATCHER_DIAGNOSIS;
 import static io.ackrecovery.pulsar.compat.Feature.GATHERING;
 import static io.ackrecovery.pulsar.compat.Feature.PENDING_ACK_METRICS;
 import static io.ackrecovery.pulsar.compat.Feature.PENDING_ACK_RECOVERY;
+import static io.ackrecovery.pulsar.compat.Feature.SHARED_SNAPSHOT_READS;
 import static io.ackrecovery.pulsar.compat.Feature.SNAPSHOT_AFTER_REPLAY;
 import static io.ackrecovery.pulsar.compat.Feature.STORING_WHILE_STOPPED;
 
@@ -77,6 +78,9 @@ enum Member {
     ONGOING_TRANSACTIONS(
             BUFFER_RECOVERY, Owner.BUFFER, "ongoingTxns", new TypeLiteral<Map<TxnID, Position>>() {}.getType()),
     CHANGES_SINCE_SNAPSHOT(SNAPSHOT_AFTER_REPLAY, Owner.BUFFER, "changeMaxReadPositionCount", AtomicLong.class),
+    SNAPSHOT_TABLE(SHARED_SNAPSHOT_READS, Owner.SNAPSHOT_SERVICE, "tableView", Object.class),
+    READ_SNAPSHOTS(
+            SHARED_SNAPSHOT_READS, Owner.SNAPSHOT_TABLE, "snapshots", new TypeLiteral<Map<String, ?>>() {}.getType()),
     WAITING_MESSAGES(STORING_WHILE_STOPPED, Owner.BUFFER, "pendingAppendingTxnBufferTasks", Queue.class),
     FAIL_WAITING_MESSAGE(STORING_WHILE_STOPPED, Owner.WAITING_MESSAGE, "fail(Throwable)", void.class),
     STORE_WAITING_MESSAGE(STORING_WHILE_STOPPED, Owner.WAITING_PLAIN_MESSAGE, "addEntry()", void.class),
@@ -103,6 +107,9 @@ enum Member {
         static final String BUFFER = TRANSACTION + "buffer.impl.TopicTransactionBuffer";
         static final String WAITING_MESSAGE = BUFFER + "$PendingAppendingTxnBufferTask";
         static final String WAITING_PLAIN_MESSAGE = BUFFER + "$PendingAddEntryTask";
+        static final String SNAPSHOT_SERVICE = "org.apache.pulsar.broker.service.SystemTopicTxnBufferSnapshotService";
+        static final String SNAPSHOT_TABLE = TRANSACTION + "buffer.impl.TableView";
+        static final String PROCESSOR_SINCE_5 = TRANSACTION + "buffer.impl.AbstractSnapshotAbortedTxnProcessor";
         static final String SUBSCRIPTION = "org.apache.pulsar.broker.service.persistent.PersistentSubscription";
         static final String COORDINATORS = "org.apache.pulsar.broker.TransactionMetadataStoreService";
         static final String COORDINATOR_PROVIDER =
@@ -141,9 +148,18 @@ enum Member {
         return !declaration.endsWith(")");
     }
 
-    /** Only some releases let plain messages wait for a recovery. */
+    /**
+     * Only some releases let plain messages wait for a recovery. Pulsar 5 has a table of snapshots for each thread, and
+     * itself reads for one topic of a namespace after the other.
+     */
     boolean isNeeded(ClassLoader pulsar) {
-        return this != STORE_WAITING_MESSAGE || pulsar.getResource(owner.replace('.', '/') + ".class") != null;
+        return feature == SHARED_SNAPSHOT_READS
+                ? !hasClass(pulsar, Owner.PROCESSOR_SINCE_5)
+                : this != STORE_WAITING_MESSAGE || hasClass(pulsar, owner);
+    }
+
+    private static boolean hasClass(ClassLoader pulsar, String name) {
+        return pulsar.getResource(name.replace('.', '/') + ".class") != null;
     }
 
     @Override

@@ -145,6 +145,22 @@ public final class StockInternals {
         return (AtomicLong) read(Member.CHANGES_SINCE_SNAPSHOT, buffer);
     }
 
+    /** Whether {@link #hasReadNoSnapshot} can be true. */
+    public static boolean sharesSnapshotReads() {
+        return PULSAR.has(Member.SNAPSHOT_TABLE) && PULSAR.has(Member.READ_SNAPSHOTS);
+    }
+
+    /**
+     * Whether the topic has no snapshot among those that this service has read so far. False if that feature is off.
+     *
+     * @param service a {@code SystemTopicTxnBufferSnapshotService}, to which only one provider may link
+     */
+    public static boolean hasReadNoSnapshot(Object service, String topic) {
+        return sharesSnapshotReads()
+                && !((Map<String, ?>) read(Member.READ_SNAPSHOTS, read(Member.SNAPSHOT_TABLE, service)))
+                        .containsKey(topic);
+    }
+
     /** The messages that wait for the recovery. The queue is its own lock. */
     public static Queue<?> waitingMessages(TopicTransactionBuffer buffer) {
         return (Queue<?>) read(Member.WAITING_MESSAGES, buffer);

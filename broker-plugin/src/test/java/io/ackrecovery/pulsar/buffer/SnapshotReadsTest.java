@@ -2,6 +2,8 @@ package io.ackrecovery.pulsar.buffer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ackrecovery.pulsar.buffer.SnapshotReads.Sharing;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -12,18 +14,58 @@ import org.junit.jupiter.api.Test;
 
 class SnapshotReadsTest {
 
+    private static final Sharing ALONE = new Sharing(Object.class, () -> false);
+    private static final Sharing ORDINARY = new Sharing(Object.class, () -> true);
+
     private final SnapshotReads reads = new SnapshotReads();
     private final CompletableFuture<Position> running = new CompletableFuture<>();
 
     @Test
+    void aReadWithoutASnapshotAnswersTheOrdinaryTopicsThatWaitedWhenItBegan() {
+        CompletableFuture<Position> catchUp = new CompletableFuture<>();
+        reads.read("a", () -> running, ORDINARY, () -> {});
+        reads.read("a", () -> catchUp, ORDINARY, () -> {});
+        CompletableFuture<Position> withSnapshot = enqueue("a", ALONE);
+        CompletableFuture<Position> otherFormat = enqueue("a", new Sharing(String.class, () -> true));
+        CompletableFuture<Position> ordinary = enqueue("a", ORDINARY);
+        enqueue("b", ORDINARY);
+        CompletableFuture<Position> elsewhere = enqueue("b", ORDINARY);
+        running.complete(null);
+        assertThat(ordinary).isNotDone();
+        CompletableFuture<Position> later = enqueue("a", ORDINARY);
+
+        catchUp.complete(null);
+
+        assertThat(ordinary).isCompletedWithValue(null);
+        assertThat(List.of(withSnapshot, otherFormat, elsewhere, later)).noneMatch(CompletableFuture::isDone);
+    }
+
+    /** A read that finds a segmented snapshot leaves the table of the older format as it is. */
+    @Test
+    void aReadThatFailsOrFindsASnapshotAnswersNoOther() {
+        reads.read("a", () -> running, ORDINARY, () -> {});
+        reads.read("a", () -> CompletableFuture.failedFuture(new TimeoutException()), ORDINARY, () -> {});
+        reads.read("a", () -> CompletableFuture.completedFuture(PositionFactory.LATEST), ORDINARY, () -> {});
+        CompletableFuture<Position> ordinary = enqueue("a", ORDINARY);
+
+        running.complete(null);
+
+        assertThat(ordinary).isNotDone();
+    }
+
+    private CompletableFuture<Position> enqueue(String namespace, Sharing sharing) {
+        return reads.read(namespace, CompletableFuture::new, sharing, () -> {});
+    }
+
+    @Test
     void aReadSucceedsAfterAnyNumberOfOthersHaveFailed() {
-        CompletableFuture<Position> first = reads.read("a", () -> running, () -> {});
+        CompletableFuture<Position> first = reads.read("a", () -> running, ALONE, () -> {});
         Exception closed = new IllegalStateException("closed");
         for (int i = 0; i < 50_000; i++) {
-            reads.read("a", () -> CompletableFuture.failedFuture(closed), () -> {});
+            reads.read("a", () -> CompletableFuture.failedFuture(closed), ALONE, () -> {});
         }
         CompletableFuture<Position> last =
-                reads.read("a", () -> CompletableFuture.completedFuture(PositionFactory.LATEST), () -> {});
+                reads.read("a", () -> CompletableFuture.completedFuture(PositionFactory.LATEST), ALONE, () -> {});
         assertThat(last).isNotDone();
         running.completeExceptionally(closed);
         assertThat(first).isCompletedExceptionally();
@@ -34,9 +76,9 @@ class SnapshotReadsTest {
     void onlyAFailureOfTheReaderDelaysTheOthers() {
         CompletableFuture<Position> second = new CompletableFuture<>();
         AtomicInteger delays = new AtomicInteger();
-        reads.read("a", () -> running, () -> {});
-        reads.read("a", () -> second, () -> {});
-        reads.read("a", CompletableFuture::new, delays::incrementAndGet);
+        reads.read("a", () -> running, ALONE, () -> {});
+        reads.read("a", () -> second, ALONE, () -> {});
+        reads.read("a", CompletableFuture::new, ALONE, delays::incrementAndGet);
 
         running.completeExceptionally(new ServiceUnitNotReadyException("closed"));
         assertThat(delays).hasValue(0);
@@ -46,8 +88,8 @@ class SnapshotReadsTest {
 
     @Test
     void aLossDoesNotAbandonTheRunningRead() {
-        CompletableFuture<Position> first = reads.read("a", () -> running, () -> {});
-        CompletableFuture<Position> waiting = reads.read("a", CompletableFuture::new, () -> {});
+        CompletableFuture<Position> first = reads.read("a", () -> running, ALONE, () -> {});
+        CompletableFuture<Position> waiting = reads.read("a", CompletableFuture::new, ALONE, () -> {});
         reads.failWaiting("a", new IllegalStateException("lost"));
         assertThat(waiting).isCompletedExceptionally();
         assertThat(first).isNotDone();

@@ -34,11 +34,14 @@ final class ChangedPulsar extends ClassLoader {
     /** Changes only a type argument if the plug-in relies on one. */
     ChangedPulsar retype() {
         for (FieldNode field : fields()) {
-            if (member.type instanceof Class) {
+            if (member.type.equals(Object.class)) {
+                // Any type would do.
+                field.access |= Opcodes.ACC_STATIC;
+            } else if (member.type instanceof Class) {
                 field.signature = null;
                 field.desc = "Ljava/lang/String;";
             } else {
-                field.signature = field.signature.replaceFirst("<L[^;]+;", "<Ljava/lang/String;");
+                field.signature = field.signature.replaceFirst("<L[^;]+;", "<Ljava/lang/Thread;");
             }
         }
         methods().forEach(method -> method.desc = method.desc.replace("(", "(I"));

@@ -16,6 +16,8 @@ public final class SnapshotReaders {
 
     private final AtomicInteger failures = new AtomicInteger();
     private volatile CompletableFuture<Void> released = CompletableFuture.completedFuture(null);
+    private final AtomicInteger catchUps = new AtomicInteger();
+    private volatile CompletableFuture<Void> mayEnd = CompletableFuture.completedFuture(null);
     private volatile Function<String, CompletableFuture<Void>> gates = namespace -> released;
 
     public SnapshotReaders(PulsarService broker) throws ReflectiveOperationException {
@@ -48,7 +50,26 @@ public final class SnapshotReaders {
         gates = byNamespace;
     }
 
+    /** A reader that has found the end of the snapshots learns of that only at {@link #heal}. */
+    public void holdAtEnd() {
+        mayEnd = new CompletableFuture<>();
+    }
+
+    /** How often a reader has found the end of the snapshots. */
+    public int catchUps() {
+        return catchUps.get();
+    }
+
+    private CompletableFuture<Boolean> onAnswer(boolean hasMore) {
+        if (hasMore) {
+            return CompletableFuture.completedFuture(true);
+        }
+        catchUps.incrementAndGet();
+        return mayEnd.thenApply(none -> false);
+    }
+
     public void heal() {
+        mayEnd.complete(null);
         failures.set(0);
         released.complete(null);
     }
@@ -82,6 +103,7 @@ public final class SnapshotReaders {
         return failures.getAndDecrement() > 0
                 ? CompletableFuture.failedFuture(new TimeoutException("no answer"))
                 : gates.apply(real.getSystemTopic().getTopicName().getNamespace())
-                        .thenCompose(none -> real.hasMoreEventsAsync());
+                        .thenCompose(none -> real.hasMoreEventsAsync())
+                        .thenCompose(this::onAnswer);
     }
 }
