@@ -24,7 +24,8 @@ public record SupervisorSettings(
         @Bounds(min = "100ms", max = "1h") Duration closeTimeout,
         @Bounds(min = "1", max = "100000") int statusPageSize,
         @Bounds(min = "1", max = "10000") int warningsPerSecond,
-        OutageSettings outage) {
+        OutageSettings outage,
+        boolean paceRetries) {
 
     public SupervisorSettings {
         SettingsBinder.check(
@@ -39,7 +40,36 @@ public record SupervisorSettings(
                 closeTimeout,
                 statusPageSize,
                 warningsPerSecond,
-                outage);
+                outage,
+                paceRetries);
+    }
+
+    /** Without {@code pace-retries}. */
+    public SupervisorSettings(
+            int maxPermits,
+            int maxRetryPermits,
+            Duration stalledAfter,
+            int maxRecoveries,
+            int maxGaps,
+            Pacing pacing,
+            Duration housekeepingInterval,
+            Duration closeTimeout,
+            int statusPageSize,
+            int warningsPerSecond,
+            OutageSettings outage) {
+        this(
+                maxPermits,
+                maxRetryPermits,
+                stalledAfter,
+                maxRecoveries,
+                maxGaps,
+                pacing,
+                housekeepingInterval,
+                closeTimeout,
+                statusPageSize,
+                warningsPerSecond,
+                outage,
+                false);
     }
 
     /**

@@ -17,6 +17,7 @@ import io.ackrecovery.supervisor.permit.PermitShare;
 import io.ackrecovery.supervisor.permit.PermitUse;
 import io.ackrecovery.supervisor.policy.Ticker;
 import io.ackrecovery.supervisor.status.Outcome;
+import io.ackrecovery.supervisor.status.RecoveryObserver;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +43,8 @@ final class BenchmarkNode {
     private final List<String> logs;
 
     /** @param settings HOCON */
-    BenchmarkNode(PulsarService broker, List<String> logs, String settings) throws Exception {
+    BenchmarkNode(PulsarService broker, List<String> logs, String settings, RecoveryObserver observer)
+            throws Exception {
         this.logs = logs;
         Config config = ConfigFactory.parseString(settings)
                 .withFallback(ConfigFactory.parseString("""
@@ -67,7 +69,7 @@ final class BenchmarkNode {
                 new ManagedLedgerConfig(),
                 ReadSettings.DEFAULT);
         service = RecoveryService.of(config, stored)
-                .observe(gauge)
+                .observe(RecoveryObserver.all(gauge, observer))
                 .silent()
                 .leaseOnlyRetries(cluster.enabled() ? cluster.governor().fallback() : PermitShare.UNLIMITED)
                 .start();

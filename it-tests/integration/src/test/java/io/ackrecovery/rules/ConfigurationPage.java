@@ -77,6 +77,7 @@ final class ConfigurationPage {
             "skip-lost-data",
             "supervisor.max-permits",
             "supervisor.max-retry-permits",
+            "supervisor.pace-retries",
             "supervisor.backoff.max",
             "cluster.enabled",
             "cluster.bind-address",

@@ -8,9 +8,10 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The permits that a node adds to a {@link PermitLease#grows growing} lease. Attempts whose reads do not wait add one
- * each, so the permits double in each round on idle storage. Each report of a queued read removes one. The node decides
- * this itself: a governor would learn of a queue too late, and its loss would stop the growth.
+ * The permits that a node adds to a {@link PermitLease#grows growing} lease, or to the one permit of {@code
+ * pace-retries}. Attempts whose reads do not wait add one each, so the permits double in each round on idle storage.
+ * Each report of a queued read removes one. The node decides this itself: a governor would learn of a queue too late,
+ * and its loss would stop the growth.
  */
 final class LeaseGrowth {
     /** A long replay adds a permit whenever it has not waited for this long, so that short ones get past it. */

@@ -16,13 +16,20 @@ public final class LeaseLimit {
     private static final double ROUNDING_ERROR = 1e-6;
 
     private final PermitShare own;
+    private final boolean paced;
     private final Ticker ticker;
     private PermitLease lease;
     private double starts = 1;
     private long filledAt;
 
     public LeaseLimit(PermitShare own, Ticker ticker) {
+        this(own, false, ticker);
+    }
+
+    /** @param paced whether the permits grow from one while there is no growing lease */
+    LeaseLimit(PermitShare own, boolean paced, Ticker ticker) {
         this.own = own;
+        this.paced = paced;
         this.ticker = ticker;
         this.filledAt = ticker.nanos();
     }
@@ -40,9 +47,13 @@ public final class LeaseLimit {
         return isLeased() ? lease.share().permits() : 0;
     }
 
-    /** Whether {@link #leased} is a start that {@link LeaseGrowth} adds to. */
-    boolean grows() {
-        return leased() > 0 && lease.grows();
+    /** The permits that {@link LeaseGrowth} adds to, or 0 if it does not apply. */
+    int growsFrom() {
+        int leased = leased();
+        if (leased > 0 && lease.grows()) {
+            return leased;
+        }
+        return paced ? 1 : 0;
     }
 
     /** Returns whether an attempt may start now. If so, counts it as started. */

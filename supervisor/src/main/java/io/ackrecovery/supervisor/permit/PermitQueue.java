@@ -153,7 +153,8 @@ public final class PermitQueue {
     }
 
     private int grownLease() {
-        return leased.grows() ? leased.leased() + growth.permits(ticker.nanos()) : limit;
+        int start = leased.growsFrom();
+        return start > 0 ? start + growth.permits(ticker.nanos()) : limit;
     }
 
     /** The lowest of the limits that apply now. */

@@ -57,7 +57,7 @@ public final class Permits {
                 settings.maxPermits(), new LeaseLimit(share, ticker), stalledAfter, openTimes::stalledAfter, ticker);
         this.retries = new PermitQueue(
                 settings.maxRetryPermits(),
-                new LeaseLimit(retryShare, ticker),
+                new LeaseLimit(retryShare, settings.paceRetries(), ticker),
                 stalledAfter,
                 () -> stalledAfter,
                 ticker);
