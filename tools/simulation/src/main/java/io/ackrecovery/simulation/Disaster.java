@@ -7,6 +7,8 @@ import java.util.Objects;
 /**
  * A fault in a simulated world. Disasters are plain data, so that a scenario can be printed, repeated and reduced. Times are
  * virtual and count from the start of the run; logs, nodes and bookies are numbered from 0.
+ *
+ * <p>Disasters may overlap. A resource follows the worst one that is on it, until the last one ends.
  */
 public sealed interface Disaster {
 
@@ -220,7 +222,7 @@ public sealed interface Disaster {
         HIDES_SETTLED
     }
 
-    /** The recovery actor throws when it receives its n-th command. */
+    /** The recovery actor throws when it receives its n-th command. A further crash of a log hits its next actor. */
     record Crash(int log, int nth) implements OfLog {}
 
     /** A node dies. Another node takes over its logs a short time later. */

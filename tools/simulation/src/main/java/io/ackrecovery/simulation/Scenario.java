@@ -6,6 +6,7 @@ import io.ackrecovery.simulation.time.NoManifestLoader;
 import io.ackrecovery.simulation.world.World;
 import io.ackrecovery.store.replay.RecordHandler;
 import io.ackrecovery.supervisor.policy.FailurePolicy;
+import io.ackrecovery.supervisor.settings.SettingsBinder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +30,7 @@ import java.util.function.IntFunction;
  * @param skipEvery every n-th log may skip lost data; 0 for none
  * @param ownPolicy replaces the failure policy of {@code policy}
  * @param workload replaces the pending-ack records and their target; see {@link #replaying}
+ * @param hasDefaultLimit whether {@code until} is that of {@link #ofSeed} or {@link #outage}, and not the user's choice
  */
 public record Scenario(
         long seed,
@@ -43,7 +45,8 @@ public record Scenario(
         int skipEvery,
         List<Disaster> disasters,
         Optional<FailurePolicy> ownPolicy,
-        Optional<Workload> workload) {
+        Optional<Workload> workload,
+        boolean hasDefaultLimit) {
 
     /** The arguments of {@link #replaying}. */
     public record Workload(BiFunction<Integer, Integer, byte[]> payloads, IntFunction<RecordHandler<?>> handlers) {
@@ -63,6 +66,7 @@ public record Scenario(
     /** When the bookies of {@link #outage} fail: most logs are open by then, and few have been read. */
     public static final Duration OUTAGE_BEGINS = Duration.ofMillis(10);
 
+    private static final String SKIP_LOST_DATA = "ack-recovery.skip-lost-data";
     private static final int BOOKIES = 6;
     private static final int ENTRIES = 100;
     private static final int LEDGERS = 4;
@@ -86,6 +90,26 @@ public record Scenario(
         for (Disaster disaster : disasters) {
             requireTargetExists(disaster, logs, nodes, bookies);
         }
+    }
+
+    /** A scenario with a time limit of your own. */
+    public Scenario(
+            long seed,
+            Policy policy,
+            int logs,
+            int entries,
+            int ledgers,
+            int nodes,
+            int bookies,
+            Config settings,
+            Duration until,
+            int skipEvery,
+            List<Disaster> disasters,
+            Optional<FailurePolicy> ownPolicy,
+            Optional<Workload> workload) {
+        this(
+                seed, policy, logs, entries, ledgers, nodes, bookies, settings, until, skipEvery, disasters, ownPolicy,
+                workload, false);
     }
 
     /** A scenario with pending-ack records. */
@@ -206,7 +230,10 @@ public record Scenario(
                 ConfigFactory.empty(),
                 DEFAULT_LIMIT,
                 0,
-                List.of());
+                List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                true);
     }
 
     /**
@@ -219,7 +246,7 @@ public record Scenario(
                 .logs(logs, ENTRIES, LEDGERS)
                 .nodes(brokers)
                 .bookies(BOOKIES)
-                .until(OUTAGE_BEGINS.plus(lasts).plus(RECOVERY_LIMIT))
+                .until(OUTAGE_BEGINS.plus(lasts).plus(RECOVERY_LIMIT), true)
                 .with(new Disaster.BookiesDown(0, BOOKIES / 2, OUTAGE_BEGINS, lasts, false));
     }
 
@@ -231,8 +258,20 @@ public record Scenario(
 
     public Scenario under(Policy other) {
         return new Scenario(
-                seed, other, logs, entries, ledgers, nodes, bookies, settings, until, skipEvery, disasters, ownPolicy,
-                workload);
+                seed,
+                other,
+                logs,
+                entries,
+                ledgers,
+                nodes,
+                bookies,
+                settings,
+                until,
+                skipEvery,
+                disasters,
+                ownPolicy,
+                workload,
+                hasDefaultLimit);
     }
 
     /** Lets the supervisors use this table. Their verdicts are checked against it. */
@@ -250,7 +289,8 @@ public record Scenario(
                 skipEvery,
                 disasters,
                 Optional.of(table),
-                workload);
+                workload,
+                hasDefaultLimit);
     }
 
     public FailurePolicy failurePolicy() {
@@ -275,8 +315,20 @@ public record Scenario(
     public Scenario replaying(BiFunction<Integer, Integer, byte[]> payloads, IntFunction<RecordHandler<?>> handlers) {
         Optional<Workload> own = Optional.of(new Workload(payloads, handlers));
         return new Scenario(
-                seed, policy, logs, entries, ledgers, nodes, bookies, settings, until, skipEvery, disasters, ownPolicy,
-                own);
+                seed,
+                policy,
+                logs,
+                entries,
+                ledgers,
+                nodes,
+                bookies,
+                settings,
+                until,
+                skipEvery,
+                disasters,
+                ownPolicy,
+                own,
+                hasDefaultLimit);
     }
 
     public Scenario logs(int count, int entriesEach, int ledgersEach) {
@@ -293,19 +345,44 @@ public record Scenario(
                 skipEvery,
                 disasters,
                 ownPolicy,
-                workload);
+                workload,
+                hasDefaultLimit);
     }
 
     public Scenario nodes(int count) {
         return new Scenario(
-                seed, policy, logs, entries, ledgers, count, bookies, settings, until, skipEvery, disasters, ownPolicy,
-                workload);
+                seed,
+                policy,
+                logs,
+                entries,
+                ledgers,
+                count,
+                bookies,
+                settings,
+                until,
+                skipEvery,
+                disasters,
+                ownPolicy,
+                workload,
+                hasDefaultLimit);
     }
 
     public Scenario bookies(int count) {
         return new Scenario(
-                seed, policy, logs, entries, ledgers, nodes, count, settings, until, skipEvery, disasters, ownPolicy,
-                workload);
+                seed,
+                policy,
+                logs,
+                entries,
+                ledgers,
+                nodes,
+                count,
+                settings,
+                until,
+                skipEvery,
+                disasters,
+                ownPolicy,
+                workload,
+                hasDefaultLimit);
     }
 
     /** @param hocon overrides the current settings */
@@ -327,13 +404,19 @@ public record Scenario(
                 skipEvery,
                 disasters,
                 ownPolicy,
-                workload);
+                workload,
+                hasDefaultLimit);
     }
 
+    /** Sets the time limit. Unlike the default, {@link SimulationResult#verify} accepts that it cuts the run short. */
     public Scenario until(Duration end) {
+        return until(end, false);
+    }
+
+    private Scenario until(Duration end, boolean isDefault) {
         return new Scenario(
                 seed, policy, logs, entries, ledgers, nodes, bookies, settings, end, skipEvery, disasters, ownPolicy,
-                workload);
+                workload, isDefault);
     }
 
     /**
@@ -343,8 +426,20 @@ public record Scenario(
      */
     public Scenario skipping(int every) {
         return new Scenario(
-                seed, policy, logs, entries, ledgers, nodes, bookies, settings, until, every, disasters, ownPolicy,
-                workload);
+                seed,
+                policy,
+                logs,
+                entries,
+                ledgers,
+                nodes,
+                bookies,
+                settings,
+                until,
+                every,
+                disasters,
+                ownPolicy,
+                workload,
+                hasDefaultLimit);
     }
 
     /** Adds disasters. */
@@ -356,8 +451,20 @@ public record Scenario(
 
     Scenario withOnly(List<Disaster> those) {
         return new Scenario(
-                seed, policy, logs, entries, ledgers, nodes, bookies, settings, until, skipEvery, those, ownPolicy,
-                workload);
+                seed,
+                policy,
+                logs,
+                entries,
+                ledgers,
+                nodes,
+                bookies,
+                settings,
+                until,
+                skipEvery,
+                those,
+                ownPolicy,
+                workload,
+                hasDefaultLimit);
     }
 
     public boolean startsLate(int log) {
@@ -365,13 +472,14 @@ public record Scenario(
     }
 
     public boolean isSkipAllowed(int log) {
-        return skipEvery > 0 && log % skipEvery == 0;
+        return (skipEvery > 0 && log % skipEvery == 0)
+                || (settings.hasPath(SKIP_LOST_DATA) && SettingsBinder.flag(settings, SKIP_LOST_DATA));
     }
 
     public Config config() {
-        return policy.settings()
-                .withFallback(settings)
-                .withFallback(ConfigFactory.defaultReference(NoManifestLoader.INSTANCE));
+        Config reference = ConfigFactory.defaultReference(NoManifestLoader.INSTANCE);
+        SettingNames.check(settings, reference);
+        return policy.settings().withFallback(settings).withFallback(reference);
     }
 
     /**

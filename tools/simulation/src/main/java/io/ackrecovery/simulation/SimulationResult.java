@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The result of a run.
@@ -110,8 +111,9 @@ public record SimulationResult(
     }
 
     /**
-     * Fails if an assertion of a handler has failed, an invariant was violated, or a disaster has {@linkplain #unfired
-     * never fired}. Accepts any outcomes; add {@link #requireRecovered} if no log may stop.
+     * Fails if an assertion of a handler has failed, an invariant was violated, the default time limit has cut the run
+     * short, or a disaster has {@linkplain #unfired never fired}. Accepts any outcomes; add {@link #requireRecovered} if
+     * no log may stop.
      */
     public SimulationResult verify() {
         if (!failedAssertions.isEmpty()) {
@@ -122,6 +124,11 @@ public record SimulationResult(
                     first);
         }
         requireIntact("the same scenario");
+        if (!finished && scenario.hasDefaultLimit()) {
+            throw new AssertionError(
+                    "the default time limit of " + scenario.until() + " ended the run with seed " + scenario.seed()
+                            + ". Set a limit with until(...), or let these end sooner:" + firstLines(unfinished()));
+        }
         if (!unfired.isEmpty()) {
             throw new AssertionError(
                     unfired.size() + " of " + scenario.disasters().size()
@@ -147,6 +154,16 @@ public record SimulationResult(
                     + " logs did not recover completely with seed " + scenario.seed() + ":" + firstLines(others));
         }
         return this;
+    }
+
+    private List<String> unfinished() {
+        Stream<String> disasters = scenario.disasters().stream()
+                .filter(disaster -> disaster.until().compareTo(ended) > 0)
+                .map(Disaster::toString);
+        Stream<String> logs = IntStream.range(0, scenario.logs())
+                .filter(log -> !outcomes.containsKey(log))
+                .mapToObj(this::describe);
+        return Stream.concat(disasters, logs).toList();
     }
 
     private static String firstLines(List<?> lines) {

@@ -3,6 +3,7 @@ package io.ackrecovery.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.typesafe.config.ConfigFactory;
 import io.ackrecovery.log.memory.Call;
 import io.ackrecovery.simulation.Disaster.BadCall;
 import io.ackrecovery.simulation.Disaster.BookiesDown;
@@ -11,6 +12,8 @@ import io.ackrecovery.simulation.Disaster.Damage;
 import io.ackrecovery.simulation.Disaster.DamageKind;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ScenarioTest {
 
@@ -64,6 +67,50 @@ class ScenarioTest {
                         .run())
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("ack-recovery.supervisor.max-permits");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "ackRecoverySupervisorRestartBudget",
+                "PULSAR_PREFIX_ackRecoverySupervisorRestartBudget",
+                "ACK_RECOVERY_SUPERVISOR_RESTART_BUDGET",
+                "supervisor.restart-budget",
+                "restart-budget",
+                "restartBudget",
+                "ack-recovery.restart-budget",
+                "ack-recovery.supervisor.restartBudget",
+                "ack-recovery.supervisr.restart-budget",
+                "ack-recovry.supervisor.restart-budget",
+                "\"ack-recovery.supervisor.restart-budget\""
+            })
+    void refusesAnotherSpellingWithTheRightOne(String key) {
+        assertThatThrownBy(() -> healthy.settings(key + " = 3").run())
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessage(key + " is not a setting; write ack-recovery.supervisor.restart-budget");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ackRecoverySupervisorRestartBudgit", "ack-recovery.skip-lost-date"})
+    void refusesAnUnknownNameWithOurPrefix(String key) {
+        assertThatThrownBy(() -> healthy.settings(key + " = 3").run())
+                .hasMessageStartingWith(key + " is not a setting");
+    }
+
+    @Test
+    void acceptsTheWholeConfigurationOfAProgram() {
+        healthy.settings(ConfigFactory.load())
+                .settings(
+                        "port = 1, max = 2, shop.read-timeout = 1s, shop.store.read-timeout = 1s, ack-recovery.api.answer-timeout = 1s")
+                .run()
+                .requireRecovered();
+    }
+
+    @Test
+    void theSettingAllowsSkipsToo() {
+        Scenario skipping = healthy.with(new Damage(3, DamageKind.LOST_ENTRY, 0.5, Duration.ZERO, null))
+                .settings("ack-recovery.skip-lost-data = true");
+        assertThat(skipping.run().verify().figures().recovered()).isEqualTo(10);
     }
 
     @Test

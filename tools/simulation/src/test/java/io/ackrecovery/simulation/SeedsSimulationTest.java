@@ -31,6 +31,15 @@ class SeedsSimulationTest {
         seeds.forEach(seed -> Chaos.scenario(seed).run().requireIntact(replay(seed)));
     }
 
+    @Test
+    void pacedRetriesViolateNoInvariant() {
+        LongStream seeds = SINGLE_SEED == null ? LongStream.range(0, SEEDS / 5) : LongStream.of(SINGLE_SEED);
+        seeds.forEach(seed -> Chaos.scenario(seed)
+                .settings("ack-recovery.supervisor.pace-retries = true")
+                .run()
+                .requireIntact(replay(seed)));
+    }
+
     private static String replay(long seed) {
         return "mvn -B -pl tools/simulation -am test -Dtest=SeedsSimulationTest -Dsurefire.failIfNoSpecifiedTests=false"
                 + " -Dsimulation.seed=" + seed;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.memory.Call;
 import io.ackrecovery.simulation.Disaster.BookiesDown;
 import io.ackrecovery.simulation.Disaster.Step;
@@ -129,6 +130,29 @@ class VerifySimulationTest {
         Scenario rewinding = SCENARIO.under(Policy.REWIND_ON_FAILURE)
                 .with(new Disaster.BadCall(0, Call.READ, 2, Disaster.CallFault.FAILS));
         assertThatThrownBy(rewinding.run()::verify).isInstanceOf(BrokenInvariant.class);
+    }
+
+    @Test
+    void onlyALimitOfTheUserMayCutARunShort() {
+        Disaster outage = BookiesDown.refusing(0, 3, ZERO, Duration.ofHours(2));
+        Disaster forever = new Throws(0, Step.READ, 1, Integer.MAX_VALUE, new LogUnavailable("down", null));
+        for (Scenario endless : List.of(
+                Scenario.ofSeed(1).with(outage).logs(1, 1, 1),
+                Scenario.ofSeed(1).with(forever),
+                Scenario.outage(1, 10, 1, SECOND).with(forever))) {
+            assertThatThrownBy(endless.run()::verify)
+                    .hasMessageContainingAll("default time limit", "until(", "log 0: no outcome");
+            assertThat(endless.until(endless.until()).nodes(1).run().verify().finished())
+                    .isFalse();
+        }
+    }
+
+    @Test
+    void aDisasterAfterTheDefaultLimitNamesThatLimit() {
+        Disaster late = BookiesDown.refusing(0, 3, Duration.ofMinutes(61), Duration.ofHours(5));
+        Disaster start = new Disaster.StartsLate(0, Duration.ofMinutes(62));
+        assertThatThrownBy(Scenario.ofSeed(1).with(late, start).run()::verify)
+                .hasMessageContainingAll("default time limit", late.toString());
     }
 
     private static final class FailingOnce implements RecordHandler<String> {

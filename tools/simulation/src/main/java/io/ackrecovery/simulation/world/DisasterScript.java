@@ -6,9 +6,12 @@ import io.ackrecovery.simulation.Disaster;
 import io.ackrecovery.simulation.Policy;
 import io.ackrecovery.supervisor.RecoverySupervisor;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Schedules the disasters of a scenario. */
 final class DisasterScript {
@@ -19,6 +22,10 @@ final class DisasterScript {
     private final World world;
     private final List<Disaster> disasters;
     private final long lastMoment;
+
+    /** Those that have begun and not ended, of the kinds that last. A resource follows the worst that is on it. */
+    private final List<Disaster> active = new ArrayList<>();
+
     private int pending;
 
     DisasterScript(World world, List<Disaster> disasters) {
@@ -87,49 +94,83 @@ final class DisasterScript {
     }
 
     private void begin(Disaster disaster) {
+        if (world.hasEnded()) {
+            return;
+        }
         int log = disaster instanceof Disaster.OfLog one ? one.log() : Event.NONE;
         world.trace().add(new Event.DisasterBegan(world.loop().nanos(), Event.NONE, log, disaster));
         world.unfired().onBegan(disaster);
-        if (disaster instanceof Disaster.BookiesDown down) {
-            SimulatedBookies.State state =
-                    down.hanging() ? SimulatedBookies.State.HANGING : SimulatedBookies.State.REFUSING;
-            world.bookies().set(down.first(), down.count(), state);
-            world.at(down.until(), () -> end(down));
-        } else if (disaster instanceof Disaster.BusyBookies busy) {
-            world.bookies().setRate(busy.readsPerSecond());
-            world.at(busy.until(), () -> world.bookies().setRate(SimulatedBookies.FULL_RATE));
-        } else if (disaster instanceof Disaster.StuckReadThread stuck) {
-            world.bookies().begin(stuck);
-            world.at(stuck.until(), () -> world.bookies().end(stuck));
-        } else if (disaster instanceof Disaster.CorruptCopy corrupt) {
+        if (disaster instanceof Disaster.CorruptCopy corrupt) {
             world.bookies().corruptFirstCopy(world.log(corrupt.log()).at(corrupt.where()));
-        } else if (disaster instanceof Disaster.MetadataLost lost) {
-            world.network().metadataLost(true);
-            world.at(lost.until(), () -> {
-                world.network().metadataLost(false);
-                reportReturn(Set.of());
-            });
-        } else if (disaster instanceof Disaster.Slowness slowness) {
-            world.network().slowDown(slowness.factor());
-            world.at(slowness.until(), () -> world.network().slowDown(1));
-        } else if (disaster instanceof Disaster.Hangs hangs) {
-            world.network().hang(hangs.log(), hangs.each());
-            world.at(hangs.until(), () -> world.network().stopHanging(hangs.log()));
-        } else if (disaster instanceof Disaster.Damage damage) {
-            damage(damage);
         } else if (disaster instanceof Disaster.Fenced fenced) {
             world.logs().fence(world.log(fenced.log()).name());
         } else if (disaster instanceof Disaster.NodeDies dies) {
             world.unfired().onFired(dies);
             world.replaceNode(dies.node(), TAKEOVER);
+        } else {
+            active.add(disaster);
+            updateResourceOf(disaster);
+            if (!(disaster instanceof Disaster.Damage damage && damage.lasts() == null)) {
+                world.at(disaster.until(), () -> end(disaster));
+            }
         }
     }
 
-    private void end(Disaster.BookiesDown down) {
-        world.bookies().set(down.first(), down.count(), SimulatedBookies.State.UP);
-        for (int i = 0; i < down.count(); i++) {
-            reportReturn(Set.of(world.bookies().name(down.first() + i)));
+    private void end(Disaster disaster) {
+        if (world.hasEnded()) {
+            return;
         }
+        active.remove(disaster);
+        updateResourceOf(disaster);
+        if (disaster instanceof Disaster.BookiesDown down) {
+            IntStream.range(down.first(), down.first() + down.count())
+                    .mapToObj(world.bookies()::name)
+                    .filter(world.bookies()::isUp)
+                    .forEach(bookie -> reportReturn(Set.of(bookie)));
+        } else if (disaster instanceof Disaster.MetadataLost && !isMetadataLost()) {
+            reportReturn(Set.of());
+        }
+    }
+
+    private void updateResourceOf(Disaster changed) {
+        SimulatedBookies bookies = world.bookies();
+        Network network = world.network();
+        if (changed instanceof Disaster.BookiesDown) {
+            bookies.setDown(active(Disaster.BookiesDown.class).toList());
+        } else if (changed instanceof Disaster.BusyBookies) {
+            bookies.setRate(active(Disaster.BusyBookies.class)
+                    .mapToInt(Disaster.BusyBookies::readsPerSecond)
+                    .min()
+                    .orElse(SimulatedBookies.FULL_RATE));
+        } else if (changed instanceof Disaster.StuckReadThread) {
+            bookies.setStuck(active(Disaster.StuckReadThread.class).toList());
+        } else if (changed instanceof Disaster.MetadataLost) {
+            network.metadataLost(isMetadataLost());
+        } else if (changed instanceof Disaster.Slowness) {
+            network.slowDown(active(Disaster.Slowness.class)
+                    .mapToInt(Disaster.Slowness::factor)
+                    .max()
+                    .orElse(1));
+        } else if (changed instanceof Disaster.Hangs hangs) {
+            active(Disaster.Hangs.class)
+                    .filter(other -> other.log() == hangs.log())
+                    .map(Disaster.Hangs::each)
+                    .max(Comparator.naturalOrder())
+                    .ifPresentOrElse(each -> network.hang(hangs.log(), each), () -> network.stopHanging(hangs.log()));
+        } else if (changed instanceof Disaster.Damage damage) {
+            world.logs().repair(world.log(damage.log()).name());
+            active(Disaster.Damage.class)
+                    .filter(other -> other.log() == damage.log())
+                    .forEach(this::damage);
+        }
+    }
+
+    private boolean isMetadataLost() {
+        return active(Disaster.MetadataLost.class).findAny().isPresent();
+    }
+
+    private <D extends Disaster> Stream<D> active(Class<D> kind) {
+        return active.stream().filter(kind::isInstance).map(kind::cast);
     }
 
     /** What the plug-in does when a bookie responds again, or the metadata session returns. */
@@ -153,9 +194,6 @@ final class DisasterScript {
             case CORRUPT_ENTRY -> logs.corruptEntry(log.name(), position);
             case TRUNCATED_ENTRY -> log.truncate(position, logs);
             case UNREADABLE_ENTRY -> logs.makeUnreadable(log.name(), position);
-        }
-        if (damage.lasts() != null) {
-            world.at(damage.until(), () -> logs.repair(log.name()));
         }
     }
 }

@@ -11,6 +11,7 @@ import io.ackrecovery.log.memory.Fault;
 import io.ackrecovery.log.memory.FaultPlan;
 import io.ackrecovery.simulation.Disaster;
 import io.ackrecovery.simulation.Disaster.BadCall;
+import io.ackrecovery.simulation.Disaster.CallFault;
 import io.ackrecovery.simulation.Disaster.Step;
 import io.ackrecovery.simulation.time.EventLoop;
 import io.ackrecovery.store.replay.StoreSettings;
@@ -37,6 +38,8 @@ final class Network implements FaultPlan {
 
     /** Time after which a client fails a call to a bookie that does not respond; the default of BookKeeper's readEntryTimeout. */
     private static final long CLIENT_TIMEOUT = TimeUnit.SECONDS.toNanos(5);
+
+    private static final Set<CallFault> SUCCEEDING = Set.of(CallFault.LATE, CallFault.ANSWERS_TWICE, CallFault.SHORT);
 
     private record NthCall(int log, Call call, int nth) {}
 
@@ -137,11 +140,11 @@ final class Network implements FaultPlan {
             return failing(site, latencies.ofFailure(), scripted.get());
         }
         BadCall bad = script.remove(new NthCall(log, call, number));
-        if (bad != null) {
+        if (bad != null && (!SUCCEEDING.contains(bad.fault()) || canSucceed(site))) {
             unfired.onFired(bad);
             return fault(site, bad);
         }
-        if (hanging.containsKey(log) && call != Call.CLOSE) {
+        if (hangs(site)) {
             unfired.onMet(Disaster.Hangs.class, hangs -> hangs.log() == log);
             return failing(site, hanging.get(log).toNanos(), unavailable(site));
         }
@@ -156,6 +159,22 @@ final class Network implements FaultPlan {
             case REFUSING -> failing(site, latencies.ofFailure(), unavailable(site));
             case HANGING -> failing(site, CLIENT_TIMEOUT, unavailable(site));
         };
+    }
+
+    private boolean hangs(CallSite site) {
+        return hanging.containsKey(site.log().number()) && site.call() != Call.CLOSE;
+    }
+
+    private boolean canSucceed(CallSite site) {
+        if (hangs(site)) {
+            return false;
+        }
+        if (site.call() != Call.READ) {
+            return reached(site) == SimulatedBookies.State.UP;
+        }
+        long ledger = site.from().ledgerId();
+        return bookies.copiesOf(ledger).stream()
+                .anyMatch(bookie -> bookies.stateOf(bookie, ledger) == SimulatedBookies.State.UP);
     }
 
     private void onUnreachable(CallSite site) {

@@ -47,21 +47,27 @@ final class SimulatedBookies {
         bookies = new State[count];
         busyUntil = new long[count];
         setRate(FULL_RATE);
-        set(0, count, State.UP);
+        setDown(List.of());
     }
 
-    void set(int first, int count, State state) {
-        for (int i = first; i < first + count; i++) {
-            bookies[i % bookies.length] = state;
+    /** A bookie hangs if any of its outages is a hanging one. */
+    void setDown(List<BookiesDown> outages) {
+        Arrays.fill(bookies, State.UP);
+        for (BookiesDown down : outages) {
+            for (int i = 0; i < down.count(); i++) {
+                int bookie = (down.first() + i) % bookies.length;
+                bookies[bookie] = down.hanging() || bookies[bookie] == State.HANGING ? State.HANGING : State.REFUSING;
+            }
         }
     }
 
-    void begin(StuckReadThread thread) {
-        stuck.add(thread);
+    boolean isUp(String name) {
+        return bookies[numberOf(name)] == State.UP;
     }
 
-    void end(StuckReadThread thread) {
-        stuck.remove(thread);
+    void setStuck(List<StuckReadThread> threads) {
+        stuck.clear();
+        stuck.addAll(threads);
     }
 
     void corruptFirstCopy(LogPosition entry) {
@@ -77,14 +83,17 @@ final class SimulatedBookies {
 
     void allUp() {
         stuck.clear();
-        set(0, bookies.length, State.UP);
+        setDown(List.of());
         setRate(FULL_RATE);
     }
 
-    /** Reads that were accepted before keep their times, and no longer count as queued. */
+    /** If the rate changes, reads that were accepted before keep their times, and no longer count as queued. */
     void setRate(int entriesPerSecond) {
-        nanosPerEntry = Math.max(1, TimeUnit.SECONDS.toNanos(1) / entriesPerSecond);
-        Arrays.fill(busyUntil, 0);
+        long next = Math.max(1, TimeUnit.SECONDS.toNanos(1) / entriesPerSecond);
+        if (next != nanosPerEntry) {
+            nanosPerEntry = next;
+            Arrays.fill(busyUntil, 0);
+        }
     }
 
     /** The state of a bookie for the reads of one ledger. */

@@ -6,7 +6,9 @@ import io.ackrecovery.simulation.Disaster.TargetFault;
 import io.ackrecovery.store.PendingAckRecovery;
 import io.ackrecovery.supervisor.RecoverySupervisor;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -17,6 +19,7 @@ final class SimulatedOperator {
 
     private final World world;
     private final Map<Integer, Map<Integer, TargetFault>> badTargets = new HashMap<>();
+    private final Set<Integer> requested = new HashSet<>();
     private int lastCommandId;
     private final Map<SimulatedNode, Integer> unanswered = new HashMap<>();
 
@@ -33,6 +36,11 @@ final class SimulatedOperator {
         badTargets.clear();
     }
 
+    /** Whether any node was told to recover this log. */
+    boolean hasRequested(SimulatedLog log) {
+        return requested.contains(log.number());
+    }
+
     /** Whether all living nodes have answered all commands. */
     boolean hasNoOpenCommands() {
         return unanswered.entrySet().stream().noneMatch(node -> node.getKey().isAlive() && node.getValue() > 0);
@@ -44,6 +52,7 @@ final class SimulatedOperator {
         int commandId = ++lastCommandId;
         switch (command) {
             case RECOVER -> {
+                requested.add(log.number());
                 Map<Integer, TargetFault> faults = badTargets.remove(log.number());
                 SimulatedTarget target =
                         new SimulatedTarget(node, log, commandId, world, faults == null ? Map.of() : faults);

@@ -15,10 +15,12 @@ import io.ackrecovery.simulation.time.VirtualSystem;
 import io.ackrecovery.store.RecoverySettings;
 import io.ackrecovery.supervisor.status.Outcome;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +47,7 @@ public final class World implements AutoCloseable {
     private final SimulatedOperator operator = new SimulatedOperator(this);
     private final List<SimulatedLog> written = new ArrayList<>();
     private final List<SimulatedNode> nodes = new ArrayList<>();
-    private final Map<Integer, Disaster.Crash> crashes = new HashMap<>();
+    private final Map<Integer, Queue<Disaster.Crash>> crashes = new HashMap<>();
     private final FigureCollector figures;
     private final PhaseTracker phases = new PhaseTracker();
     private final OutcomeCollector outcomes = new OutcomeCollector();
@@ -182,7 +184,9 @@ public final class World implements AutoCloseable {
         phases.nodeReplaced();
         loop.after(after.toNanos(), () -> {
             phases.nodeStarted();
-            written.stream().filter(log -> nodeOf(log) == next).forEach(this::recover);
+            written.stream()
+                    .filter(log -> nodeOf(log) == next && operator.hasRequested(log))
+                    .forEach(this::recover);
         });
     }
 
@@ -211,11 +215,11 @@ public final class World implements AutoCloseable {
     }
 
     void addCrash(Disaster.Crash crash) {
-        crashes.put(crash.log(), crash);
+        crashes.computeIfAbsent(crash.log(), none -> new ArrayDeque<>()).add(crash);
     }
 
     Disaster.Crash takeCrash(int log) {
-        return crashes.remove(log);
+        return crashes.containsKey(log) ? crashes.get(log).poll() : null;
     }
 
     /** Ends all disasters. */
