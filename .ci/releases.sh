@@ -41,3 +41,10 @@ test_damaged_upgrade() {
   done
   test_line 4.0 DamagedUpgradeIT "-Dackrecovery.it.releases=${folders#,}"
 }
+
+# Takes the commit of a release.
+test_mixed_cluster() {
+  local folder
+  folder=$(build_release "$1")
+  test_line 4.0 MixedClusterIT "-Dackrecovery.it.release=$folder"
+}

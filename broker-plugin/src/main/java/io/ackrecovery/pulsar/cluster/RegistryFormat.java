@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  */
 final class RegistryFormat {
     private static final int VERSION = 1;
-    private static final Pattern HOST_AND_PORT = Pattern.compile("[^\\s/@:]+:[1-9][0-9]{0,4}");
+    private static final Pattern HOST_AND_PORT = Pattern.compile("([^\\s/@:]+|\\[[^\\s/@]+]):[1-9][0-9]{0,4}");
     private static final JsonMapper MAPPER = JsonMapper.builder()
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .build();

@@ -4,15 +4,22 @@ import io.ackrecovery.pulsar.checkpoint.CheckpointSettings;
 import io.ackrecovery.pulsar.compat.Feature;
 import io.ackrecovery.pulsar.compat.Provider;
 import io.ackrecovery.pulsar.guard.Guard;
+import io.ackrecovery.supervisor.cluster.ClusterPreflight;
+import io.ackrecovery.supervisor.cluster.ClusterSettings;
+import io.ackrecovery.supervisor.settings.SettingsBinder;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.pulsar.broker.ServiceConfiguration;
 
 /** Says what a configuration turns on, for the start-up line and for {@code ack-recovery check}. */
 public final class ActiveFeatures implements BiFunction<ServiceConfiguration, Consumer<String>, String> {
+
+    private static final Pattern LOOPBACK = Pattern.compile("localhost|127\\.[\\d.]+|\\[?::1]?");
+    private static final Pattern CLUSTER_KEY = Pattern.compile("(?<!\\S)ack-recovery\\.cluster(\\.[a-z-]+)+");
 
     /** Throws {@link IllegalArgumentException} with the key if a setting is invalid. */
     @Override
@@ -22,7 +29,37 @@ public final class ActiveFeatures implements BiFunction<ServiceConfiguration, Co
             warnings.accept("ackRecoveryBrokerReplayOnly=true turns off the guards against Pulsar's deadlock and lost"
                     + " commits, and the check for hanging transactions: remove it, unless you are ruling out a guard");
         }
+        if (settings.cluster().enabled()) {
+            checkCluster(settings.cluster(), warnings);
+            warnAboutAddress(settings.cluster().bindAddress(), conf, warnings);
+        }
         return describe(settings, conf);
+    }
+
+    private static void checkCluster(ClusterSettings cluster, Consumer<String> warnings) {
+        try {
+            ClusterPreflight.checkBeforeRestart(cluster, warning -> warnings.accept(withBrokerNames(warning)));
+        } catch (IllegalArgumentException wrong) {
+            throw new IllegalArgumentException(
+                    withBrokerNames("the broker would stay outside its cluster: " + wrong.getMessage()), wrong);
+        }
+    }
+
+    private static void warnAboutAddress(String address, ServiceConfiguration conf, Consumer<String> warnings) {
+        String setting = "ackRecoveryClusterBindAddress=" + address;
+        if (address.contains(":")) {
+            warnings.accept(setting + " needs IPv6, which Pulsar's start script can turn off:"
+                    + " make sure that PULSAR_EXTRA_OPTS has -Djava.net.preferIPv4Stack=false");
+        }
+        if (LOOPBACK.matcher(address).matches()
+                && !LOOPBACK.matcher(String.valueOf(conf.getAdvertisedAddress()))
+                        .matches()) {
+            warnings.accept(setting + " lets no broker of another host join: set this host's address");
+        }
+    }
+
+    private static String withBrokerNames(String message) {
+        return CLUSTER_KEY.matcher(message).replaceAll(key -> SettingsBinder.camelCase(key.group()));
     }
 
     static String describe(BrokerSettings settings, ServiceConfiguration conf) {

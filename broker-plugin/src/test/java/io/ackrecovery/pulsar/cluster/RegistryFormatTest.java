@@ -25,6 +25,13 @@ class RegistryFormatTest {
         assertThat(RegistryFormat.cluster(RegistryFormat.cluster("t"))).isEqualTo("t");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"[::1]:7355", "[2001:db8::a]:1", "[fe80::1%eth0]:7355"})
+    void readsAnIpv6Address(String address) throws IOException {
+        NodeEntry entry = new NodeEntry("b1", address, "t", true);
+        assertThat(RegistryFormat.node("b1", RegistryFormat.node(entry))).isEqualTo(entry);
+    }
+
     @Test
     void ignoresUnknownFields() throws IOException {
         assertThat(RegistryFormat.node(

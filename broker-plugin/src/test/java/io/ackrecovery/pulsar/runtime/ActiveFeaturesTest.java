@@ -2,8 +2,11 @@ package io.ackrecovery.pulsar.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ackrecovery.pulsar.compat.Provider;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -12,6 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ActiveFeaturesTest {
 
@@ -98,6 +102,39 @@ class ActiveFeaturesTest {
     void aMisspeltRuleForReadsIsAnError() {
         assertThatThrownBy(() -> with("ackRecoveryAccessReads", "authorised"))
                 .hasMessageContainingAll("ackRecoveryAccessReads", "authorized or any-role");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"127.0.0.1:7355", "[::1]:7355", "${POD_IP}", "0.0.0.0", "::"})
+    void aWrongAddressIsAnErrorOnlyInACluster(String address) {
+        with("ackRecoveryClusterBindAddress", address);
+        assertThatThrownBy(() -> with("ackRecoveryClusterEnabled", "true"))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContainingAll("ackRecoveryClusterBindAddress = " + address, "without a port");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"localhost,0", "broker-1.example,1", ",1"})
+    void aClusterOnLoopbackIsAWarningUnlessTheBrokerIsThereToo(String advertised, int count) {
+        conf.setAdvertisedAddress(advertised);
+        assertThat(warningsInCluster("127.0.0.1")).hasSize(count).allMatch(line -> line.contains("another host"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"::1", "[::1]"})
+    void anIpv6AddressNamesTheOptionOfTheJvm(String address) throws Exception {
+        assumeTrue(
+                NetworkInterface.getByInetAddress(InetAddress.getAllByName("::1")[0]) != null, "this host has no IPv6");
+        assertThat(warningsInCluster(address)).anyMatch(line -> line.contains("preferIPv4Stack=false"));
+    }
+
+    private List<String> warningsInCluster(String address) {
+        conf.getProperties().setProperty("ackRecoveryClusterEnabled", "true");
+        conf.getProperties().setProperty("ackRecoveryClusterPort", "0");
+        conf.getProperties().setProperty("ackRecoveryClusterBindAddress", address);
+        List<String> warnings = new ArrayList<>();
+        new ActiveFeatures().apply(conf, warnings::add);
+        return warnings;
     }
 
     private String with(String key, String value) {

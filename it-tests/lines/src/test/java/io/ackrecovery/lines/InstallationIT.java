@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.BrokerHome;
+import io.ackrecovery.it.support.ClusterCertificates;
 import io.ackrecovery.it.support.FreePort;
 import io.ackrecovery.it.support.JavaProcess;
 import io.ackrecovery.it.support.Pause;
@@ -113,6 +114,23 @@ class InstallationIT {
         assertThat(checkOfBrokerArchive(0))
                 .contains("replayOnly=false")
                 .doesNotContainPattern(Release.unexpected("warning|off"));
+    }
+
+    @Test
+    void checkOpensTheKeyStoresAndTheAddressOfACluster() throws Exception {
+        ClusterCertificates certificates = new ClusterCertificates(home);
+        certificates.createAuthority();
+        install(UNUSED_METADATA, PROVIDER, String.join("\n", certificates.brokerConf(certificates.signed("node1"))));
+        assertThat(check(0)).doesNotContainPattern(Release.unexpected("warning"));
+
+        Path conf = home.resolve("conf/broker.conf");
+        String intact = Files.readString(conf);
+        for (String wrong : List.of("TlsKeyStore=none.p12", "TlsPassword=hush-hush", "BindAddress=${POD_IP}")) {
+            Files.writeString(conf, intact + "ackRecoveryCluster" + wrong);
+            assertThat(checkOfBrokerArchive(2))
+                    .contains("would stay outside its cluster", "ackRecoveryCluster" + wrong.split("=", -1)[0])
+                    .doesNotContain("hush-hush", ClusterCertificates.PASSWORD);
+        }
     }
 
     @Test

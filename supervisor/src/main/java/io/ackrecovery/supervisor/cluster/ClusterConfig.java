@@ -23,7 +23,7 @@ final class ClusterConfig {
      */
     static Config of(ClusterSettings settings, boolean restart, Config base) {
         Map<String, Object> values = new HashMap<>();
-        values.put("pekko.remote.artery.canonical.hostname", settings.bindAddress());
+        values.put("pekko.remote.artery.canonical.hostname", uriHost(settings.bindAddress()));
         values.put("pekko.remote.artery.canonical.port", settings.port());
         values.put(
                 "pekko.cluster.seed-nodes",
@@ -50,10 +50,17 @@ final class ClusterConfig {
 
     private static boolean isFirstSeed(ClusterSettings settings) {
         String self = settings.bindAddress() + ":" + settings.port();
-        return !settings.seedNodes().isEmpty() && settings.seedNodes().get(0).equals(self);
+        return !settings.seedNodes().isEmpty()
+                && address(settings.seedNodes().get(0)).equals(address(self));
     }
 
     static String address(String hostAndPort) {
-        return "pekko://" + SYSTEM + "@" + hostAndPort;
+        int port = Math.max(0, hostAndPort.lastIndexOf(':'));
+        return "pekko://" + SYSTEM + "@" + uriHost(hostAndPort.substring(0, port)) + hostAndPort.substring(port);
+    }
+
+    /** Pekko needs an IPv6 address in brackets, while Kubernetes gives a pod its address without them. */
+    private static String uriHost(String host) {
+        return host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host;
     }
 }

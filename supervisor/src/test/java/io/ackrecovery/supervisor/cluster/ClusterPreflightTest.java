@@ -1,13 +1,17 @@
 package io.ackrecovery.supervisor.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,6 +61,37 @@ class ClusterPreflightTest {
                         () -> check(KeyStores.settings(key, trust) + "\nack-recovery.cluster.tls.password = wrong-one"))
                 .hasMessageStartingWith("ack-recovery.cluster.tls.key-store = " + key)
                 .hasMessageNotContaining("wrong-one");
+    }
+
+    @Test
+    void beforeARestartAPortInUseIsOnlyAWarning() throws Exception {
+        assertThat(warnings("")).isEmpty();
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            assertThat(warnings("ack-recovery.cluster.port = " + taken.getLocalPort()))
+                    .singleElement()
+                    .asString()
+                    .contains("unless this node is running");
+        }
+    }
+
+    @Test
+    void beforeARestartTheKeyMustExistAndShouldBeTrusted() throws Exception {
+        Path key = KeyStores.key(folder, "node");
+        Path trust = KeyStores.trust(folder, "all", "node");
+        assertThat(warnings(KeyStores.settings(key, trust))).isEmpty();
+        assertThat(warnings(KeyStores.settings(KeyStores.key(folder, "stranger"), trust)))
+                .singleElement()
+                .asString()
+                .contains("does not accept");
+        assertThatThrownBy(() -> warnings(KeyStores.settings(trust, key))).hasMessageContaining("has no private key");
+    }
+
+    private static List<String> warnings(String settings) {
+        List<String> warnings = new ArrayList<>();
+        Config config = ConfigFactory.parseString("ack-recovery.cluster.port = 0\n" + settings);
+        ClusterPreflight.checkBeforeRestart(
+                ClusterSettings.create(config.withFallback(ConfigFactory.defaultReference())), warnings::add);
+        return warnings;
     }
 
     private static void check(String settings) {

@@ -3,6 +3,8 @@ package io.ackrecovery.supervisor.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import io.ackrecovery.supervisor.permit.PermitShare;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,6 +41,17 @@ class ClusterSettingsTest {
     @ValueSource(strings = {"", "lease-term = 20s", "max-attempts = 64, fixed-limits = false"})
     void withoutFixedLimitsANodeNeedsNoLease(String settings) {
         assertThat(TestSettings.governor(settings).fallback()).isEqualTo(PermitShare.UNLIMITED);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"::1,[::1]", "[::1],::1", "[::1],[::1]"})
+    void anIpv6AddressNeedsNoBrackets(String own, String seed) {
+        ClusterSettings settings =
+                TestSettings.cluster("bind-address = \"%s\", seed-nodes = \"%s:7355\"".formatted(own, seed));
+        Config pekko = ClusterConfig.of(settings, false, ConfigFactory.empty()).getConfig("pekko");
+        assertThat(pekko.getString("remote.artery.canonical.hostname")).isEqualTo("[::1]");
+        assertThat(pekko.getStringList("cluster.seed-nodes")).containsExactly("pekko://ack-recovery@[::1]:7355");
+        assertThat(pekko.getDuration("cluster.seed-node-timeout")).isEqualTo(settings.formAloneAfter());
     }
 
     @Test

@@ -1,0 +1,91 @@
+package io.ackrecovery.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.ackrecovery.it.support.ClusterBrokers;
+import io.ackrecovery.it.support.ClusterCertificates;
+import io.ackrecovery.it.support.Pause;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Brokers form a cluster with the certificates of the manual. */
+@Tag("long")
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+class ClusterSetUpIT {
+    private static final String IPV4 = "127.0.0.1";
+
+    @AutoClose
+    private ClusterBrokers brokers;
+
+    private ClusterCertificates certificates;
+
+    @BeforeEach
+    void prepare(@TempDir Path folder) throws Exception {
+        certificates = new ClusterCertificates(folder);
+        brokers = new ClusterBrokers();
+    }
+
+    @Test
+    void aNewBrokerAndARenewalRestartNoOtherBroker() throws Exception {
+        certificates.createAuthority();
+        start(IPV4, certificates.signed("node1"));
+        start(IPV4, certificates.signed("node2"));
+        awaitCluster(0, 1);
+
+        start(IPV4, certificates.signed("node3"));
+        awaitCluster(0, 1, 2);
+
+        Path renewed = certificates.signed("node1");
+        brokers.stop(0);
+        start(IPV4, renewed);
+        awaitCluster(1, 2, 3);
+        assertThat(brokers.lines().all()).noneMatch(line -> line.contains("Cluster system is down"));
+    }
+
+    @Test
+    void selfSignedCertificatesWorkBesideAnAuthority() throws Exception {
+        Path selfSigned = certificates.selfSigned("node1");
+        certificates.createAuthority();
+        start(IPV4, selfSigned);
+        start(IPV4, certificates.signed("node2"));
+        awaitCluster(0, 1);
+    }
+
+    @Test
+    void ipv6AddressesWorkWithAndWithoutBrackets() throws Exception {
+        assumeTrue(
+                NetworkInterface.getByInetAddress(InetAddress.getAllByName("::1")[0]) != null, "this host has no IPv6");
+        certificates.createAuthority();
+        start("[::1]", certificates.signed("node1"));
+        start("::1", certificates.signed("node2"));
+        awaitCluster(0, 1);
+        assertThat(brokers.get(1, "/api/v1/cluster").get("governor").asText()).startsWith("[::1]:");
+    }
+
+    private void start(String address, Path keyStore) throws Exception {
+        brokers.start(Map.of(
+                "cluster.bindAddress",
+                address,
+                "cluster.tls.keyStore",
+                keyStore.toString(),
+                "cluster.tls.trustStore",
+                certificates.trustStore().toString(),
+                "cluster.tls.password",
+                ClusterCertificates.PASSWORD));
+    }
+
+    private void awaitCluster(int... running) {
+        Pause.until(() -> IntStream.of(running).allMatch(broker -> brokers.members(broker) == running.length));
+    }
+}

@@ -1,0 +1,113 @@
+package io.ackrecovery.lines;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ackrecovery.it.support.BrokerCluster;
+import io.ackrecovery.it.support.BrokerHome;
+import io.ackrecovery.it.support.ClusterCertificates;
+import io.ackrecovery.it.support.FreePort;
+import io.ackrecovery.it.support.JavaProcess;
+import io.ackrecovery.it.support.Pause;
+import io.ackrecovery.it.support.PluginFiles;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * A broker with an earlier release and one with this build share a cluster, with the trust store that the manual of 1.4.0
+ * describes. The property names a folder of {@code .ci/releases.sh}.
+ */
+@EnabledIfSystemProperty(named = "ackrecovery.it.release", matches = ".+")
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+class MixedClusterIT {
+
+    private record Broker(Path home, int webPort) {}
+
+    private final List<JavaProcess> processes = new ArrayList<>();
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    private Path folder;
+
+    @AutoClose
+    private BrokerCluster cluster;
+
+    @AfterEach
+    void stop() {
+        processes.forEach(JavaProcess::close);
+    }
+
+    @Test
+    void eachVersionJoinsTheOtherAndGetsALeaseFromIt() throws Exception {
+        cluster = new BrokerCluster();
+        cluster.run(BrokerCluster.STOCK).close();
+        Broker released = install("released");
+        PluginFiles.released(Path.of(System.getProperty("ackrecovery.it.release")))
+                .install(released.home());
+        Broker current = install("current", "ackRecoverySupervisorPaceRetries=true");
+
+        JavaProcess first = start(released);
+        String oldGovernor = awaitLeases(released);
+        start(current);
+        assertThat(awaitLeases(released, current)).isEqualTo(oldGovernor);
+
+        first.signal("TERM");
+        first.awaitExit();
+        Files.move(released.home().resolve("out"), released.home().resolve("out-before-restart"));
+        start(released);
+        assertThat(awaitLeases(released, current)).isNotEqualTo(oldGovernor);
+    }
+
+    private Broker install(String name, String... settings) throws Exception {
+        ClusterCertificates certificates = new ClusterCertificates(folder);
+        List<String> lines = new ArrayList<>(certificates.brokerConf(certificates.selfSigned(name)));
+        lines.add("transactionPendingAckStoreProviderClassName=" + BrokerCluster.OURS);
+        lines.add("additionalServlets=ack-recovery");
+        lines.add("additionalServletDirectory=brokerAdditionalServlet");
+        lines.addAll(List.of(settings));
+        Broker broker = new Broker(folder.resolve(name), FreePort.take());
+        BrokerHome.install(broker.home(), cluster.metadataUrl(), FreePort.take(), broker.webPort(), lines);
+        return broker;
+    }
+
+    private JavaProcess start(Broker broker) throws IOException {
+        JavaProcess process = JavaProcess.broker(broker.home());
+        processes.add(process);
+        process.awaitReady();
+        return process;
+    }
+
+    /** Waits until each broker sees a lease on all of them. Returns the governor. */
+    private static String awaitLeases(Broker... brokers) throws IOException {
+        for (Broker broker : brokers) {
+            Awaitility.await()
+                    .atMost(Pause.TIMEOUT)
+                    .ignoreExceptionsInstanceOf(IOException.class)
+                    .untilAsserted(() -> assertThat(view(broker).get("nodes"))
+                            .hasSize(brokers.length)
+                            .allMatch(node -> node.get("leased").asInt() > 0));
+        }
+        return view(brokers[0]).get("governor").asText();
+    }
+
+    private static JsonNode view(Broker broker) throws IOException {
+        URI uri = URI.create("http://127.0.0.1:" + broker.webPort() + "/admin/v3/ack-recovery/api/v1/cluster");
+        try (InputStream body = uri.toURL().openStream()) {
+            return new ObjectMapper().readTree(body);
+        }
+    }
+}
