@@ -185,6 +185,44 @@ class LeasedPermitsTest {
         assertThat(givenUp(10)).isEmpty();
     }
 
+    @Test
+    void aGrownLeaseShrinksWithEachQueuedRead() {
+        supervisor = SupervisorHarness.inCluster(
+                "stalled-after = 1h, outage.min-recoveries = 100", PermitShare.UNLIMITED, PermitShare.UNLIMITED);
+        PermitLease lease = new PermitLease(
+                NONE, PermitShare.unpaced(1), supervisor.nanos() + ATTEMPT_LIMIT.toNanos(), ATTEMPT_LIMIT, true);
+        supervisor.<PermitUse>ask(replyTo -> new RecoverySupervisor.Lease(lease, replyTo));
+        recover(10);
+        for (int i = 0; i < 10; i++) {
+            supervisor.fail("r" + i, 1, new Unavailable());
+            supervisor.advance(Duration.ofMillis(100));
+        }
+        supervisor.recovered("r0", 2);
+        supervisor.recovered("r1", 2);
+        supervisor.open("r2", 2);
+
+        for (int limit : List.of(3, 2, 1, 1)) {
+            assertThat(supervisor.status("", 1).retryPermitLimit()).isEqualTo(limit);
+            supervisor.report(new RecoveryReport.Waiting("r2", 2, "bookie", true));
+        }
+    }
+
+    @Test
+    void aParkedRetryLendsItsPermit() {
+        lease(PermitShare.unpaced(2), PermitShare.unpaced(1), 10);
+        recover(2);
+        for (String id : List.of("r0", "r1")) {
+            supervisor.fail(id, 1, new Unavailable());
+            supervisor.advance(Duration.ofSeconds(1));
+        }
+        supervisor.open("r0", 2);
+        assertThat(supervisor.status("r1").phase()).isEqualTo(RecoveryPhase.AWAITING_PERMIT);
+
+        supervisor.report(new RecoveryReport.Parked("r0", 2, "bucket", true));
+
+        assertThat(supervisor.status("r1").phase()).isEqualTo(RecoveryPhase.OPENING);
+    }
+
     private void recover(int count) {
         IntStream.range(0, count).forEach(i -> supervisor.recover("r" + i));
     }

@@ -2,6 +2,7 @@ package io.ackrecovery.supervisor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ackrecovery.supervisor.policy.AttemptGivenUp;
 import io.ackrecovery.supervisor.status.RecoveryPhase;
 import io.ackrecovery.supervisor.status.RecoveryStatus;
 import java.time.Duration;
@@ -11,6 +12,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("I1")
 class RecoverySupervisorWakeUpTest {
@@ -137,6 +140,56 @@ class RecoverySupervisorWakeUpTest {
         supervisor.advance(Duration.ofSeconds(20));
 
         assertThat(attempts("log")).containsExactly(before + 1);
+    }
+
+    @Test
+    void aDeferredAttemptWaitsUnlessItsBackoffWasEndedInAdvance() {
+        supervisor.recover("waiting");
+        supervisor.recover("ended");
+        supervisor.run(new RecoverySupervisor.EndBackoff("ended"));
+
+        for (String id : List.of("waiting", "ended")) {
+            supervisor.fail(id, 1, new IllegalStateException(new AttemptGivenUp("deferred")));
+        }
+        supervisor.advance(SECOND);
+
+        assertThat(attempts("waiting", "ended")).containsExactly(1, 2);
+        assertThat(supervisor.status("waiting").lastCause()).isNotNull();
+    }
+
+    @Test
+    void progressBehindASkippedGapWakesNoOther() {
+        start("other", "a");
+        supervisor.recover("skipping");
+        supervisor.report(new RecoveryReport.Failed(
+                "skipping", 1, new TestFailures.Unavailable(), false, true, false, Set.of("a")));
+
+        supervisor.skip("skipping");
+        supervisor.progress("skipping", 2, 1);
+        supervisor.advance(SECOND);
+
+        assertThat(attempts("skipping", "other")).containsExactly(2, 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRecoveryThatIsWokenInAnOutageIsNoProbeAfterwards(boolean byItsBookie) {
+        supervisor = SupervisorHarness.open("outage.probe-interval = 1m");
+        IntStream.range(0, 10).forEach(log -> start("log-" + log, "a"));
+        supervisor.advance(SECOND);
+        start("woken", "b");
+        supervisor.advance(SECOND);
+        assertThat(attempts("woken")).containsExactly(1);
+
+        supervisor.run(
+                byItsBookie
+                        ? new RecoverySupervisor.StorageReturned(Set.of("b"))
+                        : new RecoverySupervisor.EndBackoff("woken"));
+        supervisor.advance(SECOND.multipliedBy(10));
+        supervisor.recovered("woken", 2);
+        supervisor.advance(Duration.ofMinutes(20));
+
+        assertThat(supervisor.status("woken").phase()).isEqualTo(RecoveryPhase.RECOVERED);
     }
 
     private void start(String id, String... storage) {

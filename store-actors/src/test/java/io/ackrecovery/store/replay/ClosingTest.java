@@ -70,6 +70,13 @@ class ClosingTest {
     }
 
     @Test
+    void closesTheOpenLogWhenTheActorStops() {
+        store.begin().stopActor();
+
+        assertThat(store.logs.calls(LOG, Call.CLOSE)).isEqualTo(1);
+    }
+
+    @Test
     void appliesNothingAfterAClose() {
         CompletableFuture<Void> held = store.target.hold();
         store.begin().close();

@@ -3,8 +3,11 @@ package io.ackrecovery.store.replay;
 import static io.ackrecovery.store.replay.StoreDriver.LOG;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ackrecovery.log.LogBatch;
 import io.ackrecovery.log.LogClosed;
+import io.ackrecovery.log.LogEntry;
 import io.ackrecovery.log.LogFenced;
+import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.memory.Call;
 import io.ackrecovery.log.memory.Fault;
@@ -169,6 +172,17 @@ class RecoveringTest {
         store.logs.on(LOG, Call.READ, 1, Fault.throwing(thrown));
         store.write(9).begin();
         assertThat(store.failed().cause()).isSameAs(thrown);
+    }
+
+    @Test
+    void failsIfAReadReturnsEntriesAgain() {
+        store.logs.on(LOG, Call.READ, 2, Fault.stall());
+        LogPosition first = store.write(9).begin().written().get(0);
+
+        store.receive(new Message.BatchRead(1, new LogBatch(List.of(new LogEntry(first, new byte[0])), first.next())));
+
+        assertThat(store.failed().cause()).isInstanceOf(IllegalStateException.class);
+        assertThat(store.target.received()).hasSize(3);
     }
 
     @Test

@@ -66,12 +66,20 @@ final class StoreDriver {
     static StoreDriver create(
             String settings, InMemoryLogs logs, ApprovedGaps approved, UnaryOperator<PendingAckLogs> through) {
         StoreDriver driver = new StoreDriver(logs);
+        return driver.start(settings, new PendingAckRecovery(LOG, driver.target, approved), through);
+    }
+
+    /** Replays into this handler instead of {@link #target}. */
+    static StoreDriver create(String settings, RecordHandler<?> handler, UnaryOperator<PendingAckLogs> through) {
+        return new StoreDriver(new InMemoryLogs()).start(settings, LogRecovery.of(LOG, handler), through);
+    }
+
+    private StoreDriver start(String settings, LogRecovery request, UnaryOperator<PendingAckLogs> through) {
         StoreSettings read = StoreSettings.create(ConfigFactory.parseString("ack-recovery.store { " + settings + " }")
                 .withFallback(ConfigFactory.load()));
-        driver.store = BehaviorTestKit.create(inside(LogRecovery.factory(through.apply(logs), read)
-                .create("id", new PendingAckRecovery(LOG, driver.target, approved), driver.supervisor.getRef())));
-        driver.run();
-        return driver;
+        store = BehaviorTestKit.create(
+                inside(LogRecovery.factory(through.apply(logs), read).create("id", request, supervisor.getRef())));
+        return run();
     }
 
     /** The actor with its internal message type, which it also receives. */
@@ -133,7 +141,11 @@ final class StoreDriver {
     }
 
     private void handle(Message message) {
+        if (message instanceof Message.Overdue overdue) {
+            deadlines.remove(overdue.what());
+        }
         store.run(message);
+        trackDeadlines();
         if (Behaviors.unhandled().equals(store.returnedBehavior())) {
             unhandled.add(message);
         }
@@ -142,7 +154,6 @@ final class StoreDriver {
     /** Lets a running deadline pass. */
     StoreDriver overdue(Message.Awaited what) {
         assertThat(deadlines).contains(what);
-        deadlines.remove(what);
         receive(new Message.Overdue(what));
         assertThat(unhandled).doesNotContain(new Message.Overdue(what));
         return this;
@@ -161,6 +172,10 @@ final class StoreDriver {
             assertThat(unhandled).as("unhandled answers").hasSize(before);
         }
         reports.addAll(supervisor.getAllReceived());
+        return this;
+    }
+
+    private void trackDeadlines() {
         for (Effect effect : store.getAllEffects()) {
             if (effect instanceof Effect.TimerScheduled<?> scheduled) {
                 deadlines.add((Message.Awaited) scheduled.key());
@@ -168,7 +183,11 @@ final class StoreDriver {
                 deadlines.remove((Message.Awaited) cancelled.key());
             }
         }
-        return this;
+        if (deadlines.size() > 1) {
+            assertThat(deadlines)
+                    .as("no deadline outlives its phase")
+                    .isSubsetOf(Message.Awaited.READ, Message.Awaited.WAIT_REPORT, Message.Awaited.APPLY);
+        }
     }
 
     Set<Message.Awaited> deadlines() {

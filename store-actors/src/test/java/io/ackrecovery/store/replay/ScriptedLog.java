@@ -1,0 +1,70 @@
+package io.ackrecovery.store.replay;
+
+import io.ackrecovery.log.ForwardingLog;
+import io.ackrecovery.log.LogGap;
+import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.PendingAckLog;
+import io.ackrecovery.log.PendingAckLogs;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+
+/** The answers that a log on bookies can give, and one in memory cannot. A test may change them at any time. */
+final class ScriptedLog {
+
+    Supplier<List<LogGap>> givenUp = List::of;
+    Optional<LogPosition> end = Optional.empty();
+    BiFunction<PendingAckLog, LogPosition, LogGap> unavailable = PendingAckLog::unavailableFrom;
+    CompletionStage<Set<LogPosition>> unreadable = CompletableFuture.completedFuture(Set.of());
+    Duration failover = Duration.ZERO;
+    boolean isQueued;
+
+    PendingAckLogs around(PendingAckLogs logs) {
+        return (name, abandoned) -> logs.open(name, abandoned).thenApply(this::wrap);
+    }
+
+    private PendingAckLog wrap(PendingAckLog real) {
+        return new ForwardingLog(real) {
+            @Override
+            public List<LogGap> givenUp() {
+                return givenUp.get();
+            }
+
+            @Override
+            public LogPosition end() {
+                return end.orElseGet(real::end);
+            }
+
+            @Override
+            public LogGap unavailableFrom(LogPosition from) {
+                return unavailable.apply(real, from);
+            }
+
+            @Override
+            public CompletionStage<Set<LogPosition>> unreadableFrom(
+                    LogPosition entry, boolean orUnavailable, Duration patience) {
+                return unreadable;
+            }
+
+            @Override
+            public Duration failoverTime() {
+                return failover;
+            }
+
+            @Override
+            public boolean isQueued() {
+                return isQueued;
+            }
+
+            @Override
+            public Optional<String> awaitedStorage() {
+                return Optional.of("bookie");
+            }
+        };
+    }
+}
