@@ -1,12 +1,14 @@
 package io.ackrecovery.pulsar;
 
 import com.google.common.base.Suppliers;
+import com.google.common.collect.Sets;
 import io.ackrecovery.pulsar.compat.Compatibility;
 import io.ackrecovery.pulsar.compat.Feature;
 import io.ackrecovery.pulsar.compat.UnsupportedPulsar;
 import java.lang.ref.WeakReference;
 import java.lang.reflect.InvocationTargetException;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.apache.pulsar.transaction.coordinator.impl.TxnLogBufferedWriter;
 
@@ -21,9 +23,14 @@ final class PluginClasses {
     static final String BUFFERS = "io.ackrecovery.pulsar.buffer.BufferProvider";
     private static final String REHEARSAL = "io.ackrecovery.pulsar.runtime.Rehearsal";
 
+    /** Each provider reaches these through the broker's schedule of checkpoints, but only subscriptions create them. */
+    private static final Set<String> CHECKPOINTS =
+            Set.of("io.ackrecovery.pulsar.checkpoint.CheckpointedLog", "io.ackrecovery.pulsar.checkpoint.ScheduledLog");
+
     /** The providers share most of their classes, so one check costs a third of three. */
-    private static final Supplier<Boolean> ALL_LINK =
-            Suppliers.memoize(() -> missing(PENDING_ACKS, COORDINATORS, BUFFERS).isEmpty());
+    private static final Supplier<Boolean> ALL_LINK = Suppliers.memoize(() -> loader().links()
+            .missing(Set.of(PENDING_ACKS, COORDINATORS, BUFFERS), Set.of())
+            .isEmpty());
 
     private static WeakReference<PluginLoader> shared = new WeakReference<>(null);
 
@@ -38,7 +45,7 @@ final class PluginClasses {
     static <T> T create(Feature recovery, Class<T> type, String name, T stock) {
         initialize(TxnLogBufferedWriter.class);
         PluginLoader loader = loader();
-        UnsupportedPulsar.refuse(type, ALL_LINK.get() ? Set.of() : missing(name));
+        UnsupportedPulsar.refuse(type, ALL_LINK.get() ? Set.of() : missing(name, loader.links()::missing));
         Compatibility.ofBroker().require(recovery, type);
         try {
             loader.links().connectTools();
@@ -65,8 +72,15 @@ final class PluginClasses {
         return loader;
     }
 
-    private static Set<String> missing(String... providers) {
-        return loader().links().missing(Set.of(providers), Set.of());
+    /**
+     * What this provider needs and the broker lacks.
+     *
+     * @param check see {@link LinkCheck#missing(Set, Set)}
+     */
+    static Set<String> missing(String provider, BiFunction<Set<String>, Set<String>, Set<String>> check) {
+        return provider.equals(PENDING_ACKS)
+                ? check.apply(Sets.union(Set.of(provider), CHECKPOINTS), Set.of())
+                : check.apply(Set.of(provider), CHECKPOINTS);
     }
 
     /** A static exception of the class has the stack trace of its initialization, which must not contain classes of the plug-in. */

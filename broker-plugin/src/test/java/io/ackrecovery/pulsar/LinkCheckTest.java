@@ -100,6 +100,24 @@ class LinkCheckTest {
                 .containsExactly(off.split(" "));
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            pulsar/broker/transaction/buffer/impl/TopicTransactionBufferState | checkIfInitializing | buffer
+            pulsar/client/api/transaction/TransactionBufferClient | commitTxnOnSubscription       | coordinator
+            pulsar/client/admin/Transactions                      | getTransactionMetadataAsync   | pendingack
+            bookkeeper/mledger/ManagedCursor                      | getLastIndividualDeletedRange | pendingack
+            pulsar/broker/PulsarService                           | getLocalMetadataStore | buffer coordinator pendingack
+            """)
+    void aProviderIsRefusedOnlyForItsOwnMembers(String owner, String member, String refused) {
+        LinkCheck check = new LinkCheck(TESTS, without("org/apache/" + owner + ".class", member));
+
+        assertThat(Stream.of(PluginClasses.BUFFERS, PluginClasses.COORDINATORS, PluginClasses.PENDING_ACKS))
+                .filteredOn(provider ->
+                        !PluginClasses.missing(provider, check::missing).isEmpty())
+                .map(provider -> provider.split("\\.", -1)[3])
+                .containsExactly(refused.split(" "));
+    }
+
     private static ClassLoader without(String file, String method) {
         return new ClassLoader(TESTS) {
             @Override

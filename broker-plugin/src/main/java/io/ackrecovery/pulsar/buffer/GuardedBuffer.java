@@ -3,6 +3,7 @@ package io.ackrecovery.pulsar.buffer;
 import io.ackrecovery.pulsar.guard.Guard;
 import io.ackrecovery.pulsar.guard.IgnoredAbort;
 import io.ackrecovery.pulsar.guard.LateMessage;
+import io.ackrecovery.pulsar.logs.GivenUpEntries;
 import io.ackrecovery.pulsar.logs.SkippedSnapshots;
 import io.netty.buffer.ByteBuf;
 import java.util.Optional;
@@ -20,7 +21,7 @@ import org.apache.pulsar.client.api.transaction.TxnID;
 import org.jspecify.annotations.Nullable;
 
 /** A supervised transaction buffer with its active guards. */
-final class GuardedBuffer extends SupervisedTransactionBuffer implements SkippedSnapshots.Buffer {
+final class GuardedBuffer extends SupervisedTransactionBuffer implements SkippedSnapshots.Buffer, GivenUpEntries {
 
     private final AtomicBoolean snapshotSkipped;
     private final Optional<IgnoredAbort> ignoredAbort;

@@ -49,7 +49,7 @@ public enum Guard {
 
     /** Whether this release of Pulsar has corrected the defect, so that the guard would only add work. */
     public boolean isFixedInPulsar() {
-        return this == SKIPPED_TOPIC && SkippedTopic.IS_FIXED_IN_PULSAR;
+        return this == SKIPPED_TOPIC && FixedInPulsar.SKIPPED_TOPIC;
     }
 
     /** The recovery whose provider has this guard. */

@@ -14,6 +14,9 @@ import org.apache.pulsar.client.api.transaction.TxnID;
  */
 public record LateMessage(TopicTransactionBuffer buffer, RecentAborts unrecorded) {
 
+    /** A low-water mark that ends no other transaction. */
+    private static final long KEEP_OTHERS = Long.MIN_VALUE;
+
     public CompletableFuture<Void> abort(TxnID txn, Supplier<CompletableFuture<Void>> abort) {
         return buffer.getTransactionBufferFuture()
                 .thenCompose(recovered -> buffer.checkIfReady() ? abort.get() : unrecorded.add(txn, abort));
@@ -22,7 +25,7 @@ public record LateMessage(TopicTransactionBuffer buffer, RecentAborts unrecorded
     /** If this abort fails, the low-water mark ends the transaction, as in Pulsar. */
     public void onStored(TxnID txn) {
         if (unrecorded.remove(txn)) {
-            buffer.abortTxn(txn, GuardedSubscription.KEEP_OTHERS);
+            buffer.abortTxn(txn, KEEP_OTHERS);
         }
     }
 }

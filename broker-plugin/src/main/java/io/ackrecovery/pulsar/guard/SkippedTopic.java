@@ -2,9 +2,6 @@ package io.ackrecovery.pulsar.guard;
 
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.bookkeeper.StoredMetadata;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -33,8 +30,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SkippedTopic {
 
-    static final boolean IS_FIXED_IN_PULSAR = skipsOnlyDeletedTopics();
-
     private final PulsarService broker;
     private final TransactionMetadataStore coordinator;
     /** By transaction and topic: the owner before the requests were sent; none once the topic may have moved. */
@@ -43,20 +38,6 @@ public final class SkippedTopic {
     public SkippedTopic(PulsarService broker, TransactionMetadataStore coordinator) {
         this.broker = broker;
         this.coordinator = coordinator;
-    }
-
-    /**
-     * Pulsar's correction changes no member, only the exception of a lookup after which a topic is skipped. The class
-     * file names that exception. In doubt, the guard stays on.
-     */
-    private static boolean skipsOnlyDeletedTopics() {
-        try (InputStream handler =
-                PulsarService.class.getResourceAsStream("transaction/buffer/impl/TransactionBufferHandlerImpl.class")) {
-            String names = handler == null ? "" : new String(handler.readAllBytes(), StandardCharsets.ISO_8859_1);
-            return names.contains("$TopicDoesNotExistException") && !names.contains("$BrokerMetadataException");
-        } catch (IOException unreadable) {
-            return false;
-        }
     }
 
     /** Must be called before the first end-transaction request is sent. */

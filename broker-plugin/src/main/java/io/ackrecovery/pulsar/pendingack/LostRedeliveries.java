@@ -2,12 +2,12 @@ package io.ackrecovery.pulsar.pendingack;
 
 import io.ackrecovery.pulsar.compat.StockInternals;
 import io.ackrecovery.pulsar.logs.Cursors;
+import io.ackrecovery.pulsar.logs.GivenUpEntries;
 import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.bookkeeper.mledger.PositionFactory;
 import org.apache.pulsar.broker.service.AbstractDispatcherMultipleConsumers;
 import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
-import org.apache.pulsar.broker.transaction.buffer.impl.SupervisedTransactionBuffer;
 import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl;
 
 /**
@@ -21,7 +21,7 @@ final class LostRedeliveries {
     /** Acknowledges the given-up messages that transactions hold. Call it before an abort. Takes only the cursor's locks. */
     static void acknowledge(PersistentSubscription subscription) {
         if (subscription.getTopic() instanceof PersistentTopic topic
-                && topic.getTransactionBuffer() instanceof SupervisedTransactionBuffer buffer
+                && topic.getTransactionBuffer() instanceof GivenUpEntries buffer
                 && buffer.canMeetLoss()
                 && StockInternals.dispatcher(subscription) instanceof AbstractDispatcherMultipleConsumers
                 && subscription.getPendingAckHandle() instanceof PendingAckHandleImpl handle

@@ -29,17 +29,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
+import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.Message;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A release of Pulsar that has renamed a method which only tools use. */
+/** A release of Pulsar that has renamed a method which only tools or one provider use. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class MissingMemberIT {
 
@@ -91,7 +93,7 @@ class MissingMemberIT {
             isProxyRole               | 1 | 1 | recoveries brokers hanging/now diagnosis/cluster repair/facts
             """)
     void theReplayRunsOn(String method, int offAtStart, int off, String refused, @TempDir Path home) throws Exception {
-        install(home);
+        install(home, cluster);
         rename(method, home.resolve("lib/renamed.jar"));
         assertThat(check(home))
                 .noneMatch(line -> line.startsWith("ack-recovery-check error"))
@@ -110,6 +112,51 @@ class MissingMemberIT {
                 askRoutes(List.of(refused.split(" ")), method);
             }
             assertThat(broker.out()).filteredOn(line -> line.contains(OFF)).hasSize(off);
+            broker.signal("TERM");
+            broker.awaitExit();
+        }
+    }
+
+    @Test
+    void twoProvidersRunWithoutAMemberOfTheThird(@TempDir Path home) throws Exception {
+        // Pulsar's own buffer would read the other cluster's damaged topic forever, on a shared thread.
+        try (BrokerCluster healthy = new BrokerCluster()) {
+            healthy.run(BrokerCluster.STOCK).close();
+            install(home, healthy);
+            removeTheRefusedBufferProvider(home);
+            abortAcknowledgements(home);
+        }
+    }
+
+    private static void removeTheRefusedBufferProvider(Path home) throws Exception {
+        rename("checkIfFirstSnapshotting", home.resolve("lib/renamed.jar"));
+        assertThat(check(home))
+                .filteredOn(line -> line.startsWith("ack-recovery-check error"))
+                .singleElement()
+                .asString()
+                .contains("remove the plug-in's TransactionBufferProvider");
+        Path conf = home.resolve("conf/broker.conf");
+        Files.writeString(conf, Files.readString(conf).replaceAll(".*ActorTransactionBufferProvider", ""));
+    }
+
+    private void abortAcknowledgements(Path home) throws Exception {
+        try (JavaProcess broker = JavaProcess.broker(home)) {
+            broker.awaitReady();
+            try (TransactionClient client = new TransactionClient("pulsar://127.0.0.1:" + port, Pause.TIMEOUT)) {
+                Consumer<Integer> consumer = client.subscribe("aborted");
+                client.produce("aborted", 2);
+                for (int round = 0; round < 2; round++) {
+                    Transaction transaction = client.begin();
+                    List<Message<Integer>> messages = TransactionClient.receive(consumer, 2);
+                    assertThat(messages)
+                            .doesNotContainNull()
+                            .map(Message::getValue)
+                            .containsOnly(0, 1);
+                    TransactionClient.ack(consumer, transaction, messages);
+                    TransactionClient.abort(transaction);
+                }
+            }
+            assertThat(broker.out()).noneMatch(line -> line.contains("NoSuchMethodError"));
             broker.signal("TERM");
             broker.awaitExit();
         }
@@ -144,10 +191,10 @@ class MissingMemberIT {
         }
     }
 
-    private void install(Path home) throws Exception {
+    private void install(Path home, BrokerCluster on) throws Exception {
         BrokerHome.install(
                 home,
-                cluster.metadataUrl(),
+                on.metadataUrl(),
                 port,
                 webPort,
                 List.of(
