@@ -45,12 +45,17 @@ build() {
   maven -q -P long-tests,pulsar-5.0 -DskipTests package dependency:build-classpath -Dmdep.outputFile=target/class-path
 }
 
+# Takes a folder with a POM. Prints the class path of its dependencies.
+tools_of() {
+  if ! [ "$1/target/class-path" -nt "$1/pom.xml" ]; then
+    maven -q -f "$1" dependency:build-classpath -Dmdep.outputFile=target/class-path -Dmdep.regenerateFile >&2 || return
+  fi
+  cat "$1/target/class-path"
+}
+
 # Prints the class path of Error Prone, NullAway and japicmp.
 tools() {
-  if ! [ .ci/tools/target/class-path -nt .ci/tools/pom.xml ]; then
-    maven -q -f .ci/tools dependency:build-classpath -Dmdep.outputFile=target/class-path -Dmdep.regenerateFile >&2 || return
-  fi
-  cat .ci/tools/target/class-path
+  tools_of .ci/tools
 }
 
 # Takes a Pulsar line, then "short", "all" or a list of classes, and more options for Maven.

@@ -15,7 +15,7 @@ jobs:
           - weekly install build pulsar-4.0 faults-4.0
           - weekly install build pulsar-4.2 faults-4.2
           - weekly install build pulsar-5.0 faults-5.0
-          - weekly install build applications across-lines
+          - weekly install build applications across-lines mutations
           - weekly install build drills replacement
           - weekly install build volumes damaged-upgrade
     runs-on: ubuntu-24.04
