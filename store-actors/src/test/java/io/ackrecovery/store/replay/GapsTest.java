@@ -141,6 +141,7 @@ class GapsTest {
 
         for (int attempt = 0; attempt < 3; attempt++) {
             assertThat(store.begin().failed().skippable()).isFalse();
+            assertThat(store.failed().cause()).isInstanceOf(LogUnavailable.class);
         }
         assertThat(store.begin().failed().cause())
                 .isInstanceOfSatisfying(
