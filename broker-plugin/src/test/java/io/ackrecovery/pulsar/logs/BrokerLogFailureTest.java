@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 class BrokerLogFailureTest {
 
-    private static final RuntimeException THROWN = new IllegalStateException("thrown on purpose");
+    private final RuntimeException thrown = new IllegalStateException("thrown on purpose");
     private static final BrokerLog.Ended COMPLETE = new BrokerLog.Ended(new Outcome.Complete("log", null));
 
     private final LoadRequest.OpenLog open = mock(LoadRequest.OpenLog.class);
@@ -30,7 +30,7 @@ class BrokerLogFailureTest {
 
     @Test
     void aHandleWithoutAStoreAsksAgain() {
-        when(load.prepare()).thenThrow(THROWN);
+        when(load.prepare()).thenThrow(thrown);
 
         send(new BrokerLog.Load(load, 1));
 
@@ -41,7 +41,7 @@ class BrokerLogFailureTest {
     void aHandleThatMayGetARecordIsReplaced() {
         beginReplay();
 
-        send(new BrokerLog.StepFailed(load, THROWN), new BrokerLog.RecoveryClosed());
+        send(new BrokerLog.StepFailed(load, thrown), new BrokerLog.RecoveryClosed());
         verify(load, never()).reload();
         send(new BrokerLog.TimerExpired(BrokerLog.TimerKey.RELOAD));
 
@@ -56,7 +56,7 @@ class BrokerLogFailureTest {
         LoadRequest next = newLoad();
 
         send(
-                new BrokerLog.StepFailed(load, THROWN),
+                new BrokerLog.StepFailed(load, thrown),
                 new BrokerLog.Load(next, 2),
                 COMPLETE,
                 new BrokerLog.RecoveryClosed());
@@ -70,10 +70,10 @@ class BrokerLogFailureTest {
     void aWorkingLogOutlivesFailedChecksQueriesAndLoads() {
         beginReplay();
         send(COMPLETE);
-        when(load.isReplaced()).thenThrow(THROWN);
-        when(load.doubtful()).thenThrow(THROWN);
+        when(load.isReplaced()).thenThrow(thrown);
+        when(load.doubtful()).thenThrow(thrown);
         LoadRequest next = newLoad();
-        when(next.closedReason()).thenThrow(THROWN);
+        when(next.closedReason()).thenThrow(thrown);
         BrokerLog.TellDoubtful query = new BrokerLog.TellDoubtful(new CompletableFuture<>());
 
         send(new BrokerLog.Check(), query, new BrokerLog.Load(next, 2), new BrokerLog.RecoveryClosed());
@@ -92,7 +92,7 @@ class BrokerLogFailureTest {
 
         send(
                 new BrokerLog.Check(),
-                new BrokerLog.StepFailed(load, THROWN),
+                new BrokerLog.StepFailed(load, thrown),
                 new BrokerLog.RecoveryClosed(),
                 new BrokerLog.TimerExpired(BrokerLog.TimerKey.RELOAD));
 
@@ -102,7 +102,7 @@ class BrokerLogFailureTest {
     @Test
     void anUnloadEndsAlthoughItsCloseThrows() {
         beginReplay();
-        when(open.close()).thenThrow(THROWN);
+        when(open.close()).thenThrow(thrown);
         CompletableFuture<Void> unloaded = new CompletableFuture<>();
 
         send(new BrokerLog.Unload(load, unloaded), new BrokerLog.RecoveryClosed());
