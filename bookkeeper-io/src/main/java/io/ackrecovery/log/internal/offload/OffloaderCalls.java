@@ -70,6 +70,9 @@ public final class OffloaderCalls {
     private boolean sending;
     private boolean ticking;
 
+    /** Whether the last call has overtaken that of a shorter log. Bytes can run out before half of the places do. */
+    private boolean hasOvertaken;
+
     /** @param maxBytes of all running calls; a larger call runs alone */
     public OffloaderCalls(Timing timing, int maxCalls, long maxBytes) {
         this.timing = timing;
@@ -134,6 +137,7 @@ public final class OffloaderCalls {
         sending = false;
         Call<?> next = next().filter(this::fits).orElse(null);
         if (next != null) {
+            hasOvertaken = !shortest().equals(Optional.of(next));
             next.sentAt = timing.nanos();
             next.advancedAt = next.sentAt;
             dequeue(next);
@@ -146,13 +150,17 @@ public final class OffloaderCalls {
 
     /** Urgent logs go first. The oldest logs get half of the places, so that none starves, and the shortest the rest. */
     private Optional<Call<?>> next() {
-        Optional<Call<?>> shortest = waiting.stream().filter(this::isLedgerIdle).findFirst();
-        return shortest.filter(call -> call.request.priority().urgent())
+        Optional<Call<?>> shortest = shortest();
+        return shortest.filter(call -> hasOvertaken || call.request.priority().urgent())
                 .or(() -> waitingByAge.stream()
                         .filter(this::isLedgerIdle)
                         .findFirst()
                         .filter(oldest -> 2 * runningOlderThan(oldest) < maxCalls))
                 .or(() -> shortest);
+    }
+
+    private Optional<Call<?>> shortest() {
+        return waiting.stream().filter(this::isLedgerIdle).findFirst();
     }
 
     private long runningOlderThan(Call<?> call) {

@@ -74,6 +74,19 @@ class OffloaderCallsTest {
         assertThat(sent.keySet()).containsExactly(0, 2, 3);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 6})
+    void longLogsThatRunAloneCannotStarveAShortOne(int places) {
+        calls.matchStockThreads(places, places);
+        IntStream.range(0, 3).forEach(ledger -> submit(ledger, MAX_BYTES, new Priority(false, 100_000, ledger)));
+        Call<Void> small = submit(3, 1);
+
+        sent.get(0).complete(null);
+        sent.get(1).complete(null);
+
+        assertThat(small.isHeldBack()).isFalse();
+    }
+
     @Test
     void aHangingLogDoesNotCountAsTheOldest() {
         submitLong(0);
