@@ -19,6 +19,7 @@ class GuardTest {
             "Appends",
             "BypassedGuards",
             "CoordinatorQueries",
+            "FixedInPulsar",
             "Guard",
             "GuardSettings",
             "GuardedSubscription",
