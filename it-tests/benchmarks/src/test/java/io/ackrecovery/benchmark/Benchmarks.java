@@ -45,6 +45,8 @@ public final class Benchmarks {
             case "return" -> ServiceBenchmark.compareReturns(options);
             case "long-replay" -> LongReplayBenchmark.compare(options);
             case "takeover" -> TakeoverBenchmark.compare(options);
+            case "footprint" -> FootprintBenchmark.run(options);
+            case "footprint-child" -> MeasuredBroker.serve(options);
             case "side" -> Sides.serve(options);
             case "checkpoint" -> CheckpointBenchmark.run(options);
             case "cold" -> ColdStartBenchmark.run(options);

@@ -145,7 +145,7 @@ final class ColdStartBenchmark {
     }
 
     /** Since Pulsar 5.0.2, loading a topic does not acquire its bundle. The namespace has one. */
-    private static void acquireNamespace(PulsarService broker) throws Exception {
+    static void acquireNamespace(PulsarService broker) throws Exception {
         NamespaceService namespaces = broker.getNamespaceService();
         namespaces
                 .getOwnershipCache()
@@ -281,7 +281,7 @@ final class ColdStartBenchmark {
         System.out.println(CPU + (ThreadUse.nanosOfProcess() - cpuBefore) / 1e9);
     }
 
-    private static CompletableFuture<?> load(PulsarService broker, String name) {
+    static CompletableFuture<?> load(PulsarService broker, String name) {
         return broker.getBrokerService()
                 .getTopic(name, false)
                 .thenApply(Optional::orElseThrow)

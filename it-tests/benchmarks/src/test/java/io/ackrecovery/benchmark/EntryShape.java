@@ -31,6 +31,13 @@ record EntryShape(boolean batched, int bytes) {
         return IntStream.range(0, count).mapToObj(i -> entry(i, fill));
     }
 
+    /** A batched entry whose records each acknowledge one message of a batch of about this size. */
+    static byte[] ofBatches(int index, int records, int batchSize) {
+        return PendingAckRecordFormat.encodeBatch(IntStream.range(0, records)
+                .mapToObj(i -> record((long) index * records + i, (batchSize + Long.SIZE - 1) / Long.SIZE))
+                .toList());
+    }
+
     /** Number of ack set words, or of records, that fill an entry. */
     private int fill() {
         int fill = 1;

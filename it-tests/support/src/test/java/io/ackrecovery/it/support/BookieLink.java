@@ -13,7 +13,7 @@ import org.apache.bookkeeper.proto.BookieServer;
 
 /** The network in front of one bookie in this JVM. The bookie stays registered whatever happens here. Thread-safe. */
 public final class BookieLink {
-    private final Duration latency;
+    private volatile Duration latency;
     private final BookieLoad load = new BookieLoad();
     private volatile CompletableFuture<Void> passable = CompletableFuture.completedFuture(null);
     private volatile boolean cut;
@@ -47,6 +47,10 @@ public final class BookieLink {
                 Interception.setField(BookieRequestHandler.class, "requestProcessor", handler, wrapped);
             }
         }
+    }
+
+    void setLatency(Duration next) {
+        latency = next;
     }
 
     void hang() {

@@ -176,6 +176,11 @@ public final class ProductionCluster implements AutoCloseable {
         }
     }
 
+    /** How late each request reaches its bookie. */
+    public void setBookieLatency(Duration latency) {
+        links.forEach(link -> link.setLatency(latency));
+    }
+
     /** The reads of each bookie. */
     public List<BookieLoad> loads() {
         return links.stream().map(BookieLink::load).toList();
