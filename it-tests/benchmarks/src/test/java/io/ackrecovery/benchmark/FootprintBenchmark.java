@@ -123,23 +123,27 @@ final class FootprintBenchmark {
 
     private void compareLoads(String title, String name, int topics, List<String> jvm) throws IOException {
         Samples samples = new Samples();
+        Map<String, Histogram> growth = new HashMap<>();
         for (int round = 0; round < rounds; round++) {
             for (String side : Sides.inOrder(round)) {
                 try (MeasuredBroker broker = new MeasuredBroker(cluster, side, jvm, List.of(), options)) {
                     broker.load(WARM_UP, 1);
                     MeasuredBroker.Use before = broker.use();
-                    samples.add(side + " ready s", broker.load(name, topics));
+                    MeasuredBroker.Load load = broker.load(name, topics);
+                    samples.add(side + " ready s", load.seconds());
+                    samples.add(side + " peak heap MiB", load.peakBytes() / MeasuredBroker.MIB);
                     MeasuredBroker.Use after = broker.use();
                     after.figuresSince(before).forEach((figure, value) -> samples.add(side + " " + figure, value));
                     samples.add(
                             side + " kB per topic",
                             after.heap().minus(before.heap()).bytes() / 1e3 / topics);
-                    System.err.printf("  %s, %s: %s%n", side, title, after.figuresSince(before));
-                    samples.add(side + " peak heap MiB", broker.peakOfReload(name, topics));
+                    System.err.printf("  %s, %s: %s%n", side, title, load);
+                    growth.put(side, after.heap().minus(before.heap()));
                 }
             }
         }
         report(title, samples.withRatio("ours/stock speed", "stock ready s", "ours ready s"));
+        listGrown(growth, topics, "topics");
     }
 
     /** Each scale continues the run of the previous one, and its growth counts from there. */
@@ -174,16 +178,17 @@ final class FootprintBenchmark {
             }
         }
         byCycles.forEach((done, samples) -> report("uptime, " + done + " cycles", samples));
-        listGrown(lastGrowth.get("ours").minus(lastGrowth.get("stock")), lastCycles);
+        listGrown(lastGrowth, lastCycles, "cycles");
     }
 
-    private static void listGrown(Histogram beyondStock, int cycles) {
-        System.out.println(
-                "instances gained beyond stock's in the last " + cycles + " cycles, if one or more per cycle:");
+    /** Lists the classes that have gained at least one instance more than on the stock broker for each topic or cycle. */
+    private static void listGrown(Map<String, Histogram> bySide, int count, String unit) {
+        Histogram beyondStock = bySide.get("ours").minus(bySide.get("stock"));
+        System.out.println("instances gained beyond stock's, for " + count + " " + unit + ":");
         Stream.concat(
-                        beyondStock.withAtLeast(cycles).limit(LISTED_CLASSES),
+                        beyondStock.withAtLeast(count).limit(LISTED_CLASSES),
                         beyondStock
-                                .withAtLeast(cycles)
+                                .withAtLeast(count)
                                 .filter(type -> type.getKey().matches(".*(ackrecovery|pekko|CompletableFuture).*")))
                 .distinct()
                 .forEach(type -> System.out.printf("%,10d %s%n", type.getValue(), type.getKey()));

@@ -1,8 +1,8 @@
 package io.ackrecovery.benchmark;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.base.Stopwatch;
 import io.ackrecovery.it.support.BrokerCluster;
-import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.ProductionCluster;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -15,7 +15,6 @@ import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -24,7 +23,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.ServiceConfiguration;
@@ -37,9 +35,12 @@ final class MeasuredBroker implements AutoCloseable {
 
     private static final String RESULT = "result\t";
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final Duration SAMPLE_INTERVAL = Duration.ofMillis(500);
+    private static final long MIN_SAMPLE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     record Addresses(String service, String web) {}
+
+    /** @param seconds until all topics are ready, without the pauses in which the live heap was sampled */
+    record Load(double seconds, long peakBytes) {}
 
     /** @param requests to the metadata store since the start */
     record Use(Histogram heap, long pinnedBytes, int threads, double requests) {
@@ -80,14 +81,9 @@ final class MeasuredBroker implements AutoCloseable {
         return ask("use", Use.class);
     }
 
-    /** Loads the topics with this name and a number together. Returns the seconds until all are ready. */
-    double load(String name, int topics) throws IOException {
-        return ask("load " + name + " " + topics, Double.class);
-    }
-
-    /** Unloads and loads the topics. Returns the highest sample of the live heap in MiB. */
-    double peakOfReload(String name, int topics) throws IOException {
-        return ask("reload " + name + " " + topics, Long.class) / MIB;
+    /** Loads the topics with this name and a number together. */
+    Load load(String name, int topics) throws IOException {
+        return ask("load " + name + " " + topics, Load.class);
     }
 
     private <T> T ask(String command, Class<T> answer) throws IOException {
@@ -152,25 +148,28 @@ final class MeasuredBroker implements AutoCloseable {
         List<String> topics = IntStream.range(0, Integer.parseInt(command[2]))
                 .mapToObj(number -> ColdStartBenchmark.topic(command[1], number))
                 .toList();
-        if (command[0].equals("load")) {
-            long began = System.nanoTime();
-            all(topics, topic -> ready(broker, topic)).get();
-            return (System.nanoTime() - began) / 1e9;
-        }
-        all(topics, topic -> loaded(broker, topic).close(false)).get();
-        CompletableFuture<Void> loading = all(topics, topic -> ready(broker, topic));
-        long peak = 0;
-        do {
-            Pause.of(SAMPLE_INTERVAL);
-            peak = Math.max(peak, Histogram.take().bytes());
-        } while (!loading.isDone());
-        loading.get();
-        return peak;
+        return measureLoad(broker, topics);
     }
 
-    private static CompletableFuture<Void> all(List<String> topics, Function<String, CompletableFuture<?>> step) {
-        return CompletableFuture.allOf(topics.stream().map(step).toArray(CompletableFuture<?>[]::new))
+    private static Load measureLoad(PulsarService broker, List<String> topics) throws Exception {
+        Stopwatch running = Stopwatch.createStarted();
+        CompletableFuture<Void> loading = CompletableFuture.allOf(
+                        topics.stream().map(topic -> ready(broker, topic)).toArray(CompletableFuture<?>[]::new))
                 .orTimeout(1, TimeUnit.HOURS);
+        long peak = 0;
+        while (true) {
+            long interval = Math.max(MIN_SAMPLE_NANOS, running.elapsed(TimeUnit.NANOSECONDS) / 2);
+            boolean isReady = loading.thenApply(all -> true)
+                    .completeOnTimeout(false, interval, TimeUnit.NANOSECONDS)
+                    .get();
+            running.stop();
+            Histogram heap = Histogram.take();
+            peak = Math.max(peak, heap.bytes());
+            if (isReady) {
+                return new Load(running.elapsed(TimeUnit.NANOSECONDS) / 1e9, peak);
+            }
+            running.start();
+        }
     }
 
     private static CompletableFuture<Void> ready(PulsarService broker, String topic) {
