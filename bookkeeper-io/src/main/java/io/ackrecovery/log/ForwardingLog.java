@@ -66,6 +66,11 @@ public abstract class ForwardingLog implements PendingAckLog {
     }
 
     @Override
+    public long reserve(long bytes) {
+        return log.reserve(bytes);
+    }
+
+    @Override
     public CompletionStage<Void> confirmOwned() {
         return log.confirmOwned();
     }

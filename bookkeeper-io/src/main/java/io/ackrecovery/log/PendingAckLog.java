@@ -58,6 +58,17 @@ public interface PendingAckLog {
     CompletionStage<LogBatch> read(LogPosition from, int maxEntries, int maxBytes);
 
     /**
+     * Reserves heap for the entries that the caller holds or is about to read, from a budget that the logs of this process
+     * share. Replaces the previous reservation, so 0 releases it, as does {@link #close}. Reads do not depend on it.
+     * Makes no remote call.
+     *
+     * @return how many of the bytes are reserved
+     */
+    default long reserve(long bytes) {
+        return bytes;
+    }
+
+    /**
      * Completes if this instance still owns the log. Fails with {@link LogFenced} if another owner has opened it since:
      * the entries read so far are valid, but the other owner may have appended more.
      */

@@ -22,10 +22,12 @@ public record RecoverySettings(
      */
     public static RecoverySettings create(Config config) {
         StoreSettings store = StoreSettings.create(config);
+        SupervisorSettings supervisor = SupervisorSettings.create(config);
         return new RecoverySettings(
-                SupervisorSettings.create(config),
+                supervisor,
                 store,
-                LogSettings.create(config),
+                LogSettings.create(
+                        config, supervisor.maxPermits(), Runtime.getRuntime().maxMemory()),
                 SettingsBinder.flag(config, "ack-recovery.skip-lost-data"));
     }
 }

@@ -72,7 +72,7 @@ public final class BatchReads implements AutoCloseable {
             Function<Map<String, Object>, CompletionStage<BookKeeper>> connect) {
         this.failover = failover;
         this.settings = settings;
-        budget = new ReadBudget(settings.pipelineBytes());
+        budget = new ReadBudget(settings.pipelineBytes(), settings.sharedBytes(), settings.guaranteedBytes());
         client = new LazyClient(() -> connect.apply(Map.of()));
     }
 

@@ -52,6 +52,7 @@ abstract class BookKeeperLog implements PendingAckLog {
     private final LogPosition first;
     private final LedgerReader.Lane lane;
     private final Set<Long> abandoned;
+    private final ReadBudget.Account account;
     private final ReaderSlot slot = new ReaderSlot();
 
     /** Null unless the latest read was from tiered storage. */
@@ -89,6 +90,7 @@ abstract class BookKeeperLog implements PendingAckLog {
         this.abandoned = Set.copyOf(abandoned);
         first = chain.nextValid(markDelete.next());
         lane = opener.lane(chain.log(), chain.count(first));
+        account = opener.batches().budget().newAccount();
     }
 
     /** The ledger as currently listed; empty if it was trimmed or has no entries after the mark-delete position. */
@@ -226,6 +228,11 @@ abstract class BookKeeperLog implements PendingAckLog {
     public final boolean isHeldBack() {
         return Optional.ofNullable(awaited.get()).filter(LedgerRead::isHeldBack).isPresent()
                 || awaitedCall().filter(OffloaderCalls.Call::isHeldBack).isPresent();
+    }
+
+    @Override
+    public final long reserve(long bytes) {
+        return account.reserve(bytes);
     }
 
     @Override
@@ -434,6 +441,7 @@ abstract class BookKeeperLog implements PendingAckLog {
         if (!closed.compareAndSet(null, answer)) {
             return closed.get();
         }
+        account.close();
         replaceOffloaded(null);
         List<Supplier<CompletableFuture<Void>>> closing = new ArrayList<>();
         closing.add(slot::close);

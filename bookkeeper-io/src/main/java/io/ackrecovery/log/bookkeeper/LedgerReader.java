@@ -36,6 +36,9 @@ final class LedgerReader {
     /** The same for a batch, which is one response. */
     private static final int MAX_BATCHED_PER_KEPT = 8;
 
+    /** The bytes of a {@link LogEntry} besides its payload. */
+    private static final int ENTRY_OVERHEAD = 96;
+
     /**
      * The windows of a node, as one log uses them.
      *
@@ -84,7 +87,7 @@ final class LedgerReader {
 
     /** What a read takes from the {@link ReadBudget}, in bytes. An average does not bound the next entries. */
     long cost(int count, int maxBytes) {
-        return Math.max(count * expectedBytes() / fetchedPerKept, maxBytes);
+        return Math.max(count * (ENTRY_OVERHEAD + expectedBytes() / fetchedPerKept), maxBytes);
     }
 
     /** The bytes that a read may fetch if it may keep this many. */

@@ -51,6 +51,9 @@ final class OffloadedLedger {
     private final Priority priority;
     private final OffloaderCalls calls;
 
+    /** For the entries of the latest call, from when it is sent. */
+    private final ReadBudget.Account account;
+
     /** The handle between two calls. A running call owns it. */
     private final AtomicReference<@Nullable ReadHandle> idle = new AtomicReference<>();
 
@@ -67,6 +70,7 @@ final class OffloadedLedger {
         this.copy = copy;
         this.priority = priority;
         this.calls = calls;
+        account = opener.batches().budget().newAccount();
     }
 
     long id() {
@@ -116,8 +120,19 @@ final class OffloadedLedger {
         return prefix;
     }
 
+    private long averageBytes() {
+        return Math.max(1, Math.max(recentAverageBytes, ledger.bytes() / Math.max(1, ledger.entries())));
+    }
+
+    /** Returns for how many of the entries there is room; at least 1. The headers of one call are too small to count. */
+    private int reserve(int count) {
+        long average = averageBytes();
+        return opener.keepsHeaders() ? count : (int) Math.max(1, account.reserve(count * average) / average);
+    }
+
     private Fetch fetch(long first, long available) {
-        long average = Math.max(1, Math.max(recentAverageBytes, ledger.bytes() / Math.max(1, ledger.entries())));
+        account.reserve(0);
+        long average = averageBytes();
         long maxBytes = Math.min(calls.maxBytes(), opener.keepsHeaders() ? MAX_FETCHED_BYTES : MAX_KEPT_BYTES);
         int count = (int)
                 Math.min(Math.min(available, ReadWindows.STOCK_ENTRIES_PER_THREAD), Math.max(1, maxBytes / average));
@@ -141,7 +156,7 @@ final class OffloadedLedger {
         if (closed) {
             return CompletableFuture.failedFuture(EntrySource.abandoned());
         }
-        return HandleEntries.read(handle, first, count, opener::copy)
+        return HandleEntries.read(handle, first, reserve(count), opener::copy)
                 .thenApply(read -> {
                     recentAverageBytes = read.averageBytes();
                     return read.entries();
@@ -149,6 +164,7 @@ final class OffloadedLedger {
                 .whenComplete((entries, failure) -> {
                     if (failure != null) {
                         failedUntil = first + count;
+                        account.reserve(0);
                     }
                 });
     }
@@ -163,6 +179,7 @@ final class OffloadedLedger {
     /** Does not wait. A running call closes its handle when it ends. */
     void close() {
         closed = true;
+        account.close();
         withdraw(latest.getAndSet(null));
         close(idle.getAndSet(null));
     }

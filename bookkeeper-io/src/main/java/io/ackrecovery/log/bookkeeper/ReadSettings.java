@@ -11,13 +11,25 @@ import java.time.Duration;
  * @param batchTimeout how long a bookie may take to answer the check for batch reads, at least 100 ms
  * @param batchRecheck how long to remember whether a bookie supports batch reads, at least 1 s
  * @param pipelineBytes how much all logs together may request in advance; 0 for one read at a time
+ * @param sharedBytes the heap that all logs share for reads in advance and for the {@linkplain
+ *     io.ackrecovery.log.PendingAckLog#reserve reservations} of their readers
+ * @param guaranteedBytes what the reader of each log can reserve besides that
  */
-public record ReadSettings(boolean batches, Duration batchTimeout, Duration batchRecheck, int pipelineBytes) {
+public record ReadSettings(
+        boolean batches,
+        Duration batchTimeout,
+        Duration batchRecheck,
+        int pipelineBytes,
+        long sharedBytes,
+        long guaranteedBytes) {
 
     /** For a client with wire protocol v2, like a broker's: batch reads, one at a time. */
     public static final ReadSettings DEFAULT = new ReadSettings(true, Duration.ofSeconds(5));
 
     public ReadSettings {
+        if (sharedBytes < 0 || guaranteedBytes < 0) {
+            throw new IllegalArgumentException("sharedBytes and guaranteedBytes must be at least 0");
+        }
         if (batchTimeout.toMillis() < 100) {
             throw new IllegalArgumentException(
                     "ack-recovery.log.batch-timeout must be at least 100 ms, not " + batchTimeout.toMillis() + " ms");
@@ -26,6 +38,11 @@ public record ReadSettings(boolean batches, Duration batchTimeout, Duration batc
             throw new IllegalArgumentException(
                     "ack-recovery.log.batch-recheck must be at least 1 s, not " + batchRecheck.toMillis() + " ms");
         }
+    }
+
+    /** Without a limit on reservations. */
+    public ReadSettings(boolean batches, Duration batchTimeout, Duration batchRecheck, int pipelineBytes) {
+        this(batches, batchTimeout, batchRecheck, pipelineBytes, Long.MAX_VALUE, Long.MAX_VALUE);
     }
 
     /** With one read at a time. */
@@ -39,6 +56,6 @@ public record ReadSettings(boolean batches, Duration batchTimeout, Duration batc
 
     /** The same settings without batch reads. */
     public ReadSettings withoutBatches() {
-        return new ReadSettings(false, batchTimeout, batchRecheck, pipelineBytes);
+        return new ReadSettings(false, batchTimeout, batchRecheck, pipelineBytes, sharedBytes, guaranteedBytes);
     }
 }

@@ -10,6 +10,7 @@ import io.ackrecovery.log.internal.offload.OffloaderCalls;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Ledger;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Offloaded;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
 import org.junit.jupiter.api.Test;
@@ -29,6 +31,9 @@ class OffloadedLedgerTest {
     private static final int PLENTY = 1 << 20;
 
     private final MemoryOffloader offloader = new MemoryOffloader();
+    private final BatchReads batches = new BatchReads(
+            new ReadSettings(false, Duration.ofSeconds(1), Duration.ofSeconds(1), 0, PLENTY, 5 * ENTRY_BYTES),
+            CompletableFuture::new);
 
     @ParameterizedTest
     @CsvSource({"1000, 1000000, 100", "7, 1000000, 7", "1000, 35, 3", "1000, 1, 1"})
@@ -101,6 +106,28 @@ class OffloadedLedgerTest {
         assertReleased(1);
     }
 
+    @Test
+    void aCallCountsTowardsTheBudgetUntilItsReaderCloses() {
+        OffloadedLedger ledger = ledger(PLENTY);
+        ledger.read(0, ENTRIES, 1, PLENTY);
+        ledger.read(1, ENTRIES, 1, PLENTY);
+        assertThat(batches.budget().used()).isEqualTo(95 * ENTRY_BYTES);
+
+        ledger.close();
+        assertThat(batches.budget().used()).isZero();
+    }
+
+    @Test
+    void callsAreSmallerWhileOthersHaveTheBudget() {
+        IntStream.range(0, 100).forEach(other -> batches.budget().newAccount().reserve(PLENTY));
+        OffloadedLedger ledger = ledger(PLENTY);
+
+        assertThat(Answers.of(ledger.read(0, ENTRIES, 1_000, PLENTY).entries())).hasSize(5);
+        assertThat(Answers.of(ledger.read(5, ENTRIES, 1_000, PLENTY).entries()))
+                .extracting(entry -> entry.position().entryId())
+                .containsExactly(5L, 6L, 7L, 8L, 9L);
+    }
+
     private void assertReleased(int handles) {
         assertThat(offloader.handles).hasSize(handles).allMatch(FakeHandle::isClosed);
         assertThat(offloader.handles.stream().flatMap(handle -> handle.buffers.stream()))
@@ -113,7 +140,7 @@ class OffloadedLedgerTest {
         Answers.of(offloader.offload(
                 new FakeHandle(7, Collections.nCopies(ENTRIES, new byte[ENTRY_BYTES])), copy.id(), Map.of()));
         return new OffloadedLedger(
-                new LedgerOpener(null, new ManagedLedgerConfig().setLedgerOffloader(offloader), null),
+                new LedgerOpener(null, new ManagedLedgerConfig().setLedgerOffloader(offloader), batches),
                 "log",
                 new Ledger(7, ENTRIES, ENTRIES * ENTRY_BYTES, 0, Optional.of(copy)),
                 copy,

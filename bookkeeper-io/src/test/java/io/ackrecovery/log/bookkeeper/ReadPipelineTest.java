@@ -23,7 +23,7 @@ class ReadPipelineTest {
     private static final long BUDGET = 25 * BYTES;
 
     private final SlowHandle handle = new SlowHandle();
-    private final ReadBudget budget = new ReadBudget(BUDGET);
+    private final ReadBudget budget = new ReadBudget(BUDGET, BUDGET, 0);
 
     private record Request(long first, int count, CompletableFuture<LedgerEntries> response) {}
 

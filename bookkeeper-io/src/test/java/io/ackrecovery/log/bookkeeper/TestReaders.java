@@ -19,7 +19,7 @@ final class TestReaders {
     static LedgerReader of(ReadHandle handle, EntrySource source, long averageBytes) {
         ReadWindows windows = new ReadWindows(new VirtualTiming());
         Lane lane = new Lane(windows, windows.priority(false, 0), Duration.ofSeconds(1));
-        return new LedgerReader(handle, source, averageBytes, lane, new ReadBudget(0));
+        return new LedgerReader(handle, source, averageBytes, lane, new ReadBudget(0, 0, 0));
     }
 
     static byte[] copy(ByteBuf entry) {

@@ -4,28 +4,27 @@ import io.ackrecovery.store.record.AckType;
 import io.ackrecovery.store.record.MalformedRecord;
 import io.ackrecovery.store.record.RecordReader;
 import io.ackrecovery.store.record.RecordSink;
-import java.util.ArrayList;
-import java.util.List;
 import org.apache.pulsar.broker.transaction.pendingack.proto.PendingAckMetadata;
 import org.apache.pulsar.broker.transaction.pendingack.proto.PendingAckMetadataEntry;
 import org.apache.pulsar.broker.transaction.pendingack.proto.PendingAckOp;
 import org.apache.pulsar.common.api.proto.CommandAck;
 
 /**
- * Parses log entries into the broker's record objects. The objects are reused for the next entry, to avoid allocations. Uses our own reader
- * because the broker's parser takes five times as long for an entry of 1 KiB. Not thread-safe.
+ * Parses log entries into the broker's record class, one record at a time and into the same object. All records of a batched entry
+ * would take several times its size. Uses our own reader because the broker's parser takes five times as long for an entry of 1 KiB.
+ * Not thread-safe.
  */
 final class EntryParser {
 
     private final RecordReader reader = new RecordReader();
-    private final List<PendingAckMetadataEntry> records = new ArrayList<>();
+    private final PendingAckMetadataEntry record = new PendingAckMetadataEntry();
     private final RecordFiller filler = new RecordFiller();
     private int count;
+    private int decoded;
 
     void parse(byte[] payload) throws MalformedRecord {
-        count = 0;
-        filler.begin();
-        reader.read(payload, filler);
+        decoded = 0;
+        count = reader.begin(payload);
     }
 
     /** The number of records in the last parsed entry. */
@@ -33,21 +32,20 @@ final class EntryParser {
         return count;
     }
 
-    /** Valid until the next entry is parsed. */
-    PendingAckMetadataEntry record(int index) {
-        return records.get(index);
+    /**
+     * Valid until another record is requested.
+     *
+     * @param index not below that of an earlier call for this entry
+     */
+    PendingAckMetadataEntry record(int index) throws MalformedRecord {
+        for (; decoded <= index; decoded++) {
+            record.clear();
+            reader.next(filler);
+        }
+        return record;
     }
 
     private final class RecordFiller implements RecordSink {
-
-        private PendingAckMetadataEntry record;
-
-        void begin() {
-            if (count == records.size()) {
-                records.add(new PendingAckMetadataEntry());
-            }
-            record = records.get(count).clear();
-        }
 
         @Override
         public void position(long ledgerId, long entryId, int batchSize, long[] words, int wordCount) {
@@ -82,8 +80,6 @@ final class EntryParser {
                             type == AckType.CUMULATIVE ? CommandAck.AckType.Cumulative : CommandAck.AckType.Individual)
                     .setTxnidMostBits(mostBits)
                     .setTxnidLeastBits(leastBits);
-            count++;
-            begin();
         }
     }
 }

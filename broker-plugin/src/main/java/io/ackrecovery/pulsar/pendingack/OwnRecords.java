@@ -53,15 +53,16 @@ final class OwnRecords {
     private boolean mayBeOwn(LogEntry entry) {
         try {
             parser.parse(entry.payload());
+
+            for (int i = 0; i < parser.count(); i++) {
+                if (parser.record(i).getPendingAckMetadatasList().stream()
+                        .anyMatch(position -> ledgersOfTopic.contains(position.getLedgerId()))) {
+                    return true;
+                }
+            }
+            return false;
         } catch (MalformedRecord unreadable) {
             return true;
         }
-        for (int i = 0; i < parser.count(); i++) {
-            if (parser.record(i).getPendingAckMetadatasList().stream()
-                    .anyMatch(position -> ledgersOfTopic.contains(position.getLedgerId()))) {
-                return true;
-            }
-        }
-        return false;
     }
 }

@@ -13,6 +13,7 @@ public final class RecordReader {
     private final WireReader in = new WireReader();
     private long[] words = new long[4];
     private int wordCount;
+    private boolean isBatch;
 
     /**
      * Reads one entry.
@@ -21,28 +22,56 @@ public final class RecordReader {
      *     received
      */
     public void read(byte[] payload, RecordSink sink) throws MalformedRecord {
-        if (in.beginEntry(payload)) {
-            records(sink);
+        for (int left = begin(payload); left > 0; left--) {
+            next(sink);
+        }
+    }
+
+    /**
+     * Begins an entry whose records the caller takes one at a time, with {@link #next}.
+     *
+     * @return the number of records, at least 1
+     */
+    public int begin(byte[] payload) throws MalformedRecord {
+        isBatch = in.beginEntry(payload);
+        if (!isBatch) {
+            return 1;
+        }
+        int count = 0;
+        for (; findRecord(); count++) {
+            in.leave(in.enter());
+        }
+        if (count == 0) {
+            throw in.malformed("batch without records");
+        }
+        in.beginEntry(payload);
+        return count;
+    }
+
+    /**
+     * Reads the next record of the entry from {@link #begin}.
+     *
+     * @throws MalformedRecord also if no record is left
+     */
+    public void next(RecordSink sink) throws MalformedRecord {
+        if (isBatch && findRecord()) {
+            int outer = in.enter();
+            record(sink);
+            in.leave(outer);
         } else {
             record(sink);
         }
     }
 
-    private void records(RecordSink sink) throws MalformedRecord {
-        boolean empty = true;
+    /** Skips other fields of a batch; false at its end. */
+    private boolean findRecord() throws MalformedRecord {
         for (int tag = in.tag(); tag != 0; tag = in.tag()) {
             if (tag == RecordFields.BATCH_RECORD) {
-                int outer = in.enter();
-                record(sink);
-                in.leave(outer);
-                empty = false;
-            } else {
-                in.skip(tag);
+                return true;
             }
+            in.skip(tag);
         }
-        if (empty) {
-            throw in.malformed("batch without records");
-        }
+        return false;
     }
 
     private void record(RecordSink sink) throws MalformedRecord {

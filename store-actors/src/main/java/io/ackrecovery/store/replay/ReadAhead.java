@@ -35,7 +35,7 @@ final class ReadAhead<R> {
     }
 
     boolean wantsMore() {
-        return !reading && !atEnd() && undecoded.size() + waiting.size() < settings.readAhead();
+        return !reading && !atEnd() && size() < settings.readAhead();
     }
 
     boolean atEnd() {
@@ -105,6 +105,11 @@ final class ReadAhead<R> {
     DecodedBatch<R> poll() {
         decode();
         return waiting.poll();
+    }
+
+    /** The number of waiting batches. */
+    int size() {
+        return undecoded.size() + waiting.size();
     }
 
     boolean isEmpty() {

@@ -35,6 +35,7 @@ final class Recovering<R> extends ReplayPhase {
     private final PendingAckLog log;
     private final RecordHandler<R> records;
     private final ReadAhead<R> reads;
+    private final BatchMemory memory;
     private DecodedBatch<R> applying;
     private Throwable failure;
     private Duration readTimeout;
@@ -46,9 +47,10 @@ final class Recovering<R> extends ReplayPhase {
         super(setup, replay, attempt);
         this.log = replay.slot().log();
         this.records = records;
+        this.memory = new BatchMemory(log, setup.settings());
         RecordHandler.Decoder<R> decoder = records.decoder();
-        this.reads =
-                new ReadAhead<>(replay, setup.settings(), batch -> DecodedBatch.of(setup.logName(), batch, decoder));
+        this.reads = new ReadAhead<>(
+                replay, setup.settings(), batch -> memory.onDecoded(DecodedBatch.of(setup.logName(), batch, decoder)));
     }
 
     static Behavior<Message> enter(Setup setup, Replay replay, int attempt) {
@@ -89,19 +91,22 @@ final class Recovering<R> extends ReplayPhase {
     }
 
     private void readAhead() {
+        memory.keep(reads.size() + (applying == null ? 0 : 1));
         if (failure == null && reads.wantsMore()) {
-            read();
+            memory.reserveRead().ifPresent(this::read);
+        }
+        if (!reads.isReading()) {
+            memory.releaseUnused();
         }
     }
 
-    private void read() {
+    private void read(int maxBytes) {
         int entries = reads.beginRead();
         readTimeout = setup.settings().readTimeout();
         setup.startDeadline(Message.Awaited.READ, readTimeout);
         setup.startDeadline(Message.Awaited.WAIT_REPORT, WAIT_REPORT_INTERVAL);
         Calls.pipeTo(
-                Calls.guarded(
-                        () -> log.read(reads.from(), entries, setup.settings().maxBatchBytes())),
+                Calls.guarded(() -> log.read(reads.from(), entries, maxBytes)),
                 setup.self(),
                 batch -> batch != null
                         ? new Message.BatchRead(attempt, batch)
@@ -185,7 +190,12 @@ final class Recovering<R> extends ReplayPhase {
     private void reportWait() {
         boolean queued = extendWhileQueued();
         Optional<String> awaited = log.awaitedStorage();
-        if (awaited.filter(TieredStorage::isName).isPresent()) {
+        boolean isParked = awaited.filter(TieredStorage::isName).isPresent();
+        if (isParked || (awaited.isPresent() && !queued)) {
+            // This read can take minutes, in which healthy logs can use its room.
+            memory.releaseUnused();
+        }
+        if (isParked) {
             setup.report(new RecoveryReport.Parked(setup.id(), attempt, awaited.get(), queued));
             setup.startDeadline(Message.Awaited.WAIT_REPORT, PARKED_REPORT_INTERVAL);
             return;
@@ -264,6 +274,7 @@ final class Recovering<R> extends ReplayPhase {
     private Behavior<Message> onBatchRead(LogBatch batch) {
         try {
             reads.add(batch);
+            memory.onRead(batch);
         } catch (RuntimeException violation) {
             return failOnceApplied(violation);
         }
