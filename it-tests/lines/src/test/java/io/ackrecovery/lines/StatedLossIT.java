@@ -184,7 +184,7 @@ class StatedLossIT {
         OperatorShell shell = bookies.shell(folder);
         String[] costs = {"may belong to two transactions", "UNCOMMITTED", "HIDE"};
 
-        assertThat(command).endsWith(" --commit");
+        assertThat(command).endsWith(" --commit --search");
         assertThat(List.of(
                         hanging.toString(),
                         shell.paste(TOOL + "find-hanging"),

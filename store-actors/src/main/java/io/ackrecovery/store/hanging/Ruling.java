@@ -350,9 +350,10 @@ public final class Ruling {
      * @param hasDeletedTopic whether the coordinator waits for a topic that does not exist
      */
     public List<String> commands(TxnId transaction, Collection<String> topics, boolean hasDeletedTopic) {
+        // The pulsar-admin extension up to 1.4.0 finds the decision in a command only if another option follows it.
+        boolean search = needsSearch() || idMayBeReused();
         return offered().stream()
-                .map(end ->
-                        EndCommand.preview(transaction, end, topics, hasDeletedTopic || has(TERMINATED), needsSearch()))
+                .map(end -> EndCommand.preview(transaction, end, topics, hasDeletedTopic || has(TERMINATED), search))
                 .map(preview -> idMayBeReused() ? preview : preview + EndCommand.YES)
                 .toList();
     }

@@ -186,6 +186,9 @@ class RulingTest {
         Ruling ruling = Ruling.of(facts);
 
         assertThat(commands(facts)).singleElement().matches(command -> command.contains("--yes") != mayBeReused);
+        assertThat(commands(facts))
+                .as("as earlier extensions parse it")
+                .allMatch(command -> command.contains(" --commit "));
         assertThat(List.of(
                         ruling.end(COMMIT).effect(),
                         ruling.end(ABORT).effect(),

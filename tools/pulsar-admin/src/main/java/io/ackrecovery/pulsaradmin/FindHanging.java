@@ -112,7 +112,9 @@ record FindHanging(BrokerApi api, Output out) {
         // The names in a command are encoded, so they contain no option.
         String subject = finding.at("/commands/0").asText().replaceFirst(" --(commit|abort)( .*)?$", "");
         // Without any of these options, omitting --yes would not give a preview.
-        boolean search = ruling.path("needsSearch").asBoolean() || !(giveUp || subject.contains(" --topics "));
+        boolean search = ruling.path("needsSearch").asBoolean()
+                || EndHanging.idMayBeReused(ruling)
+                || !(giveUp || subject.contains(" --topics "));
         String flags = (giveUp ? " --give-up" : "")
                 + (search ? " --search" : "")
                 + (EndHanging.idMayBeReused(ruling) ? "" : " --yes");
