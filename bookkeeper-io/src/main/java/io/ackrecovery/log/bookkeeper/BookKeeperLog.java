@@ -111,6 +111,10 @@ abstract class BookKeeperLog implements PendingAckLog {
         return List.of();
     }
 
+    final LedgerChain chain() {
+        return chain;
+    }
+
     @Override
     public final String name() {
         return chain.log();

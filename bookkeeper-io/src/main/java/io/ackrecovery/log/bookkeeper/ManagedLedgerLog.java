@@ -42,15 +42,13 @@ public final class ManagedLedgerLog extends BookKeeperLog {
         this.parts = parts;
         this.topicStart = null;
         this.owning = owning;
-        this.deleted = skipsDeleted
-                ? DeletedEntries.of(parts.cursor(), LedgerChain.of(parts.managedLedger()), first())
-                : DeletedEntries.NONE;
+        this.deleted = skipsDeleted ? DeletedEntries.of(parts.cursor(), chain(), first()) : DeletedEntries.NONE;
         this.beforeTrim = beforeTrim;
     }
 
     /**
      * A log over parts that the caller has opened and will close. {@link #close()} closes only the ledgers that were opened for reading.
-     * A trim keeps the last entry.
+     * A trim keeps the last entry. Reads leave out the entries that the cursor has deleted before this call, which takes its lock.
      *
      * @param abandoned ledgers to skip if they are lost
      * @param losses what a repair has given up, which the log leaves out

@@ -349,8 +349,7 @@ final class CoordinatorLoadRequest implements LoadRequest {
         public CompletionStage<PendingAckLog> read(Set<Long> abandoned) {
             return new StoredLosses(broker.getLocalMetadataStore())
                     .of(log)
-                    .thenCompose(losses -> calls.call(() -> CompletableFuture.completedFuture(
-                            new CoordinatorLog(parts, abandoned, losses, firstBatch))))
+                    .thenCompose(losses -> calls.supply(() -> new CoordinatorLog(parts, abandoned, losses, firstBatch)))
                     .thenApply(store::withDecisions);
         }
 

@@ -1,5 +1,6 @@
 package io.ackrecovery.pulsar.logs;
 
+import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.logs.LoadRequest.OpenLog;
 import io.ackrecovery.store.record.TxnId;
@@ -73,8 +74,10 @@ final class Loaded extends BrokerLog.WithRecovery {
             return CompletableFuture.completedFuture(load.doubtful());
         }
         return load.calls()
-                .call(() -> CompletableFuture.completedFuture(load.doubtful()))
-                .exceptionally(refused -> List.of())
+                .supply(load::doubtful)
+                .exceptionallyCompose(failure -> failure instanceof LogUnavailable
+                        ? CompletableFuture.completedFuture(List.of())
+                        : CompletableFuture.failedFuture(failure))
                 .completeOnTimeout(List.of(), PUBLISH_SECONDS, TimeUnit.SECONDS);
     }
 

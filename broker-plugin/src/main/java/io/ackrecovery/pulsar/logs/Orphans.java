@@ -1,11 +1,8 @@
 package io.ackrecovery.pulsar.logs;
 
-import io.ackrecovery.supervisor.policy.Causes;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The loads of one broker whose actors have ended, until they are supervised again. Outlives the actor system.
@@ -14,8 +11,6 @@ import org.slf4j.LoggerFactory;
  * <p>A log that is in use works without its actor, and might not load again. It is among the {@link WorkingLogs}.
  */
 public final class Orphans {
-
-    private static final Logger LOG = LoggerFactory.getLogger(Orphans.class);
 
     private final Set<LoadRequest> blocked = new LinkedHashSet<>();
 
@@ -34,15 +29,7 @@ public final class Orphans {
 
     /** Call this periodically while the actors run. */
     public void reload() {
-        takeBlocked().forEach(load -> load.calls().run(() -> reloadOne(load)));
-    }
-
-    private static void reloadOne(LoadRequest load) {
-        try {
-            load.reloadAfterCrash();
-        } catch (RuntimeException failed) {
-            LOG.warn("Failed to reload a log after the end of its actor: {}", Causes.text(failed));
-        }
+        takeBlocked().forEach(load -> load.calls().run(load::reloadAfterCrash));
     }
 
     private synchronized List<LoadRequest> takeBlocked() {

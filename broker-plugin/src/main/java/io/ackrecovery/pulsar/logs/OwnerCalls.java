@@ -47,6 +47,11 @@ public final class OwnerCalls {
         });
     }
 
+    /** Like {@link #call}, for a call that returns its result directly. */
+    public <T> CompletableFuture<T> supply(Supplier<T> call) {
+        return call(() -> CompletableFuture.completedFuture(call.get()));
+    }
+
     /** For a step that a load takes once, and which is therefore never refused. A failure is also logged. */
     public CompletableFuture<Void> run(Runnable step) {
         return submit(() -> {

@@ -302,8 +302,7 @@ final class SubscriptionLoadRequest implements LoadRequest {
         public CompletionStage<PendingAckLog> read(Set<Long> abandoned) {
             return new StoredLosses(subscription.broker().getLocalMetadataStore())
                     .of(parts.managedLedger().getName())
-                    .thenCompose(losses ->
-                            calls.call(() -> CompletableFuture.completedFuture(store.read(abandoned, losses))));
+                    .thenCompose(losses -> calls.supply(() -> store.read(abandoned, losses)));
         }
 
         @Override
