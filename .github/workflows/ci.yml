@@ -16,8 +16,8 @@ jobs:
         # A pull request gets only .ci/run. Each line of Pulsar has its own job.
         script: >-
           ${{ fromJSON(github.event_name == 'pull_request' && '["run"]' || '["run",
-          "long install build tagged upgrade", "long install build pulsar-4.0 faults-4.0 damaged-upgrade mixed-cluster",
-          "long install build pulsar-4.2 calls-4.0 calls-5.0", "long install build pulsar-5.0 pulsar-5.0.1"]') }}
+          "long install build tagged peer upgrade", "long install build pulsar-4.0 faults-4.0 damaged-upgrade mixed-cluster",
+          "long install build pulsar-4.2 calls-4.0 calls-5.0", "long install build pulsar-5.0 pulsar-5.0.1 drill"]') }}
     runs-on: ubuntu-24.04
     # The scripts install what they need from Debian's packages.
     container:

@@ -33,7 +33,6 @@ import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.common.naming.TopicName;
 import org.apache.pulsar.common.policies.data.PersistencePolicies;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,7 +44,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * stopped bookie.
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
-@Tag("weekly")
 class AuditAgreementIT {
 
     private static final long FIRST_SEED = Long.getLong("ackrecovery.it.seed", 1);

@@ -24,7 +24,6 @@ import org.apache.pulsar.transaction.coordinator.proto.TxnStatus;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,7 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
  * tools print. {@code -Dackrecovery.it.ending.seed=N} chooses the names, the order, and the tool for each transaction.
  */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
-@Tag("weekly")
 class PrintedCommandsIT {
 
     private static final long SEED = Long.getLong("ackrecovery.it.ending.seed", 1);
