@@ -46,3 +46,9 @@
 - docs/lost-disk.md
 - docs/repair.md#if-no-broker-starts
 - docs/repair.md#schemas
+# What de3d2b25 (1.4.0) refers to in addition.
+- docs/cluster.md#a-broker-is-outside
+- docs/guarantees.md#limits
+- docs/lost-disk.md#if-a-mount-was-missing
+- docs/repair.md#4-decide-and-go-on
+- docs/repair.md#compacted-topics
