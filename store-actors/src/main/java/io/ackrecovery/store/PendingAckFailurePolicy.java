@@ -61,7 +61,7 @@ public final class PendingAckFailurePolicy {
                 .on(
                         LogRefused.class,
                         Rule.stop(),
-                        "wrong password, digest, path or configuration; a retry does not help")
+                        "wrong password, digest, path or configuration, or an unexpected exception; a retry does not help")
                 .on(
                         ReplayTargetBusy.class,
                         Rule.restart(),

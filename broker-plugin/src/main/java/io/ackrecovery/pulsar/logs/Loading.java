@@ -95,7 +95,7 @@ final class Loading extends BrokerLog.WithRecovery {
     private Behavior<Command> onOpen(Open open) {
         if (lastingFailure.isPresent()) {
             String what = "each load of log " + setup.log() + " has failed: " + Causes.text(lastingFailure.get());
-            open.answer().completeExceptionally(new LogRefused(what, lastingFailure.get()));
+            open.answer().completeExceptionally(LogRefused.unexpected(what, lastingFailure.get()));
             return this;
         }
         if (pending != null) {

@@ -116,11 +116,11 @@ class ThrowingCallsIT {
         });
         topic.connect();
 
-        assertThat(new RecoveryResource(ours, topic.logs().get(1))
-                        .await("stopped")
-                        .path("lastCause")
-                        .asText())
-                .contains("thrown on purpose");
+        RecoveryResource recovery = new RecoveryResource(ours, topic.logs().get(1));
+        assertThat(recovery.await("stopped").path("lastCause").asText()).contains("thrown on purpose");
+        assertThat(recovery.diagnosis().toString())
+                .contains("each load of log", "report a bug")
+                .doesNotContain("managedLedgerPassword");
 
         tap.stopListening();
         assertThat(topic.load()).isTrue();

@@ -24,6 +24,7 @@ public final class RecoveryResource {
     private static final HttpClient HTTP = HttpClient.newHttpClient();
     private static final ObjectMapper JSON = new ObjectMapper();
 
+    private final String api;
     private final String url;
 
     /** @param broker must serve the API, see {@link BrokerCluster#serveApi} */
@@ -33,6 +34,7 @@ public final class RecoveryResource {
 
     /** @param api the URL of the dashboard, without a slash at the end */
     public RecoveryResource(String api, String log) {
+        this.api = api;
         url = api + "/api/v1/recoveries/" + URLEncoder.encode(log, StandardCharsets.UTF_8);
     }
 
@@ -59,6 +61,15 @@ public final class RecoveryResource {
                         () -> JSON.readTree(
                                 HTTP.send(request, BodyHandlers.ofString()).body()),
                         answer -> answer.path("phase").asText().equals(phase));
+    }
+
+    /** The diagnosis of this recovery's topic. */
+    public JsonNode diagnosis() throws Exception {
+        String topic = URLEncoder.encode(get().path("topic").asText(), StandardCharsets.UTF_8);
+        return json(
+                HttpRequest.newBuilder(URI.create(api + "/api/v1/diagnosis?topic=" + topic))
+                        .GET(),
+                200);
     }
 
     public JsonNode preview() throws Exception {
