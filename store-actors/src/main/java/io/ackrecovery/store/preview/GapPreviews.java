@@ -26,8 +26,8 @@ import java.util.stream.Stream;
 public final class GapPreviews implements LossPreviews {
 
     private static final String EFFECT_ON_MESSAGES =
-            "No message is lost: messages that were acknowledged in the gap are delivered again if their"
-                    + " transaction was committed and the subscription's cursor has not stored them, and messages that an abort"
+            "The gap holds acknowledgements, commits and aborts. Messages that a committed transaction acknowledged there are"
+                    + " delivered again, unless the subscription's cursor has stored that. Messages that an abort"
                     + " in the gap released stay pending for a while.";
 
     private static final String EFFECT_ON_OPEN_TRANSACTIONS =

@@ -72,7 +72,10 @@ class GapPreviewsTest {
                             assertThat(pending.positionCount()).isEqualTo(30);
                         });
         assertThat(preview.notes())
-                .anyMatch(note -> note.contains("No message is lost"))
+                .filteredOn(note -> note.matches("(?i).*no message.*"))
+                .hasSize(1);
+        assertThat(preview.notes())
+                .anyMatch(note -> note.contains("The gap holds acknowledgements"))
                 .anyMatch(note -> note.contains("still open") && note.contains("processed twice"))
                 .contains("A skip does this.", "Looked at 1 entries before the gap and 1 after it.");
     }
