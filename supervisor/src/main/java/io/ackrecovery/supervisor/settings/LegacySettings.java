@@ -12,7 +12,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The deprecated settings; see docs/upgrading.md. A key that the reference still has is not deprecated there. */
+/** The deprecated settings; CHANGELOG.md lists them. A key that the reference still has is not deprecated there. */
 record LegacySettings(Config reference, UnaryOperator<String> naming, Consumer<String> warnings) {
 
     private static final String ROOT = "ack-recovery.";

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import java.util.List;
 
-/** The deprecated fields of JSON documents, which are written beside their successors; see docs/upgrading.md. */
+/** The deprecated fields of JSON documents, which are written beside their successors; CHANGELOG.md lists them. */
 public final class LegacyFields {
 
     private LegacyFields() {}

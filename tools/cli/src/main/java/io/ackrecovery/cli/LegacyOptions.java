@@ -14,7 +14,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/** The deprecated options, which no help text shows; see docs/upgrading.md. */
+/** The deprecated options, which no help text shows; CHANGELOG.md lists them. */
 final class LegacyOptions {
 
     private static final Logger LOG = LoggerFactory.getLogger(LegacyOptions.class);

@@ -11,7 +11,7 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The deprecated paths and fields, which openapi.json does not describe; see docs/upgrading.md. Thread-safe. */
+/** The deprecated paths and fields, which openapi.json does not describe; CHANGELOG.md lists them. Thread-safe. */
 public final class LegacyApi {
 
     private static final Logger LOG = LoggerFactory.getLogger(LegacyApi.class);
