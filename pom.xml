@@ -35,7 +35,7 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Makes every jar byte for byte the same from the same sources. -->
-    <project.build.outputTimestamp>2026-12-31T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2027-01-02T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>17</maven.compiler.release>
 
     <pekko.version>1.7.0</pekko.version>
@@ -56,13 +56,13 @@
     <servlet.version>4.0.9</servlet.version>
     <opentelemetry.version>1.62.0</opentelemetry.version>
     <prometheus.version>1.5.1</prometheus.version>
-    <slf4j.version>2.0.17</slf4j.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.5.38</logback.version>
     <protobuf.version>3.25.5</protobuf.version>
     <jspecify.version>1.0.0</jspecify.version>
     <picocli.version>4.7.7</picocli.version>
-    <jackson.version>2.18.9</jackson.version>
-    <junit.version>5.14.4</junit.version>
+    <jackson.version>2.18.13</jackson.version>
+    <junit.version>5.14.5</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
     <archunit.version>1.4.2</archunit.version>
@@ -326,8 +326,7 @@
       <dependency>
         <groupId>com.fasterxml.jackson.module</groupId>
         <artifactId>jackson-module-scala_${scala.binary}</artifactId>
-        <!-- Of this one there is no 2.18.9. -->
-        <version>2.18.8</version>
+        <version>${jackson.version}</version>
       </dependency>
       <dependency>
         <groupId>org.assertj</groupId>
