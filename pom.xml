@@ -302,6 +302,11 @@
         <artifactId>jackson-databind</artifactId>
         <version>${jackson.version}</version>
       </dependency>
+      <dependency>
+        <groupId>com.fasterxml.jackson.dataformat</groupId>
+        <artifactId>jackson-dataformat-yaml</artifactId>
+        <version>${jackson.version}</version>
+      </dependency>
       <!-- Which Pekko's serialization brings in a later version. -->
       <dependency>
         <groupId>com.fasterxml.jackson.dataformat</groupId>
