@@ -20,7 +20,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
@@ -32,15 +31,13 @@ import org.apache.pulsar.common.api.proto.CommandSubscribe.InitialPosition;
 /** What a healthy broker uses with the plug-in and without it. Each measurement has a new {@link MeasuredBroker}. */
 final class FootprintBenchmark {
     private static final List<String> CASES = List.of("topics", "takeover", "uptime");
-    private static final List<String> CHART_MEMORY =
-            List.of("-Xms128m", "-Xmx256m", "-XX:MaxDirectMemorySize=256m", "-XX:+UseZGC");
+    private static final String CHART_MEMORY = "-Xms128m,-Xmx256m,-XX:MaxDirectMemorySize=256m,-XX:+UseZGC";
 
     /** Loaded before a measurement, so that the plug-in has started. */
     private static final String WARM_UP = "warm-up";
 
     private static final String SNAPSHOTS = "persistent://public/default/__transaction_buffer_snapshot";
     private static final int WRITERS = 32;
-    private static final int LISTED_CLASSES = 15;
 
     /** Pulsar's default for batched writes. */
     private static final int RECORDS_PER_ENTRY = 512;
@@ -103,7 +100,11 @@ final class FootprintBenchmark {
 
         if (cases.contains("takeover")) {
             for (int scale : scales) {
-                compareLoads("%d logs of %d kB".formatted(logs, kilobytes * scale), "log" + scale, logs, CHART_MEMORY);
+                compareLoads(
+                        "%d logs of %d kB".formatted(logs, kilobytes * scale),
+                        "log" + scale,
+                        logs,
+                        options.list("--memory", CHART_MEMORY));
             }
         }
         if (cases.contains("uptime")) {
@@ -182,16 +183,15 @@ final class FootprintBenchmark {
     }
 
     /** Lists the classes that have gained at least one instance more than on the stock broker for each topic or cycle. */
-    private static void listGrown(Map<String, Histogram> bySide, int count, String unit) {
+    private void listGrown(Map<String, Histogram> bySide, int count, String unit) {
         Histogram beyondStock = bySide.get("ours").minus(bySide.get("stock"));
         System.out.println("instances gained beyond stock's, for " + count + " " + unit + ":");
-        Stream.concat(
-                        beyondStock.withAtLeast(count).limit(LISTED_CLASSES),
-                        beyondStock
-                                .withAtLeast(count)
-                                .filter(type -> type.getKey().matches(".*(ackrecovery|pekko|CompletableFuture).*")))
-                .distinct()
-                .forEach(type -> System.out.printf("%,10d %s%n", type.getValue(), type.getKey()));
+        beyondStock
+                .withAtLeast(count)
+                .limit(options.number("--classes", 15))
+                .forEach(type -> System.out.printf(
+                        "%,10d %,12d B  %s%n",
+                        type.getValue().instances(), type.getValue().bytes(), type.getKey()));
     }
 
     /** One line for each figure, with both sides. */
