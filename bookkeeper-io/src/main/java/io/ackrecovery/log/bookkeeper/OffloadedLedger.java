@@ -31,6 +31,9 @@ final class OffloadedLedger {
     /** Of other entries, which stay on the heap until the next call. */
     private static final long MAX_KEPT_BYTES = 16 << 20;
 
+    /** Even without room in the budget: the jclouds offloader downloads this much at a time. */
+    private static final long MIN_KEPT_BYTES = 1 << 20;
+
     private record Fetch(long first, int count, OffloaderCalls.Call<List<LogEntry>> call) {
         boolean serves(long entry) {
             // An offloader can return fewer entries than requested.
@@ -127,7 +130,10 @@ final class OffloadedLedger {
     /** Returns for how many of the entries there is room; at least 1. The headers of one call are too small to count. */
     private int reserve(int count) {
         long average = averageBytes();
-        return opener.keepsHeaders() ? count : (int) Math.max(1, account.reserve(count * average) / average);
+        return opener.keepsHeaders()
+                ? count
+                : (int) Math.max(
+                        1, Math.min(count, Math.max(MIN_KEPT_BYTES, account.reserve(count * average)) / average));
     }
 
     private Fetch fetch(long first, long available) {

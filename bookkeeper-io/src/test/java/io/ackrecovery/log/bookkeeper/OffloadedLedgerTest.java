@@ -120,7 +120,7 @@ class OffloadedLedgerTest {
     @Test
     void callsAreSmallerWhileOthersHaveTheBudget() {
         IntStream.range(0, 100).forEach(other -> batches.budget().newAccount().reserve(PLENTY));
-        OffloadedLedger ledger = ledger(PLENTY);
+        OffloadedLedger ledger = ledger(Long.MAX_VALUE, 200_000);
 
         assertThat(Answers.of(ledger.read(0, ENTRIES, 1_000, PLENTY).entries())).hasSize(5);
         assertThat(Answers.of(ledger.read(5, ENTRIES, 1_000, PLENTY).entries()))
@@ -136,13 +136,17 @@ class OffloadedLedgerTest {
     }
 
     private OffloadedLedger ledger(long maxBytes) {
+        return ledger(maxBytes, ENTRY_BYTES);
+    }
+
+    private OffloadedLedger ledger(long maxBytes, long listedEntryBytes) {
         Offloaded copy = new Offloaded(UUID.randomUUID(), Map.of(), true);
         Answers.of(offloader.offload(
                 new FakeHandle(7, Collections.nCopies(ENTRIES, new byte[ENTRY_BYTES])), copy.id(), Map.of()));
         return new OffloadedLedger(
                 new LedgerOpener(null, new ManagedLedgerConfig().setLedgerOffloader(offloader), batches),
                 "log",
-                new Ledger(7, ENTRIES, ENTRIES * ENTRY_BYTES, 0, Optional.of(copy)),
+                new Ledger(7, ENTRIES, ENTRIES * listedEntryBytes, 0, Optional.of(copy)),
                 copy,
                 new Priority(false, ENTRIES, 1),
                 new OffloaderCalls(Timing.SYSTEM, 2, maxBytes));

@@ -156,6 +156,16 @@ final class CoordinatorLog extends ForwardingLog {
         return new LogBatch(before, before.isEmpty() || read.next().isAfter(end) ? end : read.next());
     }
 
+    /** A log then releases what it keeps from tiered storage. */
+    @Override
+    public CompletionStage<Void> confirmOwned() {
+        return firstBatch.isDone()
+                ? Stages.classified(
+                        super.confirmOwned().thenAcceptBoth(withDeleted.confirmOwned(), (one, other) -> {}),
+                        FailureContext.of(name(), "confirm its ownership"))
+                : super.confirmOwned();
+    }
+
     @Override
     public CompletionStage<Void> close() {
         return Stages.classified(

@@ -10,7 +10,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -32,17 +31,12 @@ final class HandleTarget implements PendingAckTarget {
     /** Enough to have a committed one among those of open and aborted transactions. */
     private static final int HIGHEST_BATCHES = 1_000;
 
-    private static final int RECENT_BATCHES = 64;
-
     private final Ticker ticker;
     private volatile Attached attached;
     private volatile boolean untouched = true;
     private final CumulativeAcks cumulativeAcks =
             new CumulativeAcks(() -> attached.markDelete().get());
-    private final TreeSet<TopicPosition> highestBatches = new TreeSet<>();
-
-    /** By entry id. Each message of a batch has a record, and only the first needs to search the sorted set. */
-    private final @Nullable TopicPosition[] recentBatches = new TopicPosition[RECENT_BATCHES];
+    private final HighestPositions highestBatches = new HighestPositions(HIGHEST_BATCHES);
 
     private TimeSlices last;
     private int appliedOfNext;
@@ -122,7 +116,7 @@ final class HandleTarget implements PendingAckTarget {
                 updateHighestAcked(position);
                 entryAcknowledges = true;
                 if (position.getAckSetsCount() > 0) {
-                    addBatch(position);
+                    highestBatches.add(position.getLedgerId(), position.getEntryId());
                 }
             }
         }
@@ -143,27 +137,9 @@ final class HandleTarget implements PendingAckTarget {
         attached.entries().onApplied(entry, records, highest);
     }
 
-    private void addBatch(PendingAckMetadata position) {
-        int slot = Math.floorMod(position.getEntryId(), recentBatches.length);
-        TopicPosition recent = recentBatches[slot];
-        if (recent != null
-                && recent.entryId() == position.getEntryId()
-                && recent.ledgerId() == position.getLedgerId()) {
-            return;
-        }
-        recentBatches[slot] = new TopicPosition(position.getLedgerId(), position.getEntryId());
-        highestBatches.add(recentBatches[slot]);
-        if (highestBatches.size() > HIGHEST_BATCHES) {
-            highestBatches.pollFirst();
-        }
-    }
-
     /** Returns the highest entries of which the log acknowledges parts, and forgets them. */
     List<TopicPosition> takeHighestBatches() {
-        List<TopicPosition> batches = List.copyOf(highestBatches);
-        highestBatches.clear();
-        Arrays.fill(recentBatches, null);
-        return batches;
+        return highestBatches.take();
     }
 
     static long[] ackSet(PendingAckMetadata position) {

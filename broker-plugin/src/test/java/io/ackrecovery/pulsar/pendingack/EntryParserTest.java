@@ -50,7 +50,7 @@ class EntryParserTest {
 
     @Test
     void throwsForAMalformedEntry() {
-        assertThatThrownBy(() -> parser.parse(new byte[] {1, 2, 3})).isInstanceOf(MalformedRecord.class);
+        assertThatThrownBy(() -> parsed(new byte[] {1, 2, 3})).isInstanceOf(MalformedRecord.class);
     }
 
     private List<byte[]> parsed(byte[] payload) throws MalformedRecord {

@@ -31,6 +31,7 @@ final class BatchMemory {
     private long held;
     private long payloadPerEntry = SMALL_PAYLOAD;
     private long recordsPerEntry = 1;
+    private boolean isMeasured;
 
     BatchMemory(PendingAckLog log, StoreSettings settings) {
         this.log = log;
@@ -38,10 +39,13 @@ final class BatchMemory {
     }
 
     /**
-     * Returns the limit for the payloads of the next read. Empty if a batch must be applied first, and so never while
+     * Returns the limit for the payloads of the next read. Empty if a batch must be decoded or applied first, and so never while
      * none is held.
      */
     OptionalInt reserveRead() {
+        if (!isMeasured && !batches.isEmpty()) {
+            return OptionalInt.empty();
+        }
         long entries = Math.max(1, Math.min(settings.maxBatchEntries(), settings.maxBatchBytes() / payloadPerEntry));
         long fitting = (log.reserve(held + entries * heapPerEntry()) - held) / heapPerEntry();
         if (fitting >= entries) {
@@ -73,6 +77,12 @@ final class BatchMemory {
                     .mapToLong(entry -> entry instanceof Collection<?> several ? several.size() : 1)
                     .sum();
             recordsPerEntry = records / batch.records().size();
+            if (!isMeasured) {
+                // The first batch is the only one, and was counted with one record for each entry.
+                keep(0);
+                onRead(batch.batch());
+                isMeasured = true;
+            }
         }
         return batch;
     }

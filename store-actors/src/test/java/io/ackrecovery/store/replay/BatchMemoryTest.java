@@ -86,7 +86,7 @@ class BatchMemoryTest {
         "30000, 1, 2, 10",
         "15000, 1, 1, 10",
         "6000, 1, 1, 5",
-        "15000, 60, 1, 2",
+        "30000, 60, 1, 4",
         "0, 1, 1, 1"
     })
     void holdsWhatFitsAndAlwaysReachesTheEnd(long bytes, int records, int heldBatches, int entriesPerBatch) {
