@@ -4,7 +4,6 @@ import io.ackrecovery.log.bookkeeper.BufferSnapshots;
 import io.ackrecovery.log.bookkeeper.SnapshotDamage;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.buffer.BufferStart.Source;
-import io.ackrecovery.pulsar.compat.StockInternals;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -13,7 +12,6 @@ import java.util.function.Supplier;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.bookkeeper.mledger.PositionFactory;
 import org.apache.pulsar.broker.service.BrokerServiceException.ServiceUnitNotReadyException;
-import org.apache.pulsar.broker.service.TransactionBufferSnapshotServiceFactory;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
 import org.apache.pulsar.broker.transaction.buffer.AbortedTxnProcessor;
 import org.apache.pulsar.common.naming.NamespaceName;
@@ -85,7 +83,11 @@ final class BufferSnapshot {
             last = read;
         }
         SnapshotReads.Sharing sharing = new SnapshotReads.Sharing(
-                processor.getClass(), () -> isOrdinary() && !read.claimed().getAndSet(true));
+                topic.getName(),
+                processor.getClass(),
+                hadTransactions(),
+                waiting -> SnapshotTables.findAbsent(topic, processor, waiting),
+                () -> !closed && !hadTransactions() && !read.claimed().getAndSet(true));
         Stages.forward(
                 reads.read(namespace().toString(), () -> load(read), sharing, () -> delayed.complete(null))
                         .thenApply(Optional::ofNullable)
@@ -119,20 +121,6 @@ final class BufferSnapshot {
 
     private NamespaceName namespace() {
         return TopicName.get(topic.getName()).getNamespaceObject();
-    }
-
-    /** Whether nothing that this broker has read so far shows a transaction. False in case of doubt. */
-    private boolean isOrdinary() {
-        try {
-            TransactionBufferSnapshotServiceFactory services =
-                    topic.getBrokerService().getPulsar().getTransactionBufferSnapshotServiceFactory();
-            return !closed
-                    && !hadTransactions()
-                    && StockInternals.hasReadNoSnapshot(services.getTxnBufferSnapshotService(), topic.getName())
-                    && StockInternals.hasReadNoSnapshot(services.getTxnBufferSnapshotIndexService(), topic.getName());
-        } catch (RuntimeException brokerIsClosing) {
-            return false;
-        }
     }
 
     private CompletableFuture<Position> load(Read read) {

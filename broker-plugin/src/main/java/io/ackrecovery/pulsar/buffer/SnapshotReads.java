@@ -1,7 +1,6 @@
 package io.ackrecovery.pulsar.buffer;
 
 import io.ackrecovery.log.bookkeeper.Stages;
-import io.ackrecovery.pulsar.compat.StockInternals;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -15,6 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.commons.lang3.exception.ExceptionUtils;
@@ -34,9 +35,15 @@ final class SnapshotReads {
      * How a topic does without a read of its own.
      *
      * @param processor reads with the same class of processor bring the same tables up to date
-     * @param claimIfAbsent returns true if the topic is in none of the tables and takes that as its answer; never throws
+     * @param findAbsent see {@link SnapshotTables#findAbsent}
+     * @param claim returns true if the topic takes "no snapshot" as its answer; never throws
      */
-    record Sharing(Class<?> processor, BooleanSupplier claimIfAbsent) {}
+    record Sharing(
+            String topic,
+            Class<?> processor,
+            boolean hadTransactions,
+            IntFunction<CompletableFuture<Predicate<String>>> findAbsent,
+            BooleanSupplier claim) {}
 
     private record Read(
             long number,
@@ -81,14 +88,15 @@ final class SnapshotReads {
     private void run(String namespace, Read first) {
         for (Optional<Read> read = Optional.of(first); read.isPresent(); read = next(namespace)) {
             CompletableFuture<Position> answer = read.get().answer();
-            Class<?> processor = read.get().sharing().processor();
+            Sharing sharing = read.get().sharing();
             long lastWaiting = lastNumber.get();
             List<Read> absent = new ArrayList<>();
-            CompletableFuture<Position> result = Stages.call(read.get().call()).whenComplete((position, failure) -> {
-                if (position == null && failure == null && StockInternals.sharesSnapshotReads()) {
-                    absent.addAll(takeAbsent(namespace, processor, lastWaiting));
-                }
-            });
+            CompletableFuture<Position> result = Stages.call(read.get().call())
+                    .thenCompose(position -> position != null
+                            ? CompletableFuture.completedFuture(position)
+                            : takeAbsent(namespace, sharing, lastWaiting)
+                                    .thenAccept(absent::addAll)
+                                    .thenApply(taken -> position));
             if (!result.isDone()) {
                 result.whenComplete((position, failure) -> {
                     if (failure != null && isOutage(failure)) {
@@ -106,12 +114,22 @@ final class SnapshotReads {
     }
 
     /** Call this before the next read: a new reader fills the tables again, and passes through outdated states. */
-    private List<Read> takeAbsent(String namespace, Class<?> processor, long lastWaiting) {
+    private CompletableFuture<List<Read>> takeAbsent(String namespace, Sharing done, long lastWaiting) {
+        List<Read> candidates = queued(namespace).stream()
+                .filter(read -> read.number() <= lastWaiting
+                        && !read.sharing().hadTransactions()
+                        && read.sharing().processor().equals(done.processor()))
+                .toList();
+        return Stages.call(() -> done.findAbsent().apply(candidates.size()))
+                // Each of them then meets the failure in its own read.
+                .exceptionally(failure -> topic -> false)
+                .thenApply(isAbsent -> claim(namespace, candidates, isAbsent));
+    }
+
+    private List<Read> claim(String namespace, List<Read> candidates, Predicate<String> isAbsent) {
         Set<Read> absent = new LinkedHashSet<>();
-        for (Read read : queued(namespace)) {
-            if (read.number() <= lastWaiting
-                    && read.sharing().processor().equals(processor)
-                    && read.sharing().claimIfAbsent().getAsBoolean()) {
+        for (Read read : candidates) {
+            if (isAbsent.test(read.sharing().topic()) && read.sharing().claim().getAsBoolean()) {
                 absent.add(read);
             }
         }

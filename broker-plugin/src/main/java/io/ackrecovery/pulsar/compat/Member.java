@@ -18,6 +18,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.bookkeeper.common.util.OrderedScheduler;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.commons.lang3.reflect.TypeLiteral;
 import org.apache.commons.lang3.tuple.Pair;
@@ -79,6 +80,14 @@ enum Member {
             BUFFER_RECOVERY, Owner.BUFFER, "ongoingTxns", new TypeLiteral<Map<TxnID, Position>>() {}.getType()),
     CHANGES_SINCE_SNAPSHOT(SNAPSHOT_AFTER_REPLAY, Owner.BUFFER, "changeMaxReadPositionCount", AtomicLong.class),
     SNAPSHOT_TABLE(SHARED_SNAPSHOT_READS, Owner.SNAPSHOT_SERVICE, "tableView", Object.class),
+    SNAPSHOT_THREADS(
+            SHARED_SNAPSHOT_READS,
+            Owner.BROKER,
+            "getTransactionSnapshotRecoverExecutorProvider()",
+            OrderedScheduler.class),
+    SNAPSHOT_TABLE_OF_THREAD(
+            SHARED_SNAPSHOT_READS, Owner.SNAPSHOT_SERVICE, "getTableView(ScheduledExecutorService)", Object.class),
+    READ_LATEST_SNAPSHOT(SHARED_SNAPSHOT_READS, Owner.SNAPSHOT_TABLE, "readLatest(String)", Object.class),
     READ_SNAPSHOTS(
             SHARED_SNAPSHOT_READS, Owner.SNAPSHOT_TABLE, "snapshots", new TypeLiteral<Map<String, ?>>() {}.getType()),
     WAITING_MESSAGES(STORING_WHILE_STOPPED, Owner.BUFFER, "pendingAppendingTxnBufferTasks", Queue.class),
@@ -149,13 +158,16 @@ enum Member {
     }
 
     /**
-     * Only some releases let plain messages wait for a recovery. Pulsar 5 has a table of snapshots for each thread, and
-     * itself reads for one topic of a namespace after the other.
+     * Only some releases let plain messages wait for a recovery. Pulsar 5 has a table of snapshots for each thread.
      */
     boolean isNeeded(ClassLoader pulsar) {
-        return feature == SHARED_SNAPSHOT_READS
-                ? !hasClass(pulsar, Owner.PROCESSOR_SINCE_5)
-                : this != STORE_WAITING_MESSAGE || hasClass(pulsar, owner);
+        return switch (this) {
+            case SNAPSHOT_TABLE -> !hasClass(pulsar, Owner.PROCESSOR_SINCE_5);
+            case SNAPSHOT_THREADS, SNAPSHOT_TABLE_OF_THREAD, READ_LATEST_SNAPSHOT ->
+                hasClass(pulsar, Owner.PROCESSOR_SINCE_5);
+            case STORE_WAITING_MESSAGE -> hasClass(pulsar, owner);
+            default -> true;
+        };
     }
 
     private static boolean hasClass(ClassLoader pulsar, String name) {

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
+import org.apache.bookkeeper.common.util.OrderedScheduler;
 import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.bookkeeper.mledger.impl.ManagedLedgerImpl;
@@ -25,6 +26,7 @@ import org.apache.pulsar.client.admin.PulsarAdminBuilder;
 import org.apache.pulsar.client.admin.internal.PulsarAdminImpl;
 import org.apache.pulsar.client.admin.internal.http.AsyncHttpConnector;
 import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.common.naming.TopicName;
 import org.apache.pulsar.transaction.coordinator.impl.DisabledTxnLogBufferedWriterMetricsStats;
 import org.apache.pulsar.transaction.coordinator.impl.TxnLogBufferedWriter;
 import org.apache.pulsar.transaction.coordinator.impl.TxnLogBufferedWriterMetricsStats;
@@ -145,20 +147,31 @@ public final class StockInternals {
         return (AtomicLong) read(Member.CHANGES_SINCE_SNAPSHOT, buffer);
     }
 
-    /** Whether {@link #hasReadNoSnapshot} can be true. */
-    public static boolean sharesSnapshotReads() {
-        return PULSAR.has(Member.SNAPSHOT_TABLE) && PULSAR.has(Member.READ_SNAPSHOTS);
+    /** Pulsar 4 has one table of snapshots for all threads, and Pulsar 5 one for each. */
+    public static boolean hasOneSnapshotTable() {
+        return PULSAR.has(Member.SNAPSHOT_TABLE);
     }
 
     /**
-     * Whether the topic has no snapshot among those that this service has read so far. False if that feature is off.
+     * On Pulsar 4, the snapshots that this service has read so far, by topic.
      *
      * @param service a {@code SystemTopicTxnBufferSnapshotService}, to which only one provider may link
      */
-    public static boolean hasReadNoSnapshot(Object service, String topic) {
-        return sharesSnapshotReads()
-                && !((Map<String, ?>) read(Member.READ_SNAPSHOTS, read(Member.SNAPSHOT_TABLE, service)))
-                        .containsKey(topic);
+    public static Map<String, ?> snapshots(Object service) {
+        return (Map<String, ?>) read(Member.READ_SNAPSHOTS, read(Member.SNAPSHOT_TABLE, service));
+    }
+
+    /** On Pulsar 5, brings the table of the namespace's thread up to date on that thread, and returns its snapshots. */
+    public static CompletableFuture<Map<String, ?>> latestSnapshots(
+            PulsarService broker, Object service, TopicName topic) {
+        Executor thread = ((OrderedScheduler) call(Member.SNAPSHOT_THREADS, broker)).chooseThread(topic.getNamespace());
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    Object table = call(Member.SNAPSHOT_TABLE_OF_THREAD, service, thread);
+                    call(Member.READ_LATEST_SNAPSHOT, table, topic.toString());
+                    return (Map<String, ?>) read(Member.READ_SNAPSHOTS, table);
+                },
+                thread);
     }
 
     /** The messages that wait for the recovery. The queue is its own lock. */

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 
 class SnapshotReadsTest {
 
-    private static final Sharing ALONE = new Sharing(Object.class, () -> false);
-    private static final Sharing ORDINARY = new Sharing(Object.class, () -> true);
+    private static final Sharing ALONE = sharing("with snapshot", Object.class);
+    private static final Sharing ORDINARY = sharing("ordinary", Object.class);
 
     private final SnapshotReads reads = new SnapshotReads();
     private final CompletableFuture<Position> running = new CompletableFuture<>();
@@ -26,7 +26,7 @@ class SnapshotReadsTest {
         reads.read("a", () -> running, ORDINARY, () -> {});
         reads.read("a", () -> catchUp, ORDINARY, () -> {});
         CompletableFuture<Position> withSnapshot = enqueue("a", ALONE);
-        CompletableFuture<Position> otherFormat = enqueue("a", new Sharing(String.class, () -> true));
+        CompletableFuture<Position> otherFormat = enqueue("a", sharing("ordinary", String.class));
         CompletableFuture<Position> ordinary = enqueue("a", ORDINARY);
         enqueue("b", ORDINARY);
         CompletableFuture<Position> elsewhere = enqueue("b", ORDINARY);
@@ -51,6 +51,30 @@ class SnapshotReadsTest {
         running.complete(null);
 
         assertThat(ordinary).isNotDone();
+    }
+
+    @Test
+    void ifTheTablesCannotBeReadEachTopicReadsForItself() {
+        Sharing failing = new Sharing(
+                "ordinary",
+                Object.class,
+                false,
+                waiting -> CompletableFuture.failedFuture(new TimeoutException()),
+                () -> true);
+        reads.read("a", () -> running, ORDINARY, () -> {});
+        CompletableFuture<Position> first = reads.read("a", () -> running, failing, () -> {});
+        CompletableFuture<Position> second =
+                reads.read("a", () -> CompletableFuture.completedFuture(PositionFactory.LATEST), ORDINARY, () -> {});
+
+        running.complete(null);
+
+        assertThat(first).isCompletedWithValue(null);
+        assertThat(second).isCompletedWithValue(PositionFactory.LATEST);
+    }
+
+    private static Sharing sharing(String topic, Class<?> processor) {
+        return new Sharing(
+                topic, processor, false, waiting -> CompletableFuture.completedFuture("ordinary"::equals), () -> true);
     }
 
     private CompletableFuture<Position> enqueue(String namespace, Sharing sharing) {

@@ -39,7 +39,9 @@ class CompatibilityTest {
     }
 
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "STORE_WAITING_MESSAGE")
+    @EnumSource(
+            mode = EnumSource.Mode.EXCLUDE,
+            names = {"STORE_WAITING_MESSAGE", "SNAPSHOT_THREADS", "SNAPSHOT_TABLE_OF_THREAD", "READ_LATEST_SNAPSHOT"})
     void aRemovedOrRetypedMemberHasTheReactionThatTheManualStates(Member member) throws IOException {
         String row = Files.readAllLines(Path.of("../docs/development/corrections.md")).stream()
                 .filter(line -> line.startsWith("| " + member.feature + " |"))
@@ -76,6 +78,24 @@ class CompatibilityTest {
                 .singleElement()
                 .asString()
                 .contains("is off: " + member.feature, member.toString());
+    }
+
+    @Test
+    void aPulsar5WithoutTablesForEachThreadSharesNoReads() {
+        ClassLoader withClassFile = new ClassLoader(getClass().getClassLoader()) {
+            @Override
+            public URL getResource(String name) {
+                return super.getResource(name.replace("AbstractSnapshotAbortedTxnProcessor", "TableView"));
+            }
+        };
+
+        assertThat(start(withClassFile))
+                .singleElement()
+                .asString()
+                .contains(
+                        "is off: " + Feature.SHARED_SNAPSHOT_READS,
+                        Member.SNAPSHOT_THREADS.toString(),
+                        Member.SNAPSHOT_TABLE_OF_THREAD.toString());
     }
 
     @Test

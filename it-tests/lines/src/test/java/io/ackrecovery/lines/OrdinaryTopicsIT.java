@@ -65,7 +65,9 @@ class OrdinaryTopicsIT {
 
             assertNothingIsDelivered(client, fresh);
             // Pulsar 4 needs a read for the first topic, one for the ordinary ones, and one for the fresh one.
-            int reads = Release.isAtLeast("5.0.0") ? TOPICS + 2 : 3;
+            // Pulsar 5 needs two for the ordinary ones, and shares none with segments.
+            int onPulsar5 = ourSegments ? TOPICS + 2 : 4;
+            int reads = Release.isAtLeast("5.0.0") ? onPulsar5 : 3;
             int formats = stockSegments == ourSegments ? 1 : 2;
             assertThat(readers.catchUps() - before).isEqualTo(reads * formats);
             assertThat(Compatibility.ofBroker().unsupportedParts(Feature.BUFFER_RECOVERY))
