@@ -19,7 +19,7 @@ import org.apache.pulsar.broker.transaction.pendingack.TransactionPendingAckStor
 import org.apache.pulsar.broker.transaction.pendingack.impl.MLPendingAckStoreProvider;
 import org.apache.pulsar.common.api.proto.CommandSubscribe.InitialPosition;
 
-/** A broker with one replay thread that can load subscriptions with either provider. Blocking. */
+/** A broker that can load subscriptions with either provider. Blocking. */
 final class BenchmarkBroker implements AutoCloseable {
 
     private static final String TOPIC = "persistent://public/default/benchmark";
@@ -36,7 +36,7 @@ final class BenchmarkBroker implements AutoCloseable {
      * @param maxCopies of each entry, if there are so many bookies
      * @param setting of the plug-in, as {@code key=value} in {@code broker.conf}, or empty
      */
-    BenchmarkBroker(int bookies, int maxCopies, String setting) throws Exception {
+    BenchmarkBroker(int bookies, int maxCopies, int replayThreads, String setting) throws Exception {
         ours = new ActorPendingAckStoreProvider();
         int copies = Math.min(maxCopies, bookies);
         cluster = new BrokerCluster(bookies);
@@ -44,6 +44,7 @@ final class BenchmarkBroker implements AutoCloseable {
             BrokerCluster.setCopies(conf, copies);
             conf.setManagedLedgerMaxEntriesPerLedger(new ServiceConfiguration().getManagedLedgerMaxEntriesPerLedger());
             BrokerCluster.keepMessages(conf);
+            conf.setNumTransactionReplayThreadPoolSize(replayThreads);
             // Every round must replay the same log.
             conf.getProperties().setProperty("ackRecoveryCheckpointForSize", "false");
             if (!setting.isEmpty()) {

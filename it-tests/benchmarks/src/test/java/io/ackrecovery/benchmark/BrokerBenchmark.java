@@ -12,8 +12,8 @@ final class BrokerBenchmark {
         Findings findings = new Findings(options);
         Rounds rounds = new Rounds(options.number("--warm-ups", 2), options.number("--rounds", 5));
         for (String bookies : options.list("--bookies", "1,3")) {
-            try (BenchmarkBroker broker =
-                    new BenchmarkBroker(Integer.parseInt(bookies), 2, options.text("--set", ""))) {
+            try (BenchmarkBroker broker = new BenchmarkBroker(
+                    Integer.parseInt(bookies), 2, options.number("--threads", 8), options.text("--set", ""))) {
                 findings.add(bookies + " bookies one sick log", new SickLog(broker, rounds).run(options));
             }
         }

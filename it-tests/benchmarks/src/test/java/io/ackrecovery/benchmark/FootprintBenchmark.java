@@ -108,7 +108,7 @@ final class FootprintBenchmark {
             }
         }
         if (cases.contains("uptime")) {
-            compareUptime(options.number("--cycles", 2));
+            compareUptime(options.number("--cycles", 1));
         }
         if (cases.contains("topics")) {
             for (String millis : options.list("--latencies", "3,20")) {

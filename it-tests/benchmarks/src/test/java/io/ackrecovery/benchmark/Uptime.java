@@ -41,6 +41,9 @@ final class Uptime implements AutoCloseable {
 
     private static final int TRANSACTIONS = 10;
 
+    /** Another topic, because a stock broker can deadlock if an aborted transaction has sent to its own input. */
+    private static final String RESULTS = "-results";
+
     private final HttpClient http = HttpClient.newHttpClient();
     private final ProductionCluster cluster;
     private final String api;
@@ -76,23 +79,26 @@ final class Uptime implements AutoCloseable {
             readAllRoutes(passing);
         }
         admin.topics().delete(passing);
+        admin.topics().unload(passing + RESULTS);
+        client.producer(passing + RESULTS).close();
+        admin.topics().delete(passing + RESULTS);
     }
 
     private void transact(String topic) throws Exception {
         try (Consumer<Integer> consumer = client.subscribe(topic);
-                Producer<Integer> producer = client.producer(topic)) {
+                Producer<Integer> producer = client.producer(topic);
+                Producer<Integer> results = client.producer(topic + RESULTS)) {
             for (int i = 0; i < TRANSACTIONS; i++) {
                 producer.send(i);
                 Transaction transaction = client.begin();
                 TransactionClient.ack(consumer, transaction, 1);
-                producer.newMessage(transaction).value(i).send();
+                results.newMessage(transaction).value(i).send();
                 if (i % 2 == 0) {
                     TransactionClient.abort(transaction);
+                    consumer.acknowledge(TransactionClient.receive(consumer, 1).get(0));
                 } else {
                     TransactionClient.commit(transaction);
                 }
-                // The committed message, or the one whose acknowledgement was aborted.
-                consumer.acknowledge(TransactionClient.receive(consumer, 1).get(0));
             }
         }
     }
