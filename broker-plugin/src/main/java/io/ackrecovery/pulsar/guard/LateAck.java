@@ -25,7 +25,7 @@ final class LateAck extends AppendGuard {
         super(next, subscription);
         this.aborts = aborts;
         this.mayLockDispatcher = mayLockDispatcher;
-        redeliveries = new Redeliveries(subscription);
+        redeliveries = new Redeliveries(subscription, aborts::contains);
     }
 
     @Override

@@ -4,17 +4,23 @@ import io.ackrecovery.supervisor.policy.Backoff;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.apache.pulsar.client.api.transaction.TxnID;
 
 /**
  * Limits how often the aborts of one transaction redeliver messages. Each abort sends whole batches again, or all that
  * is unacknowledged, and a client that has not noticed the abort acknowledges those messages in the same transaction.
- * Thread-safe; takes no other lock while it has its own.
+ * Thread-safe; takes only the lock of {@code RecentAborts} while it has its own.
  */
 final class Redeliveries {
 
     /** About 100 kB. A transaction that is forgotten can cause one more redelivery. */
     private static final int MAX_TRANSACTIONS = 1_000;
+
+    /** As many as {@code RecentAborts} keeps, so that the sweeps end. */
+    private static final int KEPT_AT_REST = 8;
+
+    private static final Duration SWEEP_INTERVAL = Duration.ofMinutes(1);
 
     private static final Backoff PAUSES = new Backoff(Duration.ofSeconds(1), Duration.ofMinutes(1));
 
@@ -29,11 +35,14 @@ final class Redeliveries {
     }
 
     private final GuardedSubscription subscription;
+    private final Predicate<TxnID> isRecentAbort;
+    private boolean isSweepDue;
 
     /** The least recently used first. */
-    private final Map<TxnID, History> histories = new LinkedHashMap<>();
+    private Map<TxnID, History> histories = new LinkedHashMap<>();
 
-    Redeliveries(GuardedSubscription subscription) {
+    Redeliveries(GuardedSubscription subscription, Predicate<TxnID> isRecentAbort) {
+        this.isRecentAbort = isRecentAbort;
         this.subscription = subscription;
     }
 
@@ -74,6 +83,22 @@ final class Redeliveries {
         if (histories.size() > MAX_TRANSACTIONS) {
             histories.remove(histories.keySet().iterator().next());
         }
+        scheduleSweep();
         return history;
+    }
+
+    private void scheduleSweep() {
+        if (!isSweepDue && histories.size() > KEPT_AT_REST) {
+            isSweepDue = true;
+            subscription.schedule(SWEEP_INTERVAL, this::sweep);
+        }
+    }
+
+    /** Once an abort is forgotten, no acknowledgement counts as late. Copies the table, which keeps its largest size. */
+    private synchronized void sweep() {
+        histories.keySet().removeIf(isRecentAbort.negate());
+        histories = new LinkedHashMap<>(histories);
+        isSweepDue = false;
+        scheduleSweep();
     }
 }

@@ -5,6 +5,8 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.pulsar.broker.PulsarService;
@@ -20,12 +22,23 @@ public final class RecentAborts {
     /** More are not remembered, so that each topic and subscription needs less than 2 MB. */
     static final int MOST = 10_000;
 
+    /** The latest aborts stay after their time, until another one comes. */
+    static final int KEPT_AT_REST = 8;
+
     private final long keptNanos;
     private final LongSupplier nanoTime;
+    private final Executor afterKept;
+    private boolean isSweepDue;
     /** By transaction: when it was aborted. The oldest first. */
-    private final Map<TxnID, Long> aborted = new LinkedHashMap<>();
+    private Map<TxnID, Long> aborted = new LinkedHashMap<>();
 
     RecentAborts(Duration kept, LongSupplier nanoTime) {
+        this(kept, nanoTime, CompletableFuture.delayedExecutor(kept.toSeconds() + 1, TimeUnit.SECONDS, Runnable::run));
+    }
+
+    /** @param afterKept runs a task later than {@code kept} from now */
+    RecentAborts(Duration kept, LongSupplier nanoTime, Executor afterKept) {
+        this.afterKept = afterKept;
         keptNanos = kept.toNanos();
         this.nanoTime = nanoTime;
     }
@@ -54,6 +67,28 @@ public final class RecentAborts {
         }
         aborted.remove(transaction);
         aborted.put(transaction, now);
+        scheduleSweep();
+    }
+
+    private void scheduleSweep() {
+        if (!isSweepDue && aborted.size() > KEPT_AT_REST) {
+            isSweepDue = true;
+            afterKept.execute(this::sweep);
+        }
+    }
+
+    private synchronized void sweep() {
+        long now = nanoTime.getAsLong();
+        Iterator<Long> oldest = aborted.values().iterator();
+        while (aborted.size() > KEPT_AT_REST && now - oldest.next() > keptNanos) {
+            oldest.remove();
+        }
+        if (aborted.size() <= KEPT_AT_REST) {
+            // A table keeps its largest size.
+            aborted = new LinkedHashMap<>(aborted);
+        }
+        isSweepDue = false;
+        scheduleSweep();
     }
 
     public synchronized boolean remove(TxnID transaction) {

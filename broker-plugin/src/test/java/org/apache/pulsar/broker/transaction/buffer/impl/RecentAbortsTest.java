@@ -3,9 +3,13 @@ package org.apache.pulsar.broker.transaction.buffer.impl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.junit.jupiter.api.Test;
 
@@ -20,6 +24,25 @@ class RecentAbortsTest {
 
     private void abort(int number) {
         aborts.add(transaction(number), () -> CompletableFuture.completedFuture(null));
+    }
+
+    @Test
+    void anIdleSubscriptionKeepsOnlyItsLatestAborts() {
+        AtomicLong nanos = new AtomicLong();
+        Queue<Runnable> timers = new ArrayDeque<>();
+        RecentAborts idle = new RecentAborts(Duration.ofNanos(10), nanos::get, timers::add);
+        List<TxnID> all =
+                IntStream.range(0, 100).mapToObj(id -> new TxnID(0, id)).toList();
+        all.forEach(id -> idle.add(id, () -> CompletableFuture.completedFuture(null)));
+
+        nanos.set(10);
+        timers.remove().run();
+        assertThat(all).allMatch(idle::contains);
+
+        nanos.set(11);
+        timers.remove().run();
+        assertThat(all).filteredOn(idle::contains).isEqualTo(all.subList(100 - RecentAborts.KEPT_AT_REST, 100));
+        assertThat(timers).isEmpty();
     }
 
     @Test
