@@ -109,7 +109,7 @@ class HangingCheckTest {
 
         assertThat(found.commands())
                 .as("the open message follows the marker")
-                .containsExactly(command(Decision.COMMIT).replace(" --yes", ""));
+                .containsExactly(command(Decision.COMMIT).replace(" --yes", " --search"));
     }
 
     @ParameterizedTest
