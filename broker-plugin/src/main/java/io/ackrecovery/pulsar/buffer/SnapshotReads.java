@@ -91,12 +91,18 @@ final class SnapshotReads {
             Sharing sharing = read.get().sharing();
             long lastWaiting = lastNumber.get();
             List<Read> absent = new ArrayList<>();
-            CompletableFuture<Position> result = Stages.call(read.get().call())
-                    .thenCompose(position -> position != null
-                            ? CompletableFuture.completedFuture(position)
-                            : takeAbsent(namespace, sharing, lastWaiting)
-                                    .thenAccept(absent::addAll)
-                                    .thenApply(taken -> position));
+            CompletableFuture<Position> result = Stages.call(read.get().call()).thenCompose(position -> {
+                if (position != null) {
+                    return CompletableFuture.completedFuture(position);
+                }
+                CompletableFuture<Void> shared =
+                        takeAbsent(namespace, sharing, lastWaiting).thenAccept(absent::addAll);
+                if (!shared.isDone()) {
+                    // This topic need not wait for a read on behalf of others.
+                    answer.complete(null);
+                }
+                return shared.thenApply(taken -> position);
+            });
             if (!result.isDone()) {
                 result.whenComplete((position, failure) -> {
                     if (failure != null && isOutage(failure)) {
