@@ -394,8 +394,11 @@ abstract class BookKeeperLog implements PendingAckLog {
                 .filter(entry -> entry != EntrySource.OMITTED
                         && skipDeleted(entry.position()).equals(entry.position()))
                 .toList();
-        return new LogBatch(
-                needed, chain.nextValid(new LogPosition(start.ledgerId(), start.entryId() + entries.size())));
+        LogPosition next = chain.nextValid(new LogPosition(start.ledgerId(), start.entryId() + entries.size()));
+        if (next.isAfter(chain.end())) {
+            lane.windows().onLogEnded(lane.priority());
+        }
+        return new LogBatch(needed, next);
     }
 
     /**

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +56,7 @@ public final class ReadWindows {
     private final Map<String, Window> windows = new LinkedHashMap<>();
     private final Set<Window> busy = new LinkedHashSet<>();
     private final Queue<Runnable> effects = new ArrayDeque<>();
+    private final Interleaving interleaving = new Interleaving();
 
     /** Has the log of each read that is not done. */
     private final Multiset<Priority> reading = HashMultiset.create();
@@ -116,6 +118,17 @@ public final class ReadWindows {
         }
         runEffects();
         return ticket;
+    }
+
+    /** The log has read its last entry, so others need not wait for its next read. */
+    public void onLogEnded(Priority log) {
+        synchronized (this) {
+            if (!interleaving.forget(log)) {
+                return;
+            }
+            List.copyOf(busy).forEach(window -> admit(window, timing.nanos()));
+        }
+        runEffects();
     }
 
     /** The use of the bookies that were read in the last minute. */
@@ -222,16 +235,20 @@ public final class ReadWindows {
     }
 
     private void admit(Window window, long now) {
-        for (Optional<Turn> next = window.admit(share(), bytesPerWindow(), now);
+        // Only a read can show that a bookie answers again.
+        Predicate<Turn> isAllowed = turn -> !window.isAnswering(now) || interleaving.allows(turn, stockThreads);
+        interleaving.forgetPaused(now);
+        for (Optional<Turn> next = window.admit(isAllowed, share(), bytesPerWindow(), now);
                 next.isPresent();
-                next = window.admit(share(), bytesPerWindow(), now)) {
+                next = window.admit(isAllowed, share(), bytesPerWindow(), now)) {
             Turn turn = next.get();
+            interleaving.onServed(turn, now);
             turn.ticket.waiting = null;
             turn.ticket.notAsked.remove(window.bookie);
             turn.ticket.inFlight.add(turn);
             effects.add(() -> send(turn));
         }
-        for (Probe probe : window.beginProbes(now)) {
+        for (Probe probe : window.beginProbes(isAllowed, now)) {
             effects.add(() -> send(probe, window));
         }
         if (window.isIdle()) {
@@ -287,6 +304,11 @@ public final class ReadWindows {
             Ticket ticket = turn.ticket;
             turn.window.onEnded(turn, result, share(), now);
             ticket.inFlight.remove(turn);
+            if (result == Result.COMPLETE || result == Result.PARTIAL) {
+                interleaving.onServed(turn, now);
+            } else {
+                interleaving.forget(ticket.priority);
+            }
             admit(turn.window, now);
             if (result == Result.COMPLETE) {
                 onCompleted(turn);

@@ -13,6 +13,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
@@ -87,10 +88,10 @@ final class Window {
         waitingWeight -= turn.entries();
     }
 
-    /** Moves the first waiting turn that needs no probe into the window, if it fits. */
-    Optional<Turn> admit(int share, long maxBytes, long now) {
+    /** Moves the first waiting turn that is allowed and needs no probe into the window, if it fits. */
+    Optional<Turn> admit(Predicate<Turn> isAllowed, int share, long maxBytes, long now) {
         for (Turn turn : waiting) {
-            if (!needsProbe(turn)) {
+            if (!needsProbe(turn) && isAllowed.test(turn)) {
                 return admit(turn, share, maxBytes, now);
             }
         }
@@ -131,13 +132,13 @@ final class Window {
     }
 
     /** Returns the probes to send. The turns behind one that only lacks room need none yet. */
-    List<Probe> beginProbes(long now) {
+    List<Probe> beginProbes(Predicate<Turn> isAllowed, long now) {
         List<Probe> begun = new ArrayList<>();
         for (Turn turn : waiting) {
-            if (!needsProbe(turn)) {
+            if (!needsProbe(turn) && isAllowed.test(turn)) {
                 break;
             }
-            if (turn.ticket.read instanceof Read.OfLedger read && probes.mayProbe(read)) {
+            if (needsProbe(turn) && turn.ticket.read instanceof Read.OfLedger read && probes.mayProbe(read)) {
                 begun.add(probes.begin(turn, read, now));
             }
         }

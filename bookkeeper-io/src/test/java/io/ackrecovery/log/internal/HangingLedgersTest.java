@@ -24,7 +24,7 @@ class HangingLedgersTest {
 
     private record Sent(String bookie, int entries, Runnable onResponse, CompletableFuture<Result> answer) {}
 
-    private final class TestRead implements Read.OfLedger {
+    private class TestRead implements Read.OfLedger {
         private final long ledger = ++lastLedger;
         private final Predicate<Sent> hangs;
         private final List<String> copies;
@@ -54,7 +54,7 @@ class HangingLedgersTest {
             return send(copy, 1, () -> {});
         }
 
-        private CompletionStage<Result> send(String copy, int entries, Runnable onResponse) {
+        CompletionStage<Result> send(String copy, int entries, Runnable onResponse) {
             Sent sent = new Sent(copy, entries, onResponse, new CompletableFuture<>());
             if (hangs.test(sent)) {
                 unanswered.add(sent);
@@ -103,6 +103,33 @@ class HangingLedgersTest {
 
         assertComplete(others);
         assertThat(unansweredEntries()).isEqualTo(READS_PER_WINDOW * 100 + 12);
+    }
+
+    @Test
+    void aLogThatWaitsForLargeEntriesDoesNotKeepOthersFromTheirProbes() {
+        windows.matchStockThreads(1);
+        hanging(1);
+        time.advance(ofSeconds(1));
+        largeEntry("b");
+        largeEntry("b");
+        Ticket held = largeEntry("a");
+        time.advance(ofMillis(20));
+
+        List<Ticket> others = healthy(1);
+        time.advance(ofMillis(20));
+
+        assertThat(held.isUnsent()).isTrue();
+        assertComplete(others);
+    }
+
+    private Ticket largeEntry(String bookie) {
+        Read read = new TestRead(sent -> false, bookie) {
+            @Override
+            public Request requestTo(String copy) {
+                return new Request(1, 100_000, 1, onResponse -> send(copy, 1, onResponse));
+            }
+        };
+        return windows.submit(read, windows.priority(false, 50), true, ofMillis(500));
     }
 
     @Test

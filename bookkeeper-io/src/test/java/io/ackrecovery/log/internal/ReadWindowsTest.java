@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ReadWindowsTest {
     private static final Duration HEDGE_AFTER = ofMillis(500);
@@ -98,6 +100,68 @@ class ReadWindowsTest {
         assertThat(unanswered("a")).hasSize(4);
     }
 
+    private Ticket submitLargeEntry(Priority log, String bookie) {
+        return windows.submit(new TestRead(1, 100_000, 1, bookie), log, true, HEDGE_AFTER);
+    }
+
+    /** As many logs as may read large entries at once. Each has a read at bookie "a". */
+    private List<Priority> largeLogs() {
+        List<Priority> logs =
+                Stream.generate(() -> windows.priority(false, 100)).limit(16).toList();
+        logs.forEach(log -> submitLargeEntry(log, "a"));
+        return logs;
+    }
+
+    @Test
+    void aLogWithLargeEntriesWaitsUntilAnEarlierOneEnds() {
+        List<Priority> earlier = largeLogs();
+        Ticket later = submitLargeEntry(windows.priority(false, 100), "b");
+        for (int round = 0; round < 10; round++) {
+            answer("a", ofMillis(200), Result.COMPLETE);
+            earlier.forEach(log -> submitLargeEntry(log, "a"));
+        }
+        assertThat(later).matches(Ticket::isUnsent).matches(Ticket::isQueued);
+
+        windows.onLogEnded(earlier.get(0));
+        assertThat(unanswered("b")).hasSize(1);
+    }
+
+    @Test
+    void aLogWithLargeEntriesFindsOutThatItsBookieIsBack() {
+        submit(1, "b");
+        answer("b", Duration.ZERO, Result.UNREACHABLE);
+        largeLogs();
+
+        submitLargeEntry(windows.priority(false, 100), "b");
+
+        assertThat(unanswered("b")).hasSize(1);
+    }
+
+    @Test
+    void shorterLogsCoordinatorsAndSmallEntriesDoNotWaitForLargeEntries() {
+        largeLogs();
+
+        submitLargeEntry(windows.priority(false, 99), "b");
+        submitLargeEntry(windows.priority(true, 1_000), "b");
+        submit(new TestRead(10, 1_000, 1, "b"));
+
+        assertThat(unanswered("b")).hasSize(3);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"bookie hangs, , 600", "target hangs, COMPLETE, 600", "entry is lost, INCOMPLETE, 100"})
+    void sickLogsWithLargeEntriesLetOthersRead(String fault, Result answer, int millis) {
+        largeLogs();
+        submitLargeEntry(windows.priority(false, 100), "b");
+
+        if (answer != null) {
+            answer("a", Duration.ZERO, answer);
+        }
+        time.advance(ofMillis(millis));
+
+        assertThat(unanswered("b")).as(fault).hasSize(1);
+    }
+
     @Test
     void aTimeoutHalvesTheWindow() {
         submit(100, "a");
@@ -155,6 +219,7 @@ class ReadWindowsTest {
     @Test
     void theBookiesShareTheLimitInBytesHoweverPromptTheyAre() {
         windows.limitBytes(64 << 20);
+        windows.matchStockThreads(250);
         for (int i = 0; i < 500; i++) {
             submit(new TestRead(1, 1 << 20, 1, "bookie" + i % 2));
         }

@@ -191,8 +191,8 @@ final class Recovering<R> extends ReplayPhase {
         boolean queued = extendWhileQueued();
         Optional<String> awaited = log.awaitedStorage();
         boolean isParked = awaited.filter(TieredStorage::isName).isPresent();
-        if (isParked || (awaited.isPresent() && !queued)) {
-            // This read can take minutes, in which healthy logs can use its room.
+        if (isParked || log.isHeldBack() || (awaited.isPresent() && !queued)) {
+            // This read can take minutes, in which other logs can use its room.
             memory.releaseUnused();
         }
         if (isParked) {
