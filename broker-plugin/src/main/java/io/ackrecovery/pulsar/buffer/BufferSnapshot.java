@@ -85,9 +85,9 @@ final class BufferSnapshot {
         SnapshotReads.Sharing sharing = new SnapshotReads.Sharing(
                 topic.getName(),
                 processor.getClass(),
-                hadTransactions(),
+                mayHaveHadTransactions(),
                 waiting -> SnapshotTables.findAbsent(topic, processor, waiting),
-                () -> !closed && !hadTransactions() && !read.claimed().getAndSet(true));
+                () -> !closed && !mayHaveHadTransactions() && !read.claimed().getAndSet(true));
         Stages.forward(
                 reads.read(namespace().toString(), () -> load(read), sharing, () -> delayed.complete(null))
                         .thenApply(Optional::ofNullable)
@@ -121,6 +121,15 @@ final class BufferSnapshot {
 
     private NamespaceName namespace() {
         return TopicName.get(topic.getName()).getNamespaceObject();
+    }
+
+    /** Never throws, because that would leave this read, or those that share one, without an answer. */
+    private boolean mayHaveHadTransactions() {
+        try {
+            return hadTransactions();
+        } catch (RuntimeException unknown) {
+            return true;
+        }
     }
 
     private CompletableFuture<Position> load(Read read) {
