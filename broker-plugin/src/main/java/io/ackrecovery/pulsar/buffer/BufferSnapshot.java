@@ -85,8 +85,8 @@ final class BufferSnapshot {
         SnapshotReads.Sharing sharing = new SnapshotReads.Sharing(
                 topic.getName(),
                 processor.getClass(),
-                mayHaveHadTransactions(),
-                waiting -> SnapshotTables.findAbsent(topic, processor, waiting),
+                mayHaveHadTransactions() || !SnapshotTables.canShare(processor),
+                waiting -> SnapshotTables.findAbsent(topic, waiting),
                 () -> !closed && !mayHaveHadTransactions() && !read.claimed().getAndSet(true));
         Stages.forward(
                 reads.read(namespace().toString(), () -> load(read), sharing, () -> delayed.complete(null))

@@ -35,13 +35,14 @@ final class SnapshotReads {
      * How a topic does without a read of its own.
      *
      * @param processor reads with the same class of processor bring the same tables up to date
+     * @param readsAlone this topic neither takes the answer of another read, nor looks for topics that its own read answers
      * @param findAbsent see {@link SnapshotTables#findAbsent}
      * @param claim returns true if the topic takes "no snapshot" as its answer; never throws
      */
     record Sharing(
             String topic,
             Class<?> processor,
-            boolean hadTransactions,
+            boolean readsAlone,
             IntFunction<CompletableFuture<Predicate<String>>> findAbsent,
             BooleanSupplier claim) {}
 
@@ -92,7 +93,7 @@ final class SnapshotReads {
             long lastWaiting = lastNumber.get();
             List<Read> absent = new ArrayList<>();
             CompletableFuture<Position> result = Stages.call(read.get().call()).thenCompose(position -> {
-                if (position != null) {
+                if (position != null || sharing.readsAlone()) {
                     return CompletableFuture.completedFuture(position);
                 }
                 CompletableFuture<Void> shared =
@@ -123,7 +124,7 @@ final class SnapshotReads {
     private CompletableFuture<List<Read>> takeAbsent(String namespace, Sharing done, long lastWaiting) {
         List<Read> candidates = queued(namespace).stream()
                 .filter(read -> read.number() <= lastWaiting
-                        && !read.sharing().hadTransactions()
+                        && !read.sharing().readsAlone()
                         && read.sharing().processor().equals(done.processor()))
                 .toList();
         return Stages.call(() -> done.findAbsent().apply(candidates.size()))

@@ -18,17 +18,19 @@ final class SnapshotTables {
 
     private SnapshotTables() {}
 
+    /** With segments on Pulsar 5, the second read of {@link #findAbsent} could create the topic of the older format. */
+    static boolean canShare(AbortedTxnProcessor processor) {
+        return Compatibility.ofBroker().supports(Feature.SHARED_SNAPSHOT_READS)
+                && (StockInternals.hasOneSnapshotTable() || processor instanceof SingleSnapshotAbortedTxnProcessorImpl);
+    }
+
     /**
-     * Call this when the processor has just found no snapshot for its topic. Returns the test for other topics, which
-     * is false in case of doubt, and valid until the next read of the namespace.
+     * Call this when a processor that {@link #canShare} has just found no snapshot for its topic. Returns the test for
+     * other topics, which is false in case of doubt, and valid until the next read of the namespace.
      *
      * @param waiting how many topics could do without a read of their own
      */
-    static CompletableFuture<Predicate<String>> findAbsent(
-            PersistentTopic topic, AbortedTxnProcessor processor, int waiting) {
-        if (!Compatibility.ofBroker().supports(Feature.SHARED_SNAPSHOT_READS)) {
-            return unknown();
-        }
+    static CompletableFuture<Predicate<String>> findAbsent(PersistentTopic topic, int waiting) {
         PulsarService broker = topic.getBrokerService().getPulsar();
         TransactionBufferSnapshotServiceFactory services = broker.getTransactionBufferSnapshotServiceFactory();
         if (StockInternals.hasOneSnapshotTable()) {
@@ -37,16 +39,11 @@ final class SnapshotTables {
             return CompletableFuture.completedFuture(
                     other -> !snapshots.containsKey(other) && !indexes.containsKey(other));
         }
-        // Only a second read proves that the table in hand is the one that has caught up. With segments, that read
-        // could create the topic of the older format.
-        return waiting > 1 && processor instanceof SingleSnapshotAbortedTxnProcessorImpl
+        // Only a second read proves that the table in hand is the one that has caught up.
+        return waiting > 1
                 ? StockInternals.latestSnapshots(
                                 broker, services.getTxnBufferSnapshotService(), TopicName.get(topic.getName()))
                         .thenApply(snapshots -> other -> !snapshots.containsKey(other))
-                : unknown();
-    }
-
-    private static CompletableFuture<Predicate<String>> unknown() {
-        return CompletableFuture.completedFuture(other -> false);
+                : CompletableFuture.completedFuture(other -> false);
     }
 }

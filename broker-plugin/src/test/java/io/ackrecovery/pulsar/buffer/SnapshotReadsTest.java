@@ -72,6 +72,31 @@ class SnapshotReadsTest {
         assertThat(second).isCompletedWithValue(PositionFactory.LATEST);
     }
 
+    /** A search of the queue after each read would take quadratic time. */
+    @Test
+    void topicsThatReadAloneDoNotSearchTheQueue() {
+        AtomicInteger searches = new AtomicInteger();
+        Sharing alone = new Sharing(
+                "ordinary",
+                Object.class,
+                true,
+                waiting -> {
+                    searches.incrementAndGet();
+                    return CompletableFuture.completedFuture(topic -> true);
+                },
+                () -> true);
+        reads.read("a", () -> running, ORDINARY, () -> {});
+        reads.read("a", () -> running, ORDINARY, () -> {});
+        CompletableFuture<Position> first = reads.read("a", () -> running, alone, () -> {});
+        CompletableFuture<Position> second = enqueue("a", alone);
+
+        running.complete(null);
+
+        assertThat(first).isCompletedWithValue(null);
+        assertThat(second).isNotDone();
+        assertThat(searches).hasValue(0);
+    }
+
     private static Sharing sharing(String topic, Class<?> processor) {
         return new Sharing(
                 topic, processor, false, waiting -> CompletableFuture.completedFuture("ordinary"::equals), () -> true);
