@@ -1,5 +1,6 @@
 package io.ackrecovery.log.internal;
 
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -11,7 +12,8 @@ import java.util.concurrent.TimeUnit;
  * cache, and read it from disk again and again.
  *
  * <p>A log holds others back only while it is being served: not after a failure, and not while its bookie or its target
- * hangs. Guarded by {@link ReadWindows}.
+ * hangs. The first log at each bookie never waits, so a slow bookie cannot keep another one idle. Guarded by
+ * {@link ReadWindows}.
  */
 final class Interleaving {
 
@@ -23,15 +25,21 @@ final class Interleaving {
     /** Pulsar assigns logs to threads by hash, so one log for each thread would leave a third of them idle. */
     private static final int LOGS_PER_THREAD = 2;
 
-    /** When each log has last sent a read or received an answer, in the order of the windows. */
-    private final NavigableMap<Priority, Long> served =
+    /** Where and when a log has last sent a read or received an answer. */
+    private record Service(String bookie, long time) {}
+
+    /** In the order of the windows. */
+    private final NavigableMap<Priority, Service> served =
             new TreeMap<>(Comparator.comparingLong(Priority::entries).thenComparingLong(Priority::number));
 
     boolean allows(Turn turn, int stockThreads) {
         int logs = LOGS_PER_THREAD * stockThreads;
-        return served.size() < logs
-                || !applies(turn)
-                || served.headMap(turn.ticket.priority).size() < logs;
+        if (served.size() < logs || !applies(turn)) {
+            return true;
+        }
+        Collection<Service> earlier = served.headMap(turn.ticket.priority).values();
+        return earlier.size() < logs
+                || earlier.stream().noneMatch(service -> service.bookie().equals(turn.window.bookie));
     }
 
     private static boolean applies(Turn turn) {
@@ -44,7 +52,7 @@ final class Interleaving {
 
     void onServed(Turn turn, long now) {
         if (applies(turn) && turn.ticket.needed) {
-            served.put(turn.ticket.priority, now);
+            served.put(turn.ticket.priority, new Service(turn.window.bookie, now));
         }
     }
 
@@ -54,6 +62,6 @@ final class Interleaving {
     }
 
     void forgetPaused(long now) {
-        served.values().removeIf(time -> now - time > MAX_PAUSE);
+        served.values().removeIf(service -> now - service.time() > MAX_PAUSE);
     }
 }

@@ -111,7 +111,7 @@ class HangingLedgersTest {
         hanging(1);
         time.advance(ofSeconds(1));
         largeEntry("b");
-        largeEntry("b");
+        largeEntry("a");
         Ticket held = largeEntry("a");
         time.advance(ofMillis(20));
 

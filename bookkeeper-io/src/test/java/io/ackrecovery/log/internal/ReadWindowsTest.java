@@ -115,7 +115,7 @@ class ReadWindowsTest {
     @Test
     void aLogWithLargeEntriesWaitsUntilAnEarlierOneEnds() {
         List<Priority> earlier = largeLogs();
-        Ticket later = submitLargeEntry(windows.priority(false, 100), "b");
+        Ticket later = submitLargeEntry(windows.priority(false, 100), "a");
         for (int round = 0; round < 10; round++) {
             answer("a", ofMillis(200), Result.COMPLETE);
             earlier.forEach(log -> submitLargeEntry(log, "a"));
@@ -123,43 +123,54 @@ class ReadWindowsTest {
         assertThat(later).matches(Ticket::isUnsent).matches(Ticket::isQueued);
 
         windows.onLogEnded(earlier.get(0));
-        assertThat(unanswered("b")).hasSize(1);
+        assertThat(later.isUnsent()).isFalse();
     }
 
     @Test
-    void aLogWithLargeEntriesFindsOutThatItsBookieIsBack() {
-        submit(1, "b");
-        answer("b", Duration.ZERO, Result.UNREACHABLE);
+    void aLogWithLargeEntriesDoesNotWaitForLogsAtOtherBookies() {
         largeLogs();
 
         submitLargeEntry(windows.priority(false, 100), "b");
 
         assertThat(unanswered("b")).hasSize(1);
+    }
+
+    @Test
+    void aLogWithLargeEntriesFindsOutThatItsBookieIsBack() {
+        submit(1, "a");
+        answer("a", Duration.ZERO, Result.UNREACHABLE);
+        largeLogs();
+
+        Ticket later = submitLargeEntry(windows.priority(false, 100), "a");
+
+        assertThat(later.isUnsent()).isFalse();
     }
 
     @Test
     void shorterLogsCoordinatorsAndSmallEntriesDoNotWaitForLargeEntries() {
         largeLogs();
 
-        submitLargeEntry(windows.priority(false, 99), "b");
-        submitLargeEntry(windows.priority(true, 1_000), "b");
-        submit(new TestRead(10, 1_000, 1, "b"));
+        List<Ticket> others = List.of(
+                submitLargeEntry(windows.priority(false, 99), "a"),
+                submitLargeEntry(windows.priority(true, 1_000), "a"),
+                submit(new TestRead(10, 1_000, 1, "a")));
 
-        assertThat(unanswered("b")).hasSize(3);
+        assertThat(others).noneMatch(Ticket::isUnsent);
     }
 
     @ParameterizedTest
     @CsvSource({"bookie hangs, , 600", "target hangs, COMPLETE, 600", "entry is lost, INCOMPLETE, 100"})
     void sickLogsWithLargeEntriesLetOthersRead(String fault, Result answer, int millis) {
         largeLogs();
-        submitLargeEntry(windows.priority(false, 100), "b");
+        Ticket later = submitLargeEntry(windows.priority(false, 100), "a");
+        assertThat(later.isUnsent()).isTrue();
 
         if (answer != null) {
             answer("a", Duration.ZERO, answer);
         }
         time.advance(ofMillis(millis));
 
-        assertThat(unanswered("b")).as(fault).hasSize(1);
+        assertThat(later.isUnsent()).as(fault).isFalse();
     }
 
     @Test
