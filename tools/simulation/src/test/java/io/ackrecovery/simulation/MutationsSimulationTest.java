@@ -123,11 +123,7 @@ class MutationsSimulationTest {
                     "continue applying after a failed apply",
                     "        failure = cause;\n        reads.discard();",
                     "        failure = cause;"),
-            inReplay(
-                    "ReadAhead",
-                    "read ahead without limit",
-                    "waiting.size() < settings.readAhead()",
-                    "waiting.size() < 64"),
+            inReplay("ReadAhead", "read ahead without limit", "size() < settings.readAhead()", "size() < 64"),
             inReplay(
                     "Replay",
                     "skip a whole range for one lost entry",
