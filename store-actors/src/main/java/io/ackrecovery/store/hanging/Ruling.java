@@ -129,7 +129,7 @@ public final class Ruling {
             "The id may belong to two transactions. If a client has failed over from another Pulsar cluster, the open"
                     + " messages are its own, and a commit delivers UNCOMMITTED results. An abort is refused: it would HIDE"
                     + " all messages with this id in their topics, also committed ones. Pulsar can do that by itself when a"
-                    + " later transaction ends there. See docs/operations.md#one-id-for-two-transactions.";
+                    + " later transaction ends there. See docs/hanging.md#one-id-for-two-transactions.";
     private static final String PASSED_LOSS =
             "An examined log has LOST ENTRIES, which may include messages or markers of this transaction.";
     private static final String RELEASED =
