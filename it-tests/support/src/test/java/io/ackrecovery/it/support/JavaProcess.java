@@ -211,7 +211,9 @@ public final class JavaProcess implements AutoCloseable {
         if (!process.waitFor(Pause.TIMEOUT.toSeconds() * 2, TimeUnit.SECONDS)) {
             signal("QUIT");
             Pause.until(() -> out().stream().anyMatch(line -> line.startsWith("Full thread dump")));
-            throw new AssertionError("the process did not end; its threads are at the end of " + out);
+            // The folder may be temporary, so the file can be gone when the failure is read.
+            out().forEach(System.out::println);
+            throw new AssertionError("the process did not end; the test's output has its threads, from " + out);
         }
         return process.exitValue();
     }
