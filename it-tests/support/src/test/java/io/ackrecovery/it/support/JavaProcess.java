@@ -18,6 +18,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
 
 /** Runs a main class in a separate process, with its own folder for temporary files. The output goes to files. */
 public final class JavaProcess implements AutoCloseable {
@@ -185,11 +186,32 @@ public final class JavaProcess implements AutoCloseable {
                 .collect(Collectors.joining(File.pathSeparator));
     }
 
-    /** Waits until a {@link #broker} accepts clients. */
-    public void awaitReady() {
-        Awaitility.await()
-                .atMost(Duration.ofMinutes(3))
-                .until(() -> out().stream().anyMatch(line -> READY.matcher(line).find()));
+    /** Waits until a {@link #broker} accepts clients. Fails as soon as the process has ended. */
+    public void awaitReady() throws IOException, InterruptedException {
+        try {
+            Awaitility.await().atMost(Duration.ofMinutes(3)).until(() -> !isAlive() || isReady());
+        } catch (ConditionTimeoutException stillStarting) {
+            throw failureWithThreads("the broker did not start in time");
+        }
+        if (!isReady()) {
+            throw failure("the broker ended before it was ready");
+        }
+    }
+
+    private boolean isReady() throws IOException {
+        return out().stream().anyMatch(line -> READY.matcher(line).find());
+    }
+
+    private AssertionError failureWithThreads(String what) throws IOException, InterruptedException {
+        signal("QUIT");
+        Pause.until(() -> out().stream().anyMatch(line -> line.startsWith("JNI global refs")));
+        return failure(what + ", and has printed its threads");
+    }
+
+    /** Copies the output, because its folder may be temporary, and gone when the failure is read. */
+    private AssertionError failure(String what) throws IOException {
+        Stream.concat(out().stream(), err().stream()).forEach(System.out::println);
+        return new AssertionError(what + "; the test's output has a copy of " + out);
     }
 
     /** Waits until {@code ack-recovery node} serves its dashboard. Returns the URL without a slash at the end. */
@@ -209,11 +231,7 @@ public final class JavaProcess implements AutoCloseable {
     /** Waits until the process has ended and returns its exit code. */
     public int awaitExit() throws InterruptedException, IOException {
         if (!process.waitFor(Pause.TIMEOUT.toSeconds() * 2, TimeUnit.SECONDS)) {
-            signal("QUIT");
-            Pause.until(() -> out().stream().anyMatch(line -> line.startsWith("Full thread dump")));
-            // The folder may be temporary, so the file can be gone when the failure is read.
-            out().forEach(System.out::println);
-            throw new AssertionError("the process did not end; the test's output has its threads, from " + out);
+            throw failureWithThreads("the process did not end");
         }
         return process.exitValue();
     }
