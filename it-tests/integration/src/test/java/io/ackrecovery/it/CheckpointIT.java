@@ -130,8 +130,7 @@ class CheckpointIT {
                 "ackRecoveryCheckpointMinEntries=2000",
                 "ackRecoveryCheckpointMaxHold=1s",
                 "acknowledgmentAtBatchIndexLevelEnabled=true",
-                "loadBalancerEnabled=false",
-                "metadataStoreSessionTimeoutMillis=5000"));
+                "loadBalancerEnabled=false"));
         Path directory = Files.createDirectory(folder.resolve(home));
         BrokerHome.install(directory, cluster.metadataUrl(), port, webPort, all);
         try (JavaProcess broker = JavaProcess.broker(directory)) {
@@ -144,6 +143,9 @@ class CheckpointIT {
                 step.run(broker, client, admin);
                 broker.signal("KILL");
                 broker.awaitExit();
+                // The next broker has the same id. It would not start if this session expired while it takes over the locks.
+                cluster.expire(cluster.sessionOf("/loadbalance/brokers/127.0.0.1:" + webPort)
+                        .orElseThrow());
             }
         }
     }
