@@ -84,7 +84,7 @@ class MixedClusterIT {
         return broker;
     }
 
-    private JavaProcess start(Broker broker) throws IOException {
+    private JavaProcess start(Broker broker) throws Exception {
         JavaProcess process = JavaProcess.broker(broker.home());
         processes.add(process);
         process.awaitReady();
