@@ -143,7 +143,7 @@ class CheckpointIT {
                 step.run(broker, client, admin);
                 broker.signal("KILL");
                 broker.awaitExit();
-                // The next broker has the same id. It would not start if this session expired while it takes over the locks.
+                // The next broker has the same id, and fails if this session expires while it takes over the locks.
                 cluster.expire(cluster.sessionOf("/loadbalance/brokers/127.0.0.1:" + webPort)
                         .orElseThrow());
             }
