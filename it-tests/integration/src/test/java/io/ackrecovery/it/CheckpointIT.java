@@ -144,8 +144,7 @@ class CheckpointIT {
                 broker.signal("KILL");
                 broker.awaitExit();
                 // The next broker has the same id, and fails if this session expires while it takes over the locks.
-                cluster.expire(cluster.sessionOf("/loadbalance/brokers/127.0.0.1:" + webPort)
-                        .orElseThrow());
+                cluster.expire(cluster.sessionOfBroker("127.0.0.1:" + webPort).orElseThrow());
             }
         }
     }

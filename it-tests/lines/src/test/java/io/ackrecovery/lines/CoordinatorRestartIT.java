@@ -54,7 +54,7 @@ class CoordinatorRestartIT {
                 second.signal("KILL");
                 second.awaitExit();
                 String id = second.awaitOut(Pattern.compile("ready: url=\\S+ id=(\\S+)"));
-                cluster.sessionOf("/loadbalance/brokers/" + id).ifPresent(cluster::expire);
+                cluster.sessionOfBroker(id).ifPresent(cluster::expire);
             }
 
             try (RunningBroker third = cluster.run(BrokerCluster.OURS, CoordinatorRestartIT::batchWrites)) {

@@ -235,8 +235,7 @@ class MaintenanceIT {
                 .mapToLong(LedgerMetadata::getLedgerId)
                 .max()
                 .orElseThrow();
-        long session =
-                cluster.sessionOf("/loadbalance/brokers/127.0.0.1:" + webPort).orElseThrow();
+        long session = cluster.sessionOfBroker("127.0.0.1:" + webPort).orElseThrow();
         Compactions.start(admin, topic.name());
         Pause.until(() -> {
             unfinished = bookies.ledgers(newest).stream()

@@ -321,6 +321,11 @@ public final class BrokerCluster implements AutoCloseable {
         }
     }
 
+    /** The session of the broker with this id, such as "127.0.0.1:8080", or empty if Pulsar does not list it. */
+    public OptionalLong sessionOfBroker(String id) {
+        return sessionOf("/loadbalance/brokers/" + id);
+    }
+
     /** Expires a session of a ZooKeeper client. */
     public void expire(long session) {
         ensemble.getZkServer().closeSession(session);
