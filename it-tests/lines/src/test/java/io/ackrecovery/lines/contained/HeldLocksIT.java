@@ -88,16 +88,16 @@ class HeldLocksIT {
         List<LogOwner> stuck = List.of(replaying(locked.owner()), replaying(locked.owner()));
         List<LogOwner> others = List.of(
                 replaying(LogOwner.Kind.TOPIC), replaying(LogOwner.Kind.TOPIC), replaying(LogOwner.Kind.COORDINATOR));
+        List<LogOwner> all = Stream.concat(stuck.stream(), others.stream()).toList();
         Map<LogOwner, Predicate<String>> executors = new HashMap<>();
-        for (LogOwner other : others) {
-            executors.put(other, executorsOf(other));
+        for (LogOwner owner : all) {
+            executors.put(owner, executorsOf(owner));
         }
 
         try (HeldLocks locks =
                 new HeldLocks(stuck.stream().<Object>flatMap(locked::of).toList())) {
             stuck.forEach(owner -> failReads(owner, 0));
-            Pause.until(() -> locks.waiting().size()
-                    >= stuck.stream().filter(owner -> owner.ready().isEmpty()).count());
+            Pause.until(() -> areReadyOrWaiting(stuck, executors, locks.waiting()));
             others.forEach(owner -> failReads(owner, 0));
 
             for (LogOwner other : others) {
@@ -124,7 +124,7 @@ class HeldLocksIT {
             assertThat(locks.waiting()).noneMatch(PulsarTap::isOfActors);
         }
 
-        for (LogOwner owner : Stream.concat(stuck.stream(), others.stream()).toList()) {
+        for (LogOwner owner : all) {
             assertThat(owner.load()).as("has needed an operator").isFalse();
             owner.use();
             owner.useAgainAndRemove();
@@ -165,6 +165,15 @@ class HeldLocksIT {
         synchronized (lock) {
             assertThat(passed).hasSize(2);
         }
+    }
+
+    /** Owners that share an executor have only one waiting thread between them. */
+    private static boolean areReadyOrWaiting(
+            List<LogOwner> owners, Map<LogOwner, Predicate<String>> executors, List<String> waiting) {
+        List<LogOwner> loading =
+                owners.stream().filter(owner -> owner.ready().isEmpty()).toList();
+        return waiting.size() >= loading.size()
+                || loading.stream().allMatch(owner -> waiting.stream().anyMatch(executors.get(owner)));
     }
 
     /** The threads that a stock broker needs for this load: that of the handle, and those of BookKeeper's client. */
