@@ -4,7 +4,7 @@ import java.lang.module.ModuleDescriptor.Version;
 import org.apache.pulsar.PulsarVersion;
 
 /** The release of Pulsar under test. The tests go by its number, so that they can check how the plug-in decides. */
-final class Release {
+public final class Release {
 
     private Release() {}
 
@@ -18,7 +18,7 @@ final class Release {
         return "(?m)^(" + status + ") " + (isDefault() ? "" : "(?!.*is tested with)");
     }
 
-    static boolean isAtLeast(String version) {
+    public static boolean isAtLeast(String version) {
         return Version.parse(PulsarVersion.getVersion()).compareTo(Version.parse(version)) >= 0;
     }
 }

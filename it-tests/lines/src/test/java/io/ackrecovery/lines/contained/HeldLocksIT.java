@@ -7,6 +7,7 @@ import io.ackrecovery.it.support.LogLines;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RecoveryResource;
 import io.ackrecovery.it.support.RunningBroker;
+import io.ackrecovery.lines.Release;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -176,7 +177,10 @@ class HeldLocksIT {
                 || loading.stream().allMatch(owner -> waiting.stream().anyMatch(executors.get(owner)));
     }
 
-    /** The threads that a stock broker needs for this load: that of the handle, and those of BookKeeper's client. */
+    /**
+     * The threads that a stock broker needs for this load: that of the handle, and those of BookKeeper's client. Pulsar
+     * 5 also ends the recovery of a buffer on the snapshot thread of its namespace, which all topics here share.
+     */
     private static Predicate<String> executorsOf(LogOwner owner) throws Exception {
         Predicate<String> ofStorage =
                 thread -> thread.startsWith("BookKeeperClientWorker") || thread.startsWith("bookkeeper-ml-scheduler");
@@ -187,7 +191,9 @@ class HeldLocksIT {
                 .getInternalPinnedExecutor()
                 .submit(() -> Thread.currentThread().getName())
                 .get();
-        return ofStorage.or(ofHandle::equals);
+        Predicate<String> ofNamespace =
+                thread -> Release.isAtLeast("5.0.0") && thread.startsWith("pulsar-transaction-snapshot-recover");
+        return ofStorage.or(ofHandle::equals).or(ofNamespace);
     }
 
     /** Returns an owner whose logs are open, and whose reads fail. */
