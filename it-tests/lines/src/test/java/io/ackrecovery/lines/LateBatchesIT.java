@@ -37,6 +37,7 @@ class LateBatchesIT {
     private static final int ENTRIES = 5_000;
 
     private final AtomicInteger held = new AtomicInteger();
+    private final AtomicInteger waiting = new AtomicInteger();
     private volatile CompletableFuture<Void> released = CompletableFuture.completedFuture(null);
 
     @Test
@@ -92,11 +93,12 @@ class LateBatchesIT {
                             null,
                             BookieProtocol.FLAG_NONE);
             assertThat(timedOut.get()).isEqualTo(BKException.Code.TimeoutException);
-            released.complete(null);
+            release();
             readOnSameConnection(plainClient, bookie, ledger);
-            assertThat(control.metric().usedDirectMemory())
-                    .as("what BookKeeper alone leaks")
-                    .isGreaterThan(100 * 32);
+            Awaitility.await()
+                    .untilAsserted(() -> assertThat(control.metric().usedDirectMemory())
+                            .as("what BookKeeper alone leaks")
+                            .isGreaterThan(100 * 32));
         }
     }
 
@@ -108,11 +110,17 @@ class LateBatchesIT {
         // The replay reads again only after its first read has timed out.
         Pause.until(() -> held.get() > 1 || consumer.isDone());
         assertThat(held).hasPositiveValue();
-        released.complete(null);
+        release();
         consumer.get().close();
         PendingAckHandleImpl handle =
                 (PendingAckHandleImpl) broker.subscription(TOPIC).getPendingAckHandle();
         assertThat(handle.getIndividualAckPositions()).hasSize(ENTRIES);
+    }
+
+    /** Waits until the bookie has the held reads: its event loop may take a new request before a queued task. */
+    private void release() {
+        released.complete(null);
+        Pause.until(() -> waiting.get() == 0);
     }
 
     /** Its answer follows the late ones. The entry does not exist, so the answer keeps no buffer. */
@@ -148,9 +156,13 @@ class LateBatchesIT {
             return Interception.proceed(real, method, arguments);
         }
         BookieRequestHandler connection = (BookieRequestHandler) arguments[1];
+        waiting.incrementAndGet();
         held.incrementAndGet();
         released.thenRunAsync(
-                () -> ((RequestProcessor) real).processRequest(request, connection),
+                () -> {
+                    ((RequestProcessor) real).processRequest(request, connection);
+                    waiting.decrementAndGet();
+                },
                 connection.ctx().executor());
         return null;
     }
