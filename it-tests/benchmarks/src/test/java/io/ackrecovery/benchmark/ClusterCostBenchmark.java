@@ -1,5 +1,6 @@
 package io.ackrecovery.benchmark;
 
+import io.ackrecovery.it.support.BookieSettings;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.ackrecovery.it.support.BrokerCluster;
@@ -82,7 +83,7 @@ final class ClusterCostBenchmark {
         Findings findings = new Findings(options);
         int rounds = options.number("--rounds", 3);
         Path folder = Files.createTempDirectory("governors");
-        try (ProductionCluster cluster = ProductionCluster.withoutBrokers();
+        try (ProductionCluster cluster = ProductionCluster.withoutBrokers(BookieSettings.ofPulsar());
                 NodeProcesses governors =
                         new NodeProcesses(folder, cluster.storage().metadataUrl(), GOVERNORS, rounds)) {
             governors.awaitMembers(0, rounds);

@@ -1,5 +1,6 @@
 package io.ackrecovery.benchmark;
 
+import io.ackrecovery.it.support.BookieSettings;
 import io.ackrecovery.it.support.Acks;
 import io.ackrecovery.it.support.BookieLoad;
 import io.ackrecovery.it.support.OtherReads;
@@ -72,7 +73,7 @@ final class ClusterLoadBenchmark {
             throw new IllegalArgumentException("use some of --sides paced,governor,fixed and of --case live,backlog");
         }
         Findings findings = new Findings(options);
-        try (ProductionCluster cluster = ProductionCluster.withoutBrokers()) {
+        try (ProductionCluster cluster = ProductionCluster.withoutBrokers(BookieSettings.ofPulsar())) {
             ClusterLoadBenchmark benchmark = new ClusterLoadBenchmark(cluster, sides, options);
             for (String readers : cases) {
                 for (String rate : options.list("--rates", "1500")) {

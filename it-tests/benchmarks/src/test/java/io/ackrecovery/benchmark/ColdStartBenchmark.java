@@ -1,5 +1,6 @@
 package io.ackrecovery.benchmark;
 
+import io.ackrecovery.it.support.BookieSettings;
 import io.ackrecovery.benchmark.Rounds.Side;
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.ProductionCluster;
@@ -68,7 +69,7 @@ final class ColdStartBenchmark {
 
     private static Map<String, Double> compare(int subscriptions, int transactions, int open, Options options)
             throws Exception {
-        try (ProductionCluster production = ProductionCluster.withoutBrokers()) {
+        try (ProductionCluster production = ProductionCluster.withoutBrokers(BookieSettings.ofPulsar())) {
             BrokerCluster cluster = production.storage();
             int topics = Math.max(1, subscriptions / SUBSCRIPTIONS_IN_TOPIC);
             // A start leaves the log of an open transaction in place, so all starts can load the same ones.

@@ -1,5 +1,11 @@
 package io.ackrecovery.benchmark;
 
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.function.ToLongFunction;
+import com.google.common.collect.Lists;
+import io.ackrecovery.it.support.BookieLoad;
+import io.ackrecovery.it.support.BookieSettings;
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.Compactions;
 import io.ackrecovery.it.support.DirectSubscription;
@@ -30,19 +36,21 @@ import org.apache.pulsar.common.api.proto.CommandSubscribe.InitialPosition;
 
 /** What a healthy broker uses with the plug-in and without it. Each measurement has a new {@link MeasuredBroker}. */
 final class FootprintBenchmark {
-    private static final List<String> CASES = List.of("topics", "takeover", "uptime");
+    private static final List<String> CASES = List.of("topics", "takeover", "outlier", "messages", "uptime");
     private static final String CHART_MEMORY = "-Xms128m,-Xmx256m,-XX:MaxDirectMemorySize=256m,-XX:+UseZGC";
 
     /** Loaded before a measurement, so that the plug-in has started. */
     private static final String WARM_UP = "warm-up";
 
-    private static final String SNAPSHOTS = "persistent://public/default/__transaction_buffer_snapshot";
-    private static final int WRITERS = 32;
+    private static final int SICK_LOGS = 16;
+    private static final int SLOW_DISK_BYTES_PER_SECOND = 5_000_000;
 
-    /** Pulsar's default for batched writes. */
-    private static final int RECORDS_PER_ENTRY = 512;
+    /** How late the reads of the sick logs are, for each value of {@code --faults}. */
+    private static final Map<String, Duration> FAULTS = Map.of(
+            "none", Duration.ZERO, "slow-bookie", Duration.ZERO, "slow", Duration.ofMillis(300), "hanging", Duration.ofDays(1));
 
-    private static final int MESSAGES_PER_BATCH = 1_000;
+    /** Topics that are loaded together, of which so many are sick. */
+    private record Topics(String name, int count, int sick) {}
 
     private final ProductionCluster cluster;
     private final Options options;
@@ -67,7 +75,10 @@ final class FootprintBenchmark {
         if (!CASES.containsAll(cases)) {
             throw new IllegalArgumentException("--case must be some of " + CASES);
         }
-        try (ProductionCluster cluster = ProductionCluster.withoutBrokers()) {
+        if (!FAULTS.keySet().containsAll(options.list("--faults", "none"))) {
+            throw new IllegalArgumentException("--faults must be some of " + FAULTS.keySet());
+        }
+        try (ProductionCluster cluster = ProductionCluster.withoutBrokers(BookieSettings.ofPulsar())) {
             new FootprintBenchmark(cluster, options).compare(cases);
         }
     }
@@ -76,7 +87,8 @@ final class FootprintBenchmark {
         int topics = options.number("--topics", 500);
         int logs = options.number("--logs", 150);
         int kilobytes = options.number("--kilobytes", 1_000);
-        try (PulsarService writer = cluster.storage()
+        Map<Integer, List<Long>> ledgers = new HashMap<>();
+try (PulsarService writer = cluster.storage()
                 .start(
                         BrokerCluster.STOCK,
                         conf -> ProductionCluster.configure(
@@ -85,26 +97,28 @@ final class FootprintBenchmark {
             writer.getAdminClient()
                     .schemas()
                     .createSchema(ColdStartBenchmark.topic(WARM_UP, 0), Schema.INT32.getSchemaInfo());
-            write(writer, WARM_UP, 1, new EntryShape(false, 200).entries(2_000).toList());
-            compactOneSnapshot(writer);
-            write(writer, "plain", cases.contains("topics") ? topics * Collections.max(scales) : 0, List.of());
+            FootprintTopics.write(writer, WARM_UP, 1, new EntryShape(false, 200).entries(2_000).toList());
+            FootprintTopics.compactOneSnapshot(writer);
+            FootprintTopics.write(writer, "plain", cases.contains("topics") ? topics * Collections.max(scales) : 0, List.of());
+            FootprintTopics.write(writer, "outlier", cases.contains("outlier") ? logs : 0, FootprintTopics.logWithOutlier());
+            FootprintTopics.writeMessages(writer, "messages", cases.contains("messages") ? logs : 0);
             for (int scale : scales) {
-                write(
-                        writer,
-                        "log" + scale,
-                        cases.contains("takeover") ? logs : 0,
-                        batchedLog(1_000L * kilobytes * scale));
+                List<byte[]> log = FootprintTopics.batchedLog(1_000L * kilobytes * scale);
+                ledgers.put(scale, FootprintTopics.write(writer, "log" + scale, cases.contains("takeover") ? logs : 0, log));
             }
         }
         cluster.flushBookies();
-
+        for (int bookie = 0; bookie < cluster.loads().size(); bookie++) {
+            cluster.loads().get(bookie).watchEntryLogs(cluster.storage().bookies().get(bookie));
+        }
         if (cases.contains("takeover")) {
             for (int scale : scales) {
-                compareLoads(
-                        "%d logs of %d kB".formatted(logs, kilobytes * scale),
-                        "log" + scale,
-                        logs,
-                        options.list("--memory", CHART_MEMORY));
+                compareFaults("%d logs of %d kB".formatted(logs, kilobytes * scale), "log" + scale, ledgers.get(scale));
+            }
+        }
+        for (String name : List.of("outlier", "messages")) {
+            if (cases.contains(name)) {
+                compareThreads(name + ", " + logs + " logs", new Topics(name, logs, 0));
             }
         }
         if (cases.contains("uptime")) {
@@ -115,36 +129,91 @@ final class FootprintBenchmark {
                 cluster.setBookieLatency(Duration.ofMillis(Integer.parseInt(millis)));
                 for (int scale : scales) {
                     compareLoads(
-                            "%d topics, %s ms".formatted(topics * scale, millis), "plain", topics * scale, List.of());
+                            "%d topics, %s ms".formatted(topics * scale, millis), new Topics("plain", topics * scale, 0), List.of(), List.of());
                 }
             }
         }
         findings.write();
     }
 
-    private void compareLoads(String title, String name, int topics, List<String> jvm) throws IOException {
+    private void compareFaults(String title, String name, List<Long> ledgers) throws IOException {
+        BookieLoad firstBookie = cluster.loads().get(0);
+        for (String fault : options.list("--faults", "none")) {
+            int sick = FAULTS.get(fault).isZero() ? 0 : SICK_LOGS;
+            cluster.delayReads(
+                    IntStream.range(0, ledgers.size())
+                            .filter(number -> MeasuredBroker.isSick(number, ledgers.size(), sick))
+                            .mapToObj(ledgers::get)
+                            .collect(Collectors.toSet()),
+                    FAULTS.get(fault));
+            firstBookie.limitEntryLogs(fault.equals("slow-bookie") ? SLOW_DISK_BYTES_PER_SECOND : BookieLoad.UNLIMITED);
+            compareThreads(title + (fault.equals("none") ? "" : ", " + fault), new Topics(name, ledgers.size(), sick));
+        }
+        firstBookie.limitEntryLogs(BookieLoad.UNLIMITED);
+    }
+
+    private void compareThreads(String title, Topics topics) throws IOException {
+        for (String threads : options.list("--threads", "8")) {
+            compareLoads(
+                    title + ", " + threads + " threads",
+                    topics,
+                    options.list("--memory", CHART_MEMORY),
+                    List.of(MeasuredBroker.REPLAY_THREADS + "=" + threads));
+        }
+    }
+
+    /** A stock broker never loads the logs that share a thread with a hanging one, so it gets no sick logs. */
+    private List<String> sides(Topics topics) {
+        return options.list("--sides", options.hasEarlier() ? "ours,stock,earlier" : "ours,stock").stream()
+                .filter(side -> topics.sick() == 0 || !side.equals("stock"))
+                .toList();
+    }
+
+    private double megabytes(ToLongFunction<BookieLoad> bytes) {
+        return cluster.loads().stream().mapToLong(bytes).sum() / 1e6;
+    }
+
+    private void compareLoads(String title, Topics topics, List<String> jvm, List<String> settings) throws IOException {
         Samples samples = new Samples();
         Map<String, Histogram> growth = new HashMap<>();
         for (int round = 0; round < rounds; round++) {
-            for (String side : Sides.inOrder(round)) {
-                try (MeasuredBroker broker = new MeasuredBroker(cluster, side, jvm, List.of(), options)) {
-                    broker.load(WARM_UP, 1);
+            for (String side : round % 2 == 0 ? sides(topics) : Lists.reverse(sides(topics))) {
+                try (MeasuredBroker broker = new MeasuredBroker(cluster, side, jvm, settings, options)) {
+                    broker.load(WARM_UP, 1, 0);
                     MeasuredBroker.Use before = broker.use();
-                    MeasuredBroker.Load load = broker.load(name, topics);
+                    cluster.loads().forEach(bookie -> bookie.reset(BookieLoad.UNLIMITED));
+                    MeasuredBroker.Load load = broker.load(topics.name(), topics.count(), topics.sick());
+                    double served = megabytes(BookieLoad::servedBytes);
                     samples.add(side + " ready s", load.seconds());
+                    samples.add(side + " served MB", served);
+                    samples.add(side + " bytes read per byte served", served == 0 ? 0 : megabytes(BookieLoad::entryLogBytes) / served);
+                    samples.add(side + " peak pinned MiB", load.peakPinnedBytes() / MeasuredBroker.MIB);
                     samples.add(side + " peak heap MiB", load.peakBytes() / MeasuredBroker.MIB);
                     MeasuredBroker.Use after = broker.use();
                     after.figuresSince(before).forEach((figure, value) -> samples.add(side + " " + figure, value));
                     samples.add(
                             side + " kB per topic",
-                            after.heap().minus(before.heap()).bytes() / 1e3 / topics);
+                            after.heap().minus(before.heap()).bytes() / 1e3 / topics.count());
                     System.err.printf("  %s, %s: %s%n", side, title, load);
                     growth.put(side, after.heap().minus(before.heap()));
+                } catch (IOException ended) {
+                    if (side.equals("ours")) {
+                        throw ended;
+                    }
+                    System.out.println(title + ": " + side + " has failed: " + ended.getMessage());
+                    samples.add(side + " ready s", Double.POSITIVE_INFINITY);
                 }
             }
         }
-        report(title, samples.withRatio("ours/stock speed", "stock ready s", "ours ready s"));
-        listGrown(growth, topics, "topics");
+        for (String other : List.of("stock", "earlier")) {
+            if (growth.keySet().containsAll(List.of("ours", other))) {
+                samples.withRatio("ours/" + other + " speed", other + " ready s", "ours ready s");
+            }
+        }
+        report(title, samples);
+        if (growth.keySet().containsAll(Sides.inOrder(0))) {
+            listGrown(growth, topics.count(), "topics");
+        }
     }
 
     /** Each scale continues the run of the previous one, and its growth counts from there. */
@@ -204,51 +273,4 @@ final class FootprintBenchmark {
         byFigure.forEach((figure, sides) -> findings.add(title + ": " + figure, sides));
     }
 
-    /** Creates topics with one message and one subscription, which has this log unless it is empty. */
-    private static void write(PulsarService broker, String name, int topics, List<byte[]> log) throws Exception {
-        List<Callable<Position>> writes = new ArrayList<>();
-        for (int number = 0; number < topics; number++) {
-            String topic = ColdStartBenchmark.topic(name, number);
-            writes.add(() -> {
-                TopicWriter writer = open(broker, topic);
-                DirectSubscription.await(writer.topic()
-                        .createSubscription(TransactionClient.SUBSCRIPTION, InitialPosition.Earliest, false, null));
-                DirectSubscription.await(ColdStartBenchmark.load(broker, topic));
-                if (!log.isEmpty()) {
-                    SubscriptionLogs.write(broker, topic, TransactionClient.SUBSCRIPTION, log.size() + 1, log.stream());
-                }
-                return writer.send(null).get(1, TimeUnit.MINUTES);
-            });
-        }
-        Parallel.call(log.isEmpty() ? WRITERS : 2, writes);
-    }
-
-    private static TopicWriter open(PulsarService broker, String topic) throws Exception {
-        return new TopicWriter((PersistentTopic)
-                broker.getBrokerService().getOrCreateTopic(topic).get(1, TimeUnit.MINUTES));
-    }
-
-    /** From then on, each search for a snapshot of the namespace reads from a bookie. */
-    private static void compactOneSnapshot(PulsarService broker) throws Exception {
-        TopicWriter writer = open(broker, ColdStartBenchmark.topic("transactional", 0));
-        TxnID transaction = new TxnID(0, 1_000_000);
-        DirectSubscription.await(writer.topic().checkIfTransactionBufferRecoverCompletely());
-        DirectSubscription.await(writer.send(transaction));
-        DirectSubscription.await(writer.end(transaction, true));
-        DirectSubscription.await(writer.topic().close(false));
-        Compactions.start(broker.getAdminClient(), SNAPSHOTS);
-        Pause.until(() -> broker.getAdminClient().topics().compactionStatus(SNAPSHOTS).status
-                == LongRunningProcessStatus.Status.SUCCESS);
-    }
-
-    private static List<byte[]> batchedLog(long bytes) {
-        List<byte[]> log = new ArrayList<>();
-        long written = 0;
-        while (written < bytes) {
-            byte[] entry = EntryShape.ofBatches(log.size(), RECORDS_PER_ENTRY, MESSAGES_PER_BATCH);
-            log.add(entry);
-            written += entry.length;
-        }
-        return log;
-    }
 }

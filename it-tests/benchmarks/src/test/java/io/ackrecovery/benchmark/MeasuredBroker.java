@@ -1,5 +1,6 @@
 package io.ackrecovery.benchmark;
 
+import java.util.Optional;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.base.Stopwatch;
 import io.ackrecovery.it.support.BrokerCluster;
@@ -32,6 +33,7 @@ import org.apache.pulsar.common.allocator.PulsarByteBufAllocator;
 /** A broker alone in its process, which reports what it uses. Blocking. */
 final class MeasuredBroker implements AutoCloseable {
     static final double MIB = 1 << 20;
+static final String REPLAY_THREADS = "numTransactionReplayThreadPoolSize";
 
     private static final String RESULT = "result\t";
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -40,7 +42,7 @@ final class MeasuredBroker implements AutoCloseable {
     record Addresses(String service, String web) {}
 
     /** @param seconds until all topics are ready, without the pauses in which the live heap was sampled */
-    record Load(double seconds, long peakBytes) {}
+    record Load(double seconds, long peakBytes, long peakPinnedBytes) {}
 
     /** @param requests to the metadata store since the start */
     record Use(Histogram heap, long pinnedBytes, int threads, double requests) {
@@ -67,7 +69,7 @@ final class MeasuredBroker implements AutoCloseable {
         command.add(ProcessHandle.current().info().command().orElse("java"));
         command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
         command.addAll(jvm);
-        command.addAll(List.of("-XX:+ExitOnOutOfMemoryError", "-cp", System.getProperty("java.class.path")));
+        command.addAll(List.of("-XX:+ExitOnOutOfMemoryError", "-cp", options.classPath(side.equals("earlier"))));
         command.addAll(List.of(Benchmarks.class.getName(), "footprint-child", "--side", side));
         command.addAll(List.of("--metadata", cluster.metadataUrl()));
         command.addAll(List.of("--set", String.join(",", settings) + "," + options.text("--set", "")));
@@ -81,9 +83,18 @@ final class MeasuredBroker implements AutoCloseable {
         return ask("use", Use.class);
     }
 
-    /** Loads the topics with this name and a number together. */
-    Load load(String name, int topics) throws IOException {
-        return ask("load " + name + " " + topics, Load.class);
+    /**
+     * Loads the topics with this name and a number together.
+     *
+     * @param sick how many of them the load does not wait for; see {@link #isSick}
+     */
+    Load load(String name, int topics, int sick) throws IOException {
+        return ask("load " + name + " " + topics + " " + sick, Load.class);
+    }
+
+    /** Spreads the sick topics evenly, beginning with the first. */
+    static boolean isSick(int number, int topics, int sick) {
+        return number * sick % topics < sick;
     }
 
     private <T> T ask(String command, Class<T> answer) throws IOException {
@@ -111,7 +122,7 @@ final class MeasuredBroker implements AutoCloseable {
 
     /** The main loop of the process. Ends with its input. */
     static void serve(Options options) throws Exception {
-        boolean isOurs = options.text("--side", "").equals("ours");
+        boolean isOurs = !options.text("--side", "").equals("stock");
         String metadata = options.text("--metadata", "");
         ServiceConfiguration conf =
                 BrokerCluster.configuration(metadata, isOurs ? BrokerCluster.OURS : BrokerCluster.STOCK);
@@ -122,6 +133,9 @@ final class MeasuredBroker implements AutoCloseable {
             conf.getProperties().setProperty("additionalServletDirectory", "broker-plugin/target");
         }
         options.configure(conf);
+        Optional.ofNullable(conf.getProperties().getProperty(REPLAY_THREADS))
+                .map(Integer::valueOf)
+                .ifPresent(conf::setNumTransactionReplayThreadPoolSize);
         try (PulsarService broker = new PulsarService(conf)) {
             broker.start();
             ColdStartBenchmark.acquireNamespace(broker);
@@ -145,28 +159,33 @@ final class MeasuredBroker implements AutoCloseable {
                     ManagementFactory.getThreadMXBean().getThreadCount(),
                     metadataRequests());
         }
-        List<String> topics = IntStream.range(0, Integer.parseInt(command[2]))
-                .mapToObj(number -> ColdStartBenchmark.topic(command[1], number))
-                .toList();
-        return measureLoad(broker, topics);
+        return measureLoad(broker, command[1], Integer.parseInt(command[2]), Integer.parseInt(command[3]));
     }
 
-    private static Load measureLoad(PulsarService broker, List<String> topics) throws Exception {
+    private static Load measureLoad(PulsarService broker, String name, int topics, int sick) throws Exception {
         Stopwatch running = Stopwatch.createStarted();
-        CompletableFuture<Void> loading = CompletableFuture.allOf(
-                        topics.stream().map(topic -> ready(broker, topic)).toArray(CompletableFuture<?>[]::new))
+        List<CompletableFuture<Void>> healthy = new ArrayList<>();
+        for (int number = 0; number < topics; number++) {
+            CompletableFuture<Void> ready = ready(broker, ColdStartBenchmark.topic(name, number));
+            if (!isSick(number, topics, sick)) {
+                healthy.add(ready);
+            }
+        }
+        CompletableFuture<Void> loading = CompletableFuture.allOf(healthy.toArray(CompletableFuture<?>[]::new))
                 .orTimeout(1, TimeUnit.HOURS);
         long peak = 0;
+        long peakPinned = 0;
         while (true) {
             long interval = Math.max(MIN_SAMPLE_NANOS, running.elapsed(TimeUnit.NANOSECONDS) / 2);
             boolean isReady = loading.thenApply(all -> true)
                     .completeOnTimeout(false, interval, TimeUnit.NANOSECONDS)
                     .get();
             running.stop();
-            Histogram heap = Histogram.take();
+            peakPinned = Math.max(peakPinned, pinnedBytes());
+Histogram heap = Histogram.take();
             peak = Math.max(peak, heap.bytes());
             if (isReady) {
-                return new Load(running.elapsed(TimeUnit.NANOSECONDS) / 1e9, peak);
+                return new Load(running.elapsed(TimeUnit.NANOSECONDS) / 1e9, peak, peakPinned);
             }
             running.start();
         }

@@ -1,5 +1,6 @@
 package io.ackrecovery.benchmark;
 
+import java.io.File;
 import java.util.List;
 import org.apache.pulsar.broker.ServiceConfiguration;
 
@@ -30,6 +31,24 @@ record Options(List<String> words) {
                 .filter(setting -> !setting.isEmpty())
                 .map(setting -> setting.split("=", 2))
                 .forEach(setting -> conf.getProperties().setProperty(setting[0], setting[1]));
+    }
+
+    /** Whether {@code --earlier} names the jar of another plug-in to compare with. */
+    boolean hasEarlier() {
+        return words.contains("--earlier");
+    }
+
+    /** The class path for the process of a broker. */
+    String classPath(boolean withEarlier) {
+        String own = System.getProperty("java.class.path");
+        if (!withEarlier || !hasEarlier()) {
+            return own;
+        }
+        File jar = new File(text("--earlier", ""));
+        if (!jar.isFile()) {
+            throw new IllegalArgumentException("--earlier " + jar + ": name the jar of a plug-in");
+        }
+        return jar + File.pathSeparator + own;
     }
 
     String text(String name, String byDefault) {

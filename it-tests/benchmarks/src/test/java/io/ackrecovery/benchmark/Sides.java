@@ -1,5 +1,6 @@
 package io.ackrecovery.benchmark;
 
+import io.ackrecovery.it.support.BookieSettings;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.util.concurrent.Uninterruptibles;
@@ -21,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * One process with the plug-in and one without, each with its own {@link ProductionCluster}. They take turns, so that
  * drift of the machine affects both alike. With {@code --control true} both are stock, and the ratios show the noise.
+ * With {@code --earlier JAR}, the side "stock" has that plug-in.
  * Blocking.
  */
 final class Sides implements AutoCloseable {
@@ -43,11 +45,11 @@ final class Sides implements AutoCloseable {
     Sides(Options options) throws IOException {
         boolean isControl = Boolean.parseBoolean(options.text("--control", "false"));
         for (String side : inOrder(0)) {
-            String provider = side.equals("ours") && !isControl ? BrokerCluster.OURS : BrokerCluster.STOCK;
+            String provider = (side.equals("ours") && !isControl) || options.hasEarlier() ? BrokerCluster.OURS : BrokerCluster.STOCK;
             List<String> command = new ArrayList<>();
             command.add(ProcessHandle.current().info().command().orElse("java"));
             command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
-            command.addAll(List.of("-cp", System.getProperty("java.class.path"), Benchmarks.class.getName()));
+            command.addAll(List.of("-cp", options.classPath(side.equals("stock")), Benchmarks.class.getName()));
             command.addAll(List.of("side", "--provider", provider, "--benchmark"));
             command.addAll(options.words());
             processes.put(
@@ -137,7 +139,7 @@ final class Sides implements AutoCloseable {
 
     /** The main loop of a side. Ends with its input. */
     static void serve(Options options) throws Exception {
-        try (ProductionCluster cluster = new ProductionCluster(options.text("--provider", ""), options::configure)) {
+        try (ProductionCluster cluster = new ProductionCluster(options.text("--provider", ""), options::configure, BookieSettings.ofPulsar())) {
             Workload workload = switch (options.text("--benchmark", "")) {
                 case "steady" -> new SteadyBenchmark(cluster, options);
                 case "long-replay" -> new LongReplayBenchmark(cluster, options);

@@ -1,5 +1,7 @@
 package io.ackrecovery.it.support;
 
+import org.apache.bookkeeper.proto.BookieProtocol;
+import java.util.function.LongFunction;
 import io.netty.channel.Channel;
 import io.netty.channel.group.ChannelGroup;
 import java.lang.reflect.Method;
@@ -17,6 +19,7 @@ public final class BookieLink {
     private final BookieLoad load = new BookieLoad();
     private volatile CompletableFuture<Void> passable = CompletableFuture.completedFuture(null);
     private volatile boolean cut;
+    private volatile LongFunction<Duration> readDelay = ledger -> Duration.ZERO;
 
     BookieLink(Duration latency) {
         this.latency = latency;
@@ -53,6 +56,10 @@ public final class BookieLink {
         latency = next;
     }
 
+    void delayReads(LongFunction<Duration> byLedger) {
+        readDelay = byLedger;
+    }
+
     void hang() {
         passable = new CompletableFuture<>();
     }
@@ -78,7 +85,10 @@ public final class BookieLink {
         // Also after a cut: the bookie releases the request's buffer, and its response is lost.
         Runnable process = () -> ((RequestProcessor) real).processRequest(arguments[0], connection);
         load.onRequest(arguments[0], connection.ctx().channel());
-        passable.thenRun(() -> connection.ctx().executor().schedule(process, latency.toNanos(), TimeUnit.NANOSECONDS));
+        Duration more = arguments[0] instanceof BookieProtocol.ReadRequest read
+                ? readDelay.apply((Long) Interception.field(BookieProtocol.Request.class, "ledgerId", read))
+                : Duration.ZERO;
+        passable.thenRun(() -> connection.ctx().executor().schedule(process, latency.plus(more).toNanos(), TimeUnit.NANOSECONDS));
         return null;
     }
 }

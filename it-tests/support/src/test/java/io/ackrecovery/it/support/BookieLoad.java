@@ -1,5 +1,6 @@
 package io.ackrecovery.it.support;
 
+import java.util.List;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -36,7 +37,10 @@ public final class BookieLoad {
     private final AtomicInteger pending = new AtomicInteger();
     private final AtomicInteger mostPending = new AtomicInteger();
     private final AtomicLong busyUntil = new AtomicLong(System.nanoTime());
+    private final AtomicLong servedBytes = new AtomicLong();
+    private final AtomicLong entryLogBytes = new AtomicLong();
     private volatile int readsPerSecond = UNLIMITED;
+    private volatile int entryLogBytesPerSecond = UNLIMITED;
 
     /** Sets the read threads and queues of Pulsar's bookkeeper.conf. */
     static void useProductionQueues(ServerConfiguration conf) {
@@ -51,10 +55,40 @@ public final class BookieLoad {
                 BookieRequestProcessor.class, "bookie", bookie.getBookieRequestProcessor(), this::onStorageCall);
     }
 
+    /** Counts what a bookie with {@code DbLedgerStorage} reads from its entry logs, until it stops. */
+    public void watchEntryLogs(BookieServer bookie) throws ReflectiveOperationException {
+        Object storage = bookie.getBookie().getLedgerStorage();
+        for (Object folder : (List<?>) Interception.field(storage.getClass(), "ledgerStorageList", storage)) {
+            Interception.wrapField(folder.getClass(), "entryLogger", folder, (real, method, arguments) -> {
+                Object result = Interception.proceed(real, method, arguments);
+                if (result instanceof ByteBuf entry) {
+                    entryLogBytes.addAndGet(entry.readableBytes());
+                    awaitDisk(entry.readableBytes(), entryLogBytesPerSecond);
+                }
+                return result;
+            });
+        }
+    }
+
+    /** Unlike the rate of {@link #reset}, this slows down the bookie's read-ahead, and not its cache. */
+    public void limitEntryLogs(int bytesPerSecond) {
+        entryLogBytesPerSecond = bytesPerSecond;
+    }
+
+    public long entryLogBytes() {
+        return entryLogBytes.get();
+    }
+
+    public long servedBytes() {
+        return servedBytes.get();
+    }
+
     /** Sets the rate, and starts all counts over. */
     public void reset(int newReadsPerSecond) {
         readsPerSecond = newReadsPerSecond;
         reads.clear();
+servedBytes.set(0);
+entryLogBytes.set(0);
         refused.set(0);
         pending.set(0);
         mostPending.set(0);
@@ -89,13 +123,14 @@ public final class BookieLoad {
         if (method.getName().equals("readEntry")) {
             reads.computeIfAbsent((Long) arguments[0], first -> new AtomicInteger())
                     .incrementAndGet();
-            awaitDisk(1 + ((ByteBuf) result).readableBytes() / BYTES_PER_READ);
+            int bytes = ((ByteBuf) result).readableBytes();
+servedBytes.addAndGet(bytes);
+awaitDisk(1 + bytes / BYTES_PER_READ, readsPerSecond);
         }
         return result;
     }
 
-    private void awaitDisk(int count) {
-        int rate = readsPerSecond;
+    private void awaitDisk(int count, int rate) {
         if (rate != UNLIMITED) {
             long earliest = System.nanoTime() - BURST_NANOS;
             long took = TimeUnit.SECONDS.toNanos(count) / rate;

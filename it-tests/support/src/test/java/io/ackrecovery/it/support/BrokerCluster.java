@@ -68,15 +68,15 @@ public final class BrokerCluster implements AutoCloseable {
 
     /** With bookies that queue and refuse reads as they do in production. Others read on their network thread. */
     public static BrokerCluster withProductionQueues(int bookies) throws Exception {
-        return new BrokerCluster(bookies, null, smallBookieWithQueues());
+        return new BrokerCluster(bookies, null, BookieSettings.quick());
     }
 
     /** For 50 minutes. Other bookies collect deleted ledgers each minute, and a lost last ledger then looks unused. */
     public static BrokerCluster withoutGarbageCollection(int bookies) throws Exception {
-        return new BrokerCluster(bookies, null, smallBookieWithQueues().setGcWaitTime(3_000_000));
+        return new BrokerCluster(bookies, null, BookieSettings.quick().setGcWaitTime(3_000_000));
     }
 
-    private BrokerCluster(int bookies, Path data, ServerConfiguration ofBookies) throws Exception {
+    BrokerCluster(int bookies, Path data, ServerConfiguration ofBookies) throws Exception {
         String zooKeeper = data == null ? null : data.resolve("zookeeper").toString();
         String ledgers = data == null ? null : data.resolve("bookies").toString();
         prepared = data != null && Files.exists(data);
@@ -88,25 +88,7 @@ public final class BrokerCluster implements AutoCloseable {
         }
     }
 
-    private static ServerConfiguration smallBookieWithQueues() {
-        ServerConfiguration conf = new ServerConfiguration();
-        conf.setLedgerStorageClass(DbLedgerStorage.class.getName());
-        conf.setProperty("dbStorage_writeCacheMaxSizeMb", 8);
-        conf.setProperty("dbStorage_readAheadCacheMaxSizeMb", 16);
-        conf.setProperty("dbStorage_rocksDB_writeBufferSizeMB", 1);
-        conf.setProperty("dbStorage_rocksDB_blockCacheSize", 1 << 20);
-        conf.setProperty("journalMaxGroupWaitMSec", 0L);
-        conf.setFlushInterval(60_000);
-        conf.setGcWaitTime(60_000);
-        conf.setJournalSyncData(false);
-        conf.setAllowLoopback(true);
-        conf.setNumAddWorkerThreads(0);
-        conf.setServerNumIOThreads(1);
-        conf.setNumLongPollWorkerThreads(1);
-        conf.setAllocatorPoolingPolicy(PoolingPolicy.UnpooledHeap);
-        BookieLoad.useProductionQueues(conf);
-        return conf;
-    }
+    
 
     /**
      * Starts a broker with one replay thread for all subscriptions, and short ledgers.

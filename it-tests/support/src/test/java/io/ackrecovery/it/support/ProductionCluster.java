@@ -1,5 +1,6 @@
 package io.ackrecovery.it.support;
 
+import org.apache.bookkeeper.conf.ServerConfiguration;
 import com.google.common.cache.Cache;
 import java.io.IOException;
 import java.time.Duration;
@@ -78,19 +79,27 @@ public final class ProductionCluster implements AutoCloseable {
 
     /** Starts everything. The parameters are those of {@link BrokerCluster#start}. */
     public ProductionCluster(String provider, Consumer<ServiceConfiguration> change) throws Exception {
-        this(provider, change, BROKERS);
+        this(provider, change, BROKERS, BookieSettings.quick());
+    }
+
+    public ProductionCluster(String provider, Consumer<ServiceConfiguration> change, ServerConfiguration ofBookies) throws Exception {
+        this(provider, change, BROKERS, ofBookies);
     }
 
     /** For brokers in other processes, which need {@link #configure}. */
     public static ProductionCluster withoutBrokers() throws Exception {
-        return new ProductionCluster(BrokerCluster.STOCK, conf -> {}, 0);
+        return withoutBrokers(BookieSettings.quick());
     }
 
-    private ProductionCluster(String provider, Consumer<ServiceConfiguration> change, int count) throws Exception {
+    public static ProductionCluster withoutBrokers(ServerConfiguration ofBookies) throws Exception {
+        return new ProductionCluster(BrokerCluster.STOCK, conf -> {}, 0, ofBookies);
+    }
+
+    private ProductionCluster(String provider, Consumer<ServiceConfiguration> change, int count, ServerConfiguration ofBookies) throws Exception {
         this.provider = provider;
         this.change = change;
         try {
-            cluster = keep(BrokerCluster.withProductionQueues(BOOKIES));
+            cluster = keep(new BrokerCluster(BOOKIES, null, ofBookies));
             cluster.setCoordinators(COORDINATORS);
             for (BookieServer bookie : cluster.bookies()) {
                 BookieLink link = new BookieLink(BOOKIE_LATENCY);
@@ -179,6 +188,11 @@ public final class ProductionCluster implements AutoCloseable {
     /** How late each request reaches its bookie. */
     public void setBookieLatency(Duration latency) {
         links.forEach(link -> link.setLatency(latency));
+    }
+
+    /** Lets each read of these ledgers reach its bookie this much later. Replaces the previous ledgers. */
+    public void delayReads(Set<Long> ledgers, Duration delay) {
+        links.forEach(link -> link.delayReads(ledger -> ledgers.contains(ledger) ? delay : Duration.ZERO));
     }
 
     /** The reads of each bookie. */
