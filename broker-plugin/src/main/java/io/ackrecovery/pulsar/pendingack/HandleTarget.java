@@ -39,7 +39,7 @@ final class HandleTarget implements PendingAckTarget {
     private final HighestPositions highestBatches = new HighestPositions(HIGHEST_BATCHES);
 
     private TimeSlices last;
-    private int appliedOfNext;
+    private boolean wasWithdrawn;
     private long ackedLedgerId = TopicPosition.EARLIEST.ledgerId();
     private long ackedEntryId = TopicPosition.EARLIEST.entryId();
     private boolean entryAcknowledges;
@@ -93,9 +93,10 @@ final class HandleTarget implements PendingAckTarget {
     @Override
     public CompletionStage<Void> apply(List<PendingAckEntry> entries) {
         Attached to = attached;
+        int applied = wasWithdrawn ? last.appliedOf(entries.get(0).position()) : 0;
         last = new TimeSlices(
-                entries, appliedOfNext, record -> applyRecord(record, to), this::endEntry, to.executor(), ticker);
-        appliedOfNext = 0;
+                entries, applied, record -> applyRecord(record, to), this::endEntry, to.executor(), ticker);
+        wasWithdrawn = false;
         return last.start();
     }
 
@@ -103,7 +104,7 @@ final class HandleTarget implements PendingAckTarget {
     @Override
     public OptionalInt withdraw() {
         OptionalInt applied = last.withdraw();
-        appliedOfNext = applied.isPresent() ? last.appliedOfNext() : 0;
+        wasWithdrawn = applied.isPresent();
         return applied;
     }
 

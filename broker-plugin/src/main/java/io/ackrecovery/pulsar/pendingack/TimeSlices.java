@@ -46,6 +46,7 @@ final class TimeSlices {
 
     private List<PendingAckEntry> entries;
     private EntryParser entry = new EntryParser();
+    private LogPosition position;
     private int count;
     private int done;
     private int skip;
@@ -63,6 +64,7 @@ final class TimeSlices {
             Ticker ticker) {
         this.entries = entries;
         this.skip = skip;
+        position = entries.get(0).position();
         this.handler = handler;
         this.onEntry = onEntry;
         this.executor = executor;
@@ -84,8 +86,11 @@ final class TimeSlices {
         return OptionalInt.empty();
     }
 
-    /** After a withdrawal: the number of applied records of the first remaining entry. */
-    int appliedOfNext() {
+    /** After a withdrawal: how many records of the next entry are applied. None if a skip has left out the partial one. */
+    int appliedOf(LogPosition next) {
+        if (!next.equals(position)) {
+            return 0;
+        }
         return parsed == 0 ? skip : done == count ? 0 : done;
     }
 
@@ -112,7 +117,7 @@ final class TimeSlices {
                 }
                 handler.accept(entry.record(done++));
                 if (done == count) {
-                    onEntry.accept(entries.get(parsed - 1).position(), count);
+                    onEntry.accept(position, count);
                 }
                 if (ticker.nanos() - start >= SLICE_NANOS && hasNext()) {
                     endSlice();
@@ -155,6 +160,7 @@ final class TimeSlices {
 
     private boolean hasNext() throws MalformedRecord {
         while (done == count && parsed < entries.size()) {
+            position = entries.get(parsed).position();
             entry.parse(entries.get(parsed++).payload());
             count = entry.count();
             done = skip;

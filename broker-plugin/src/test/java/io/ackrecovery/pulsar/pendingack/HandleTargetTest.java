@@ -195,6 +195,19 @@ class HandleTargetTest {
     }
 
     @Test
+    void appliesTheWholeNextEntryIfThePartlyAppliedOneIsSkipped() {
+        nanosPerRecord = TimeUnit.MILLISECONDS.toNanos(2);
+        target.apply(List.of(new PendingAckEntry(new LogPosition(1, 0), List.of(commit(1), commit(2)))));
+        executor.remove().run();
+        assertThat(target.withdraw()).hasValue(0);
+
+        target.apply(List.of(entry(commit(3))));
+        executor.forEach(Runnable::run);
+
+        assertThat(handled).containsExactly(1L, 3L);
+    }
+
+    @Test
     void cannotWithdrawWhileARecordIsBeingApplied() {
         List<OptionalInt> answers = new ArrayList<>();
         HandleTarget busy = new HandleTarget(() -> 0);
