@@ -30,6 +30,9 @@ public final class CoordinatorTransactions implements RecordHandler<List<Coordin
 
     private static final int DELETE_AT_ONCE = 10_000;
 
+    /** A finished record keeps its whole entry on the heap until it is deleted. */
+    private static final int DELETE_AFTER_BYTES = 1 << 20;
+
     /** The owner of the log. Called on the thread of the replay; must not block. */
     public interface Owner {
 
@@ -74,6 +77,7 @@ public final class CoordinatorTransactions implements RecordHandler<List<Coordin
     private Optional<LogGap> gaps = Optional.empty();
 
     private List<CoordinatorRecord> finished = new ArrayList<>();
+    private long bytesSinceDeletion;
     private long highestId = -1;
     private long lastDropped = -1;
     private boolean gapsMayReturn;
@@ -90,6 +94,7 @@ public final class CoordinatorTransactions implements RecordHandler<List<Coordin
     @Override
     public CompletionStage<Void> apply(List<List<CoordinatorRecord>> entries) {
         for (List<CoordinatorRecord> records : entries) {
+            bytesSinceDeletion += records.isEmpty() ? 0 : records.get(0).entry().payload().length;
             boolean deleted = !records.isEmpty()
                     && owner.isEntryDeleted(records.get(0).entry().position());
             for (CoordinatorRecord record : records) {
@@ -100,7 +105,7 @@ public final class CoordinatorTransactions implements RecordHandler<List<Coordin
                 }
             }
         }
-        if (finished.size() >= DELETE_AT_ONCE) {
+        if (finished.size() >= DELETE_AT_ONCE || (bytesSinceDeletion >= DELETE_AFTER_BYTES && !finished.isEmpty())) {
             deleteFinished();
         }
         return CompletableFuture.completedFuture(null);
@@ -158,6 +163,7 @@ public final class CoordinatorTransactions implements RecordHandler<List<Coordin
                     .toList();
         }
         owner.delete(records);
+        bytesSinceDeletion = 0;
         finished = new ArrayList<>();
     }
 

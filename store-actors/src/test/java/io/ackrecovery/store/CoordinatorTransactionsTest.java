@@ -39,6 +39,31 @@ class CoordinatorTransactionsTest {
     }
 
     @Test
+    void aFinishedTransactionDoesNotKeepItsLargeEntry() {
+        List<CoordinatorRecord> deleted = new ArrayList<>();
+        CoordinatorTransactions transactions = new CoordinatorTransactions(new CoordinatorTransactions.Owner() {
+            @Override
+            public boolean isDeleted(CoordinatorRecord record) {
+                return false;
+            }
+
+            @Override
+            public void delete(List<CoordinatorRecord> records) {
+                deleted.addAll(records);
+            }
+
+            @Override
+            public void deleteBefore(LogPosition entry) {}
+        });
+        LogEntry large = new LogEntry(new LogPosition(1, 0), new byte[2 << 20]);
+
+        transactions.apply(List.of(List.of(new CoordinatorRecord(
+                large, 0, 1, new TxnId(0, 1), Operation.UPDATE, Status.COMMITTING, Status.COMMITTED, 1))));
+
+        assertThat(deleted).hasSize(1);
+    }
+
+    @Test
     void aGapIsDeletedOnlyIfEveryUnfinishedTransactionBeganAfterIt() {
         LogGap gap = new LogGap(new LogPosition(1, 3), new LogPosition(1, 5), 2);
 

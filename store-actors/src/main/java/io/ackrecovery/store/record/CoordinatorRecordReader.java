@@ -31,6 +31,12 @@ public final class CoordinatorRecordReader {
      *     incomplete or has an unknown operation or status
      */
     public List<CoordinatorRecord> read(LogEntry entry) throws MalformedRecord {
+        List<CoordinatorRecord> records = records(entry);
+        in.release();
+        return records;
+    }
+
+    private List<CoordinatorRecord> records(LogEntry entry) throws MalformedRecord {
         if (!in.beginEntry(entry.payload())) {
             return List.of(record(entry, 0, 1));
         }

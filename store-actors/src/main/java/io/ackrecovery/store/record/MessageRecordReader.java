@@ -26,6 +26,8 @@ public final class MessageRecordReader {
             return readMetadata(entry);
         } catch (MalformedRecord unreadable) {
             return new MessageRecord(entry.position(), null, Kind.MESSAGE);
+        } finally {
+            in.release();
         }
     }
 

@@ -25,6 +25,7 @@ public final class RecordReader {
         for (int left = begin(payload); left > 0; left--) {
             next(sink);
         }
+        in.release();
     }
 
     /**
@@ -151,7 +152,7 @@ public final class RecordReader {
                     entryId = in.varint();
                     hasEntry = true;
                 }
-                case RecordFields.ACK_SET_WORD -> add(in.varint());
+                case RecordFields.ACK_SET_WORD -> add(in.word());
                 case RecordFields.ACK_SET_PACKED -> packedWords();
                 case RecordFields.BATCH_SIZE -> batchSize = (int) in.varint();
                 default -> in.skip(tag);
@@ -166,7 +167,7 @@ public final class RecordReader {
     private void packedWords() throws MalformedRecord {
         int outer = in.enter();
         while (!in.isAtEnd()) {
-            add(in.varint());
+            add(in.word());
         }
         in.leave(outer);
     }

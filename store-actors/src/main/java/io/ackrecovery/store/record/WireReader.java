@@ -1,5 +1,8 @@
 package io.ackrecovery.store.record;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -17,7 +20,10 @@ final class WireReader {
     private static final int BROKER_METADATA_MAGIC = 0x0e02;
     private static final int CHECKSUM_MAGIC = 0x0e01;
 
-    private byte[] bytes = {};
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
+    private static final byte[] NOTHING = {};
+
+    private byte[] bytes = NOTHING;
     private int at;
     private int limit;
 
@@ -73,6 +79,13 @@ final class WireReader {
         return shortAt(bytes, start) << 16 | shortAt(bytes, start + 2);
     }
 
+    /** A reader lives as long as its attempt, and must not keep an entry that the budget no longer counts. */
+    void release() {
+        bytes = NOTHING;
+        at = 0;
+        limit = 0;
+    }
+
     private static int shortAt(byte[] payload, int index) {
         return (payload[index] & 0xff) << 8 | payload[index + 1] & 0xff;
     }
@@ -110,6 +123,17 @@ final class WireReader {
             }
         }
         throw malformed("not protobuf (varint of more than 10 bytes)");
+    }
+
+    /** A word of an ack set. Most words of a large batch have all bits set, which is the longest of all varints. */
+    long word() throws MalformedRecord {
+        if (limit - at >= Long.BYTES + Short.BYTES
+                && (long) LONGS.get(bytes, at) == -1
+                && shortAt(bytes, at + Long.BYTES) == 0xff01) {
+            at += Long.BYTES + Short.BYTES;
+            return -1;
+        }
+        return varint();
     }
 
     /** Enters a nested message. Pass the result to {@link #leave}. */
