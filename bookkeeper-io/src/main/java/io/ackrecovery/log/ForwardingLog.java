@@ -1,5 +1,7 @@
 package io.ackrecovery.log;
 
+import io.ackrecovery.log.internal.budget.Account;
+import io.ackrecovery.log.internal.budget.Budgeted;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -7,7 +9,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /** Forwards every call to another log. A subclass overrides the calls that it changes. */
-public abstract class ForwardingLog implements PendingAckLog {
+public abstract class ForwardingLog implements PendingAckLog, Budgeted {
 
     protected final PendingAckLog log;
 
@@ -68,6 +70,11 @@ public abstract class ForwardingLog implements PendingAckLog {
     @Override
     public long reserve(long bytes) {
         return log.reserve(bytes);
+    }
+
+    @Override
+    public Optional<Account> budgetAccount() {
+        return Budgeted.accountOf(log);
     }
 
     @Override

@@ -59,7 +59,7 @@ public interface PendingAckLog {
 
     /**
      * Reserves heap for the entries that the caller holds or is about to read, from a budget that the logs of this process
-     * share. Replaces the previous reservation, so 0 releases it, as does {@link #close}. Reads do not depend on it.
+     * share. Replaces the previous reservation, so 0 releases it, as does {@link #close}. The caller's own reads do not depend on it.
      * Makes no remote call.
      *
      * @return how many of the bytes are reserved

@@ -26,8 +26,7 @@ public record RecoverySettings(
         return new RecoverySettings(
                 supervisor,
                 store,
-                LogSettings.create(
-                        config, supervisor.maxPermits(), Runtime.getRuntime().maxMemory()),
+                LogSettings.create(config, Runtime.getRuntime().maxMemory()),
                 SettingsBinder.flag(config, "ack-recovery.skip-lost-data"));
     }
 }

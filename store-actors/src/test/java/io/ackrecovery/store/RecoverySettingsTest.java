@@ -21,15 +21,21 @@ class RecoverySettingsTest {
                         ReadSettings.DEFAULT.batchRecheck(),
                         32 << 20,
                         32 << 20,
-                        1 << 20));
+                        (32 << 20) / 48));
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        ''                                             | 128  | 8388608 | 65536
-        ''                                             | 9999 | 8388608 | 32768
-        log.pipeline-bytes = 1MiB                      | 128  | 8388608 | 65536
-        log.replay-bytes = 2MiB, store.read-ahead = 9  | 2    | 1048576 | 524288
+        ''                                             | 112  | 8388608  | 65536
+        ''                                             | 9999 | 8388608  | 32768
+        supervisor.max-retry-permits = 56              | 8    | 8388608  | 131072
+        log.pipeline-bytes = 1MiB                      | 112  | 8388608  | 65536
+        log.pipeline-bytes = 40MiB                     | 112  | 50331648 | 65536
+        store.max-batch-entries = 1001                 | 112  | 8393216  | 65536
+        store.max-batch-bytes = 1MiB                   | 112  | 27262976 | 65536
+        store.max-batch-bytes = 64MiB                  | 112  | 75497472 | 65536
+        store.read-ahead = "3"                         | 112  | 12021760 | 65536
+        log.replay-bytes = 4MiB, store.read-ahead = 9  | 16   | 2097152  | 65536
         """)
     void dividesTheBudgetOfASmallHeap(String settings, int permits, long shared, long guaranteed) {
         assertThat(withSmallHeap(settings, permits))
@@ -37,22 +43,10 @@ class RecoverySettingsTest {
                 .containsExactly(shared, guaranteed);
     }
 
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "log.pipeline-bytes = 64MiB",
-                "store.max-batch-bytes = 1MiB",
-                "store.max-batch-entries = 1001",
-                "store.read-ahead = \"3\""
-            })
-    void theDefaultBudgetDoesNotUndoARaisedLimit(String setting) {
-        assertThat(withSmallHeap(setting, 128).sharedBytes()).isEqualTo(Long.MAX_VALUE);
-    }
-
     private static ReadSettings withSmallHeap(String settings, int permits) {
         return LogSettings.create(
-                ConfigFactory.parseString("ack-recovery { " + settings + " }").withFallback(ConfigFactory.load()),
-                permits,
+                ConfigFactory.parseString("ack-recovery { supervisor.max-permits = " + permits + "\n" + settings + " }")
+                        .withFallback(ConfigFactory.load()),
                 256 << 20);
     }
 

@@ -1,6 +1,8 @@
 package io.ackrecovery.log.bookkeeper;
 
 import com.google.common.collect.MapMaker;
+import io.ackrecovery.log.internal.Timing;
+import io.ackrecovery.log.internal.budget.ReadBudget;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -38,6 +40,7 @@ public final class BatchReads implements AutoCloseable {
     private static final Duration DEFAULT_HEDGE_AFTER = Duration.ofMillis(500);
 
     private final ReadSettings settings;
+    private final Timing timing;
     private final ReadBudget budget;
     private final Map<BookieId, CompletableFuture<Boolean>> bookies = new ConcurrentHashMap<>();
     private final LazyClient client;
@@ -70,15 +73,29 @@ public final class BatchReads implements AutoCloseable {
             ReadSettings settings,
             Optional<Failover> failover,
             Function<Map<String, Object>, CompletionStage<BookKeeper>> connect) {
+        this(settings, failover, connect, Timing.SYSTEM);
+    }
+
+    /** @param timing of the budget and the windows */
+    BatchReads(
+            ReadSettings settings,
+            Optional<Failover> failover,
+            Function<Map<String, Object>, CompletionStage<BookKeeper>> connect,
+            Timing timing) {
+        this.timing = timing;
         this.failover = failover;
         this.settings = settings;
-        budget = new ReadBudget(settings.pipelineBytes(), settings.sharedBytes(), settings.guaranteedBytes());
+        budget = new ReadBudget(settings.pipelineBytes(), settings.sharedBytes(), settings.guaranteedBytes(), timing);
         client = new LazyClient(() -> connect.apply(Map.of()));
     }
 
     /** For a process that only reads: one client for everything. Does not need to be closed. */
     public static BatchReads through(BookKeeper client, ReadSettings settings) {
         return new BatchReads(settings, () -> CompletableFuture.completedFuture(client));
+    }
+
+    Timing timing() {
+        return timing;
     }
 
     ReadBudget budget() {

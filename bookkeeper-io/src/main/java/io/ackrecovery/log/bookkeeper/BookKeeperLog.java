@@ -16,6 +16,10 @@ import io.ackrecovery.log.internal.EntrySet;
 import io.ackrecovery.log.internal.bookie.EntrySource;
 import io.ackrecovery.log.internal.bookie.FailedRange;
 import io.ackrecovery.log.internal.bookie.LedgerSkip;
+import io.ackrecovery.log.internal.budget.Account;
+import io.ackrecovery.log.internal.budget.Budgeted;
+import io.ackrecovery.log.internal.budget.Claim;
+import io.ackrecovery.log.internal.budget.ReadBudget;
 import io.ackrecovery.log.internal.loss.Losses;
 import io.ackrecovery.log.internal.offload.OffloaderCalls;
 import io.ackrecovery.log.internal.offload.TieredStorage;
@@ -41,10 +45,10 @@ import java.util.function.Supplier;
  * entries of the current one are read. Subclasses define who owns the log. Stages complete on threads of BookKeeper and
  * the managed ledger. Thread-safe.
  */
-abstract class BookKeeperLog implements PendingAckLog {
+abstract class BookKeeperLog implements PendingAckLog, Budgeted.View {
 
     /** Limits of one read. */
-    private record Limits(int entries, int bytes) {}
+    private record Limits(int entries, int bytes, Claim claim) {}
 
     private final LedgerOpener opener;
     private final LedgerChain chain;
@@ -52,11 +56,11 @@ abstract class BookKeeperLog implements PendingAckLog {
     private final LogPosition first;
     private final LedgerReader.Lane lane;
     private final Set<Long> abandoned;
-    private final ReadBudget.Account account;
+    private volatile Account account;
     private final ReaderSlot slot = new ReaderSlot();
 
     /** Null unless the latest read was from tiered storage. */
-    private final AtomicReference<OffloadedLedger> offloaded = new AtomicReference<>();
+    private volatile AtomicReference<OffloadedLedger> offloaded = new AtomicReference<>();
 
     /** Offloaded copies of ledgers that the bookies have deleted since the log was opened. */
     private final Map<Long, Offloaded> offloadedSinceOpen = new ConcurrentHashMap<>();
@@ -90,7 +94,7 @@ abstract class BookKeeperLog implements PendingAckLog {
         this.abandoned = Set.copyOf(abandoned);
         first = chain.nextValid(markDelete.next());
         lane = opener.lane(chain.log(), chain.count(first));
-        account = opener.batches().budget().newAccount();
+        account = opener.batches().budget().newAccount(lane.priority());
     }
 
     /** The ledger as currently listed; empty if it was trimmed or has no entries after the mark-delete position. */
@@ -212,6 +216,9 @@ abstract class BookKeeperLog implements PendingAckLog {
 
     @Override
     public final Optional<String> awaitedStorage() {
+        if (account.isWaiting()) {
+            return Optional.of(ReadBudget.NAME);
+        }
         return Optional.ofNullable(offloaded.get())
                 .filter(ledger -> ledger.awaited().isPresent())
                 .map(OffloadedLedger::storage)
@@ -224,19 +231,40 @@ abstract class BookKeeperLog implements PendingAckLog {
 
     @Override
     public final boolean isQueued() {
-        return Optional.ofNullable(awaited.get()).filter(LedgerRead::isQueued).isPresent()
+        return account.isWaiting()
+                || Optional.ofNullable(awaited.get())
+                        .filter(LedgerRead::isQueued)
+                        .isPresent()
                 || awaitedCall().filter(OffloaderCalls.Call::isQueued).isPresent();
     }
 
     @Override
     public final boolean isHeldBack() {
-        return Optional.ofNullable(awaited.get()).filter(LedgerRead::isHeldBack).isPresent()
+        return account.isWaiting()
+                || Optional.ofNullable(awaited.get())
+                        .filter(LedgerRead::isHeldBack)
+                        .isPresent()
                 || awaitedCall().filter(OffloaderCalls.Call::isHeldBack).isPresent();
     }
 
     @Override
     public final long reserve(long bytes) {
+        if (bytes == 0 && account.isOverdrawn() && !account.claim().isOpen()) {
+            // The attempt has ended. Other logs must not wait for its backoff.
+            releaseOffloaded();
+        }
         return account.reserve(bytes);
+    }
+
+    @Override
+    public final Optional<Account> budgetAccount() {
+        return Optional.of(account);
+    }
+
+    @Override
+    public final void joinBudgetOf(Budgeted.View other) {
+        account = ((BookKeeperLog) other).account;
+        offloaded = ((BookKeeperLog) other).offloaded;
     }
 
     @Override
@@ -247,7 +275,8 @@ abstract class BookKeeperLog implements PendingAckLog {
         }
         return whileOpen(
                 "read from " + from,
-                () -> read(from, new Limits(maxEntries, maxBytes)).thenApply(this::failIfClosed));
+                () -> read(from, new Limits(maxEntries, maxBytes, account.claim()))
+                        .thenApply(this::failIfClosed));
     }
 
     @Override
@@ -301,7 +330,31 @@ abstract class BookKeeperLog implements PendingAckLog {
                         .filter(copy -> !lostCopies.contains(ledger.id())));
     }
 
+    /** Waits for room if necessary. An entry that has found none is read again, alone. */
     private CompletableFuture<LogBatch> readLedger(
+            Ledger ledger, Optional<Offloaded> copy, LogPosition start, Limits limits) {
+        CompletableFuture<Void> room = CompletableFuture.completedFuture(null);
+        // A call to tiered storage may have the entry already, and the overdraft with it.
+        if (copy.isEmpty()) {
+            replaceOffloaded(null);
+            room = limits.claim()
+                    .awaitRoomFor(opener.keepsHeaders() ? 0 : ledger.bytes() / Math.max(1, ledger.entries()));
+        }
+        return room.thenCompose(free -> readUntilKept(ledger, copy, start, limits));
+    }
+
+    private CompletableFuture<LogBatch> readUntilKept(
+            Ledger ledger, Optional<Offloaded> copy, LogPosition start, Limits limits) {
+        return readOnce(ledger, copy, start, limits)
+                .thenCompose(batch -> batch.next().isAfter(start)
+                        ? CompletableFuture.completedFuture(batch)
+                        : limits.claim()
+                                .awaitRoomForDropped()
+                                .thenCompose(free -> readUntilKept(
+                                        ledger, copy, start, new Limits(1, limits.bytes(), limits.claim()))));
+    }
+
+    private CompletableFuture<LogBatch> readOnce(
             Ledger ledger, Optional<Offloaded> copy, LogPosition start, Limits limits) {
         failoverTime = Duration.ZERO;
         long number = reads.incrementAndGet();
@@ -310,7 +363,6 @@ abstract class BookKeeperLog implements PendingAckLog {
         if (copy.isPresent()) {
             return readOffloaded(ledger, copy.get(), rest, limits);
         }
-        replaceOffloaded(null);
         CompletableFuture<LedgerReader> reader = slot.reader(ledger.id(), () -> opener.open(ledger, lane));
         return Stages.classified(reader, FailureContext.openingLedger(name(), rest))
                 .thenCompose(open -> readEntries(open, start, rest, limits))
@@ -341,7 +393,7 @@ abstract class BookKeeperLog implements PendingAckLog {
         awaited.set(null);
         LogPosition start = rest.first();
         long end = Math.min(start.entryId() + rest.entries(), omitted.get().nextGone(start));
-        LedgerRead read = reader.read(start.entryId(), end, limits.entries(), limits.bytes());
+        LedgerRead read = reader.read(start.entryId(), end, limits.entries(), limits.bytes(), limits.claim());
         LogGap requested = new LogGap(start, chain.nextValid(new LogPosition(ledger.id(), read.end())), read.count());
         return read.entries()
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
@@ -367,7 +419,8 @@ abstract class BookKeeperLog implements PendingAckLog {
                 ? Long.MAX_VALUE
                 : omitted.get().nextGone(start);
         long end = Math.min(start.entryId() + rest.entries(), nextLost);
-        LedgerRead read = reader.pipeline().read(start.entryId(), end, limits.entries(), limits.bytes());
+        LedgerRead read =
+                reader.pipeline().read(start.entryId(), end, limits.entries(), limits.bytes(), limits.claim());
         awaited.set(read);
         read.entries().whenComplete((entries, failure) -> awaited.compareAndSet(read, null));
         int count = read.count();
@@ -395,8 +448,8 @@ abstract class BookKeeperLog implements PendingAckLog {
                         && skipDeleted(entry.position()).equals(entry.position()))
                 .toList();
         LogPosition next = chain.nextValid(new LogPosition(start.ledgerId(), start.entryId() + entries.size()));
-        if (next.isAfter(chain.end())) {
-            lane.windows().onLogEnded(lane.priority());
+        if (next.isAfter(chain.end()) || next.ledgerId() != start.ledgerId()) {
+            lane.windows().onLedgerEnded(lane.priority());
         }
         return new LogBatch(needed, next);
     }

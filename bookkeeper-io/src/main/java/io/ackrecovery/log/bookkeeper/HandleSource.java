@@ -3,12 +3,14 @@ package io.ackrecovery.log.bookkeeper;
 import io.ackrecovery.log.LogEntry;
 import io.ackrecovery.log.internal.Read;
 import io.ackrecovery.log.internal.ReadWindows;
+import io.ackrecovery.log.internal.bookie.EntryCopy;
 import io.ackrecovery.log.internal.bookie.EntrySource;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
+import java.util.function.IntPredicate;
+import java.util.function.ToIntFunction;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.bookkeeper.client.api.ReadHandle;
 
@@ -16,9 +18,9 @@ import org.apache.bookkeeper.client.api.ReadHandle;
  * Reads through a handle whose servers are unknown, such as one of a custom BookKeeper client. All its reads count
  * against one destination.
  *
- * @param copy returns the needed bytes of an entry
+ * @param keptBytes how many bytes of an entry are needed
  */
-record HandleSource(ReadHandle handle, String destination, Function<ByteBuf, byte[]> copy) implements EntrySource {
+record HandleSource(ReadHandle handle, String destination, ToIntFunction<ByteBuf> keptBytes) implements EntrySource {
     static final String UNKNOWN_BOOKIES = "bookies";
 
     @Override
@@ -38,18 +40,21 @@ record HandleSource(ReadHandle handle, String destination, Function<ByteBuf, byt
     }
 
     @Override
-    public Range range(long first, int count, int maxBatchBytes, long averageBytes) {
-        return new HandleRange(first, Math.min(count, MAX_SINGLE_READS), averageBytes);
+    public Range range(long first, int count, int maxBatchBytes, long averageBytes, IntPredicate takeRoom) {
+        return new HandleRange(
+                first, Math.min(count, MAX_SINGLE_READS), averageBytes, EntryCopy.within(keptBytes, takeRoom));
     }
 
     private final class HandleRange implements Range, Read {
         private final long first;
         private final int count;
+        private final EntryCopy copy;
         private volatile long averageBytes;
         private volatile List<LogEntry> entries = List.of();
         private volatile Throwable failure = EntrySource.abandoned();
 
-        HandleRange(long first, int count, long averageBytes) {
+        HandleRange(long first, int count, long averageBytes, EntryCopy copy) {
+            this.copy = copy;
             this.first = first;
             this.count = count;
             this.averageBytes = averageBytes;
@@ -115,6 +120,11 @@ record HandleSource(ReadHandle handle, String destination, Function<ByteBuf, byt
         @Override
         public long averageBytes() {
             return averageBytes;
+        }
+
+        @Override
+        public void release() {
+            entries = List.of();
         }
     }
 }

@@ -65,7 +65,8 @@ record LedgerOpener(BookKeeper client, ManagedLedgerConfig config, BatchReads ba
 
     /** How the reads of a log with this many entries pass the windows of its client. */
     Lane lane(String log, long entries) {
-        ReadWindows windows = ReadWindows.of(client);
+        ReadWindows windows = ReadWindows.of(client, batches.timing());
+        windows.matchBudget(batches.budget().shared());
         return new Lane(
                 windows, windows.priority(LogKind.of(log) == LogKind.COORDINATOR, entries), batches.hedgeAfter());
     }
@@ -89,17 +90,15 @@ record LedgerOpener(BookKeeper client, ManagedLedgerConfig config, BatchReads ba
                 return new BookieSource(
                         handle,
                         new ClientLedger(ledger.id(), own, digests.get(), batches, batchClient, new AtomicLong(-1)),
-                        this::copy,
+                        this::keptBytes,
                         keepsHeaders);
             }
         }
-        return new HandleSource(handle, HandleSource.UNKNOWN_BOOKIES, this::copy);
+        return new HandleSource(handle, HandleSource.UNKNOWN_BOOKIES, this::keptBytes);
     }
 
-    byte[] copy(ByteBuf entry) {
-        byte[] payload = new byte[keepsHeaders ? headerBytes(entry) : entry.readableBytes()];
-        entry.getBytes(entry.readerIndex(), payload);
-        return payload;
+    int keptBytes(ByteBuf entry) {
+        return keepsHeaders ? headerBytes(entry) : entry.readableBytes();
     }
 
     static CompletableFuture<ReadHandle> handle(BookKeeper client, ManagedLedgerConfig config, long ledger) {
@@ -132,7 +131,7 @@ record LedgerOpener(BookKeeper client, ManagedLedgerConfig config, BatchReads ba
 
     private LedgerReader reader(Ledger ledger, ReadHandle handle, EntrySource source, Lane lane) {
         long average = ledger.entries() > 0 ? (ledger.bytes() + ledger.entries() - 1) / ledger.entries() : 0;
-        return new LedgerReader(handle, source, average, lane, batches.budget());
+        return new LedgerReader(handle, source, average, lane);
     }
 
     /** Omits the configuration, which contains the ledger password. */

@@ -9,6 +9,8 @@ import io.ackrecovery.log.internal.Ticket;
 import io.ackrecovery.log.internal.bookie.EntrySource;
 import io.ackrecovery.log.internal.bookie.FailedRange;
 import io.ackrecovery.log.internal.bookie.GapScan;
+import io.ackrecovery.log.internal.budget.ReadBudget;
+import io.ackrecovery.log.internal.budget.Room;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -30,14 +32,11 @@ final class LedgerReader {
     /** Batches of larger entries save little, and are copied in the client. */
     private static final int MAX_BATCHED_ENTRY_BYTES = 16 << 10;
 
-    /** How much more than the limit in bytes a read may fetch if only a part of each entry is kept, as of a topic. */
-    private static final int MAX_FETCHED_PER_KEPT = 64;
+    /** Until a read shows it: how much larger a message is than the headers that are kept of it. */
+    private static final int ASSUMED_FETCHED_PER_KEPT = 64;
 
-    /** The same for a batch, which is one response. */
+    /** How much more than it may keep a batch may fetch. It is one response, which must fit into a frame. */
     private static final int MAX_BATCHED_PER_KEPT = 8;
-
-    /** The bytes of a {@link LogEntry} besides its payload. */
-    private static final int ENTRY_OVERHEAD = 96;
 
     /**
      * The windows of a node, as one log uses them.
@@ -58,15 +57,15 @@ final class LedgerReader {
     private volatile long fetchedPerKept;
 
     /** @param averageBytes of an entry; 0 if unknown, in which case the first read returns a single entry */
-    LedgerReader(ReadHandle handle, EntrySource source, long averageBytes, Lane lane, ReadBudget budget) {
+    LedgerReader(ReadHandle handle, EntrySource source, long averageBytes, Lane lane) {
         this.handle = handle;
         this.source = source;
         this.lane = lane;
         this.averageBytes = averageBytes;
         ledgerAverageBytes =
                 averageBytes > 0 ? averageBytes : handle.getLength() / Math.max(1, handle.getLastAddConfirmed() + 1);
-        fetchedPerKept = source.gainsFromLargerReads() ? MAX_FETCHED_PER_KEPT : 1;
-        pipeline = new ReadPipeline(this, budget, ReadPipeline.EXPIRY);
+        fetchedPerKept = source.gainsFromLargerReads() ? ASSUMED_FETCHED_PER_KEPT : 1;
+        pipeline = new ReadPipeline(this, ReadPipeline.EXPIRY);
     }
 
     ReadPipeline pipeline() {
@@ -81,13 +80,13 @@ final class LedgerReader {
                 : Math.min(unconfirmed, first + EntrySource.MAX_SINGLE_READS);
     }
 
-    private boolean isWorthBatches() {
+    boolean isWorthBatches() {
         return expectedBytes() <= MAX_BATCHED_ENTRY_BYTES;
     }
 
     /** What a read takes from the {@link ReadBudget}, in bytes. An average does not bound the next entries. */
     long cost(int count, int maxBytes) {
-        return Math.max(count * (ENTRY_OVERHEAD + expectedBytes() / fetchedPerKept), maxBytes);
+        return Math.max(count * (ReadBudget.ENTRY_BYTES + expectedBytes() / fetchedPerKept), maxBytes);
     }
 
     /** The bytes that a read may fetch if it may keep this many. */
@@ -148,16 +147,19 @@ final class LedgerReader {
     }
 
     /**
-     * Reads 1 to {@code count} consecutive entries, starting at {@code first}.
+     * Reads up to {@code count} consecutive entries, starting at {@code first}. Returns none only if the first does not
+     * fit into the room.
      *
      * @param awaited false for a read in advance
      */
-    LedgerRead read(long first, int count, int maxBytes, boolean awaited) {
+    LedgerRead read(long first, int count, int maxBytes, boolean awaited, Room room) {
         EntrySource.Range range = source.range(
                 first,
                 count,
                 isWorthBatches() ? (int) Math.min(Integer.MAX_VALUE, fetchable(maxBytes)) : 0,
-                expectedBytes());
+                expectedBytes(),
+                // With more entries, the overdraft could be held while one of them hangs.
+                bytes -> room.tryAdd(bytes, count == 1));
         CompletableFuture<List<LogEntry>> answer = new CompletableFuture<>();
         AtomicInteger open = new AtomicInteger(range.parts().size());
         List<Ticket> tickets = new ArrayList<>();
@@ -171,9 +173,12 @@ final class LedgerReader {
                 try {
                     if (failure != null) {
                         answer.completeExceptionally(failure);
-                    } else if (!complete || open.decrementAndGet() == 0) {
+                    } else if (!answer.isDone() && (!complete || open.decrementAndGet() == 0)) {
                         List<LogEntry> entries = complete ? range.entries() : range.entriesWithout(part);
                         learnSizes(range, entries);
+                        if (first + entries.size() == handle.getLastAddConfirmed() + 1) {
+                            lane.windows().onLedgerEnded(lane.priority());
+                        }
                         answer.complete(entries);
                     }
                 } catch (Throwable thrown) {
@@ -181,19 +186,20 @@ final class LedgerReader {
                 }
             });
         }
+        answer.whenComplete((entries, failure) -> range.release());
         return new LedgerRead(first, count, answer, tickets);
     }
 
     private void learnSizes(EntrySource.Range range, List<LogEntry> entries) {
         averageBytes = Math.max(1, range.averageBytes());
-        if (!source.gainsFromLargerReads()) {
+        if (!source.gainsFromLargerReads() || entries.isEmpty()) {
             return;
         }
         long kept = 0;
         for (LogEntry entry : entries) {
             kept += entry.payload().length;
         }
-        fetchedPerKept = Math.max(1, Math.min(MAX_FETCHED_PER_KEPT, averageBytes * entries.size() / Math.max(1, kept)));
+        fetchedPerKept = Math.max(1, averageBytes * entries.size() / Math.max(1, kept));
     }
 
     /** Safe while a read is outstanding: its buffers are still released. */

@@ -3,7 +3,11 @@ package io.ackrecovery.log.bookkeeper;
 import io.ackrecovery.log.LogEntry;
 import io.ackrecovery.log.internal.Priority;
 import io.ackrecovery.log.internal.ReadWindows;
+import io.ackrecovery.log.internal.bookie.EntryCopy;
 import io.ackrecovery.log.internal.bookie.EntrySource;
+import io.ackrecovery.log.internal.budget.Claim;
+import io.ackrecovery.log.internal.budget.ReadBudget;
+import io.ackrecovery.log.internal.budget.Room;
 import io.ackrecovery.log.internal.offload.OffloaderCalls;
 import io.ackrecovery.log.internal.offload.TieredStorage;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Ledger;
@@ -12,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.bookkeeper.client.api.ReadHandle;
 import org.jspecify.annotations.Nullable;
@@ -31,10 +36,10 @@ final class OffloadedLedger {
     /** Of other entries, which stay on the heap until the next call. */
     private static final long MAX_KEPT_BYTES = 16 << 20;
 
-    /** Even without room in the budget: the jclouds offloader downloads this much at a time. */
+    /** From the overdraft if necessary: the jclouds offloader downloads this much at a time. */
     private static final long MIN_KEPT_BYTES = 1 << 20;
 
-    private record Fetch(long first, int count, OffloaderCalls.Call<List<LogEntry>> call) {
+    private record Fetch(long first, int count, Room room, OffloaderCalls.Call<List<LogEntry>> call) {
         boolean serves(long entry) {
             // An offloader can return fewer entries than requested.
             int entries = call.answer().isDone()
@@ -54,15 +59,13 @@ final class OffloadedLedger {
     private final Priority priority;
     private final OffloaderCalls calls;
 
-    /** For the entries of the latest call, from when it is sent. */
-    private final ReadBudget.Account account;
-
     /** The handle between two calls. A running call owns it. */
     private final AtomicReference<@Nullable ReadHandle> idle = new AtomicReference<>();
 
     private final AtomicReference<@Nullable Fetch> latest = new AtomicReference<>();
     private volatile long recentAverageBytes;
     private volatile long failedUntil;
+    private volatile boolean hasFetched;
     private volatile boolean closed;
 
     OffloadedLedger(
@@ -73,7 +76,6 @@ final class OffloadedLedger {
         this.copy = copy;
         this.priority = priority;
         this.calls = calls;
-        account = opener.batches().budget().newAccount();
     }
 
     long id() {
@@ -91,23 +93,31 @@ final class OffloadedLedger {
                 .filter(call -> !call.answer().isDone());
     }
 
-    /** @param end the first entry that must not be read */
-    LedgerRead read(long first, long end, int maxEntries, int maxBytes) {
+    /**
+     * Returns no entries if the first has found no room.
+     *
+     * @param end the first entry that must not be read
+     */
+    LedgerRead read(long first, long end, int maxEntries, int maxBytes, Claim claim) {
         Fetch fetch = Optional.ofNullable(latest.get())
                 .filter(earlier -> earlier.serves(first))
-                .orElseGet(() -> fetch(first, maxEntries == 1 && maySearch(first) ? 1 : end - first));
+                .orElseGet(() -> fetch(first, maxEntries == 1 && maySearch(first) ? 1 : end - first, claim));
+        claim.adopt(fetch.room());
         int offset = (int) (first - fetch.first());
         int most = (int) Math.min(maxEntries, end - first);
-        return new LedgerRead(
-                first,
-                fetch.count() - offset,
-                fetch.call().answer().thenApply(all -> prefix(all.subList(offset, all.size()), most, maxBytes)),
-                List.of());
+        CompletableFuture<List<LogEntry>> entries = fetch.call().answer().thenApply(all -> {
+            List<LogEntry> prefix = prefix(all.subList(offset, all.size()), most, maxBytes);
+            if (offset + prefix.size() == all.size() && claim.isOpen() && latest.compareAndSet(fetch, null)) {
+                fetch.room().release();
+            }
+            return prefix;
+        });
+        return new LedgerRead(first, fetch.count() - offset, entries, List.of());
     }
 
     /** Whether a caller may be looking for the entry at which a call has failed, also before the log was reopened. */
     private boolean maySearch(long entry) {
-        return entry < failedUntil || latest.get() == null;
+        return entry < failedUntil || !hasFetched;
     }
 
     private static List<LogEntry> prefix(List<LogEntry> entries, int maxEntries, int maxBytes) {
@@ -127,42 +137,57 @@ final class OffloadedLedger {
         return Math.max(1, Math.max(recentAverageBytes, ledger.bytes() / Math.max(1, ledger.entries())));
     }
 
-    /** Returns for how many of the entries there is room; at least 1. The headers of one call are too small to count. */
-    private int reserve(int count) {
-        long average = averageBytes();
+    /** Returns for how many of the entries there is room; at least 1. The size of their headers is not known yet. */
+    private int reserve(int count, Room room) {
+        long each = averageBytes() + ReadBudget.ENTRY_BYTES;
         return opener.keepsHeaders()
                 ? count
-                : (int) Math.max(
-                        1, Math.min(count, Math.max(MIN_KEPT_BYTES, account.reserve(count * average)) / average));
+                : (int) Math.max(1, Math.min(count, Math.max(MIN_KEPT_BYTES, room.reserve(count * each)) / each));
     }
 
-    private Fetch fetch(long first, long available) {
-        account.reserve(0);
+    /** All entries of a call arrive at once, so several may use the overdraft. */
+    private EntryCopy copyInto(Room room) {
+        AtomicLong copied = new AtomicLong();
+        return EntryCopy.within(opener::keptBytes, bytes -> {
+            long before = copied.getAndAdd(bytes);
+            return room.tryAdd(bytes, before == 0 || before + bytes <= MIN_KEPT_BYTES);
+        });
+    }
+
+    private Fetch fetch(long first, long available, Claim claim) {
+        withdraw(latest.getAndSet(null));
+        hasFetched = true;
+        Room room = claim.newRoom();
         long average = averageBytes();
         long maxBytes = Math.min(calls.maxBytes(), opener.keepsHeaders() ? MAX_FETCHED_BYTES : MAX_KEPT_BYTES);
         int count = (int)
                 Math.min(Math.min(available, ReadWindows.STOCK_ENTRIES_PER_THREAD), Math.max(1, maxBytes / average));
         OffloaderCalls.Request request =
                 new OffloaderCalls.Request(storage(), copy.id(), count, count * average, priority);
-        Fetch fetch = new Fetch(first, count, calls.submit(request, () -> send(first, count)));
+        Fetch fetch = new Fetch(first, count, room, calls.submit(request, () -> send(first, count, room)));
         withdraw(latest.getAndSet(fetch));
+        fetch.call().answer().whenComplete((entries, failure) -> {
+            if (failure != null || closed) {
+                room.release();
+            }
+        });
         return fetch;
     }
 
-    private CompletableFuture<List<LogEntry>> send(long first, int count) {
+    private CompletableFuture<List<LogEntry>> send(long first, int count, Room room) {
         ReadHandle open = idle.getAndSet(null);
         return (open == null ? opener.openOffloaded(log, ledger, copy) : CompletableFuture.completedFuture(open))
-                .thenCompose(handle -> readFrom(handle, first, count)
+                .thenCompose(handle -> readFrom(handle, first, count, room)
                         // After a failure, the handle's stream can stand anywhere.
                         .whenComplete((entries, failure) ->
                                 release(handle, failure == null && first + entries.size() < ledger.entries())));
     }
 
-    private CompletableFuture<List<LogEntry>> readFrom(ReadHandle handle, long first, int count) {
+    private CompletableFuture<List<LogEntry>> readFrom(ReadHandle handle, long first, int count, Room room) {
         if (closed) {
             return CompletableFuture.failedFuture(EntrySource.abandoned());
         }
-        return HandleEntries.read(handle, first, reserve(count), opener::copy)
+        return HandleEntries.read(handle, first, reserve(count, room), copyInto(room))
                 .thenApply(read -> {
                     recentAverageBytes = read.averageBytes();
                     return read.entries();
@@ -170,7 +195,6 @@ final class OffloadedLedger {
                 .whenComplete((entries, failure) -> {
                     if (failure != null) {
                         failedUntil = first + count;
-                        account.reserve(0);
                     }
                 });
     }
@@ -185,7 +209,7 @@ final class OffloadedLedger {
     /** Does not wait. A running call closes its handle when it ends. */
     void close() {
         closed = true;
-        account.close();
+
         withdraw(latest.getAndSet(null));
         close(idle.getAndSet(null));
     }
@@ -198,6 +222,7 @@ final class OffloadedLedger {
 
     private static void withdraw(@Nullable Fetch fetch) {
         if (fetch != null) {
+            fetch.room().release();
             fetch.call().withdraw();
         }
     }

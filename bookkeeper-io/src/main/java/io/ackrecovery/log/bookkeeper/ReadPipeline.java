@@ -1,6 +1,10 @@
 package io.ackrecovery.log.bookkeeper;
 
 import io.ackrecovery.log.LogEntry;
+import io.ackrecovery.log.internal.bookie.EntrySource;
+import io.ackrecovery.log.internal.budget.Claim;
+import io.ackrecovery.log.internal.budget.ReadBudget;
+import io.ackrecovery.log.internal.budget.Room;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -22,22 +26,21 @@ final class ReadPipeline {
     /** A caller that has its entries and does not ask for more within this time loses its part of the budget. */
     static final Duration EXPIRY = Duration.ofSeconds(30);
 
-    private static final int MAX_DEPTH = 64;
     private static final int DEPTH_STEP = 2;
 
     /** A caller that jumps, as over deleted entries, must make this many reads in order for each that it has wasted. */
     private static final int READS_PER_WASTED = 10;
 
-    /** @param left completes when the read is no longer ahead of the caller */
-    private record Ahead(LedgerRead read, long cost, CompletableFuture<Void> left) {}
+    /** @param cost what a read in advance has taken from the budget */
+    private record Request(LedgerRead read, Room room, long cost) {}
 
     private final LedgerReader reader;
-    private final ReadBudget budget;
+
     private final Duration expiry;
-    private final Deque<Ahead> ahead = new ArrayDeque<>();
+    private final Deque<Request> ahead = new ArrayDeque<>();
 
     /** The read that the caller has asked for last, until it ends. An idle log must not keep its entries. */
-    private Optional<LedgerRead> current = Optional.empty();
+    private Optional<Request> current = Optional.empty();
 
     /** The entry after the result of that read; -1 while it has none. */
     private long expected = -1;
@@ -50,16 +53,20 @@ final class ReadPipeline {
     /** Completes when the caller asks for another read. Reads in advance that were planned before are outdated then. */
     private CompletableFuture<Boolean> askedAgain = new CompletableFuture<>();
 
-    ReadPipeline(LedgerReader reader, ReadBudget budget, Duration expiry) {
+    ReadPipeline(LedgerReader reader, Duration expiry) {
         this.reader = reader;
-        this.budget = budget;
+
         this.expiry = expiry;
     }
 
-    /** @param end the first entry that must not be read */
-    LedgerRead read(long first, long end, int maxEntries, int maxBytes) {
+    /**
+     * Returns no entries if the first has found no room.
+     *
+     * @param end the first entry that must not be read
+     */
+    LedgerRead read(long first, long end, int maxEntries, int maxBytes, Claim claim) {
         CompletableFuture<Boolean> call = new CompletableFuture<>();
-        Optional<LedgerRead> previous;
+        Optional<Request> previous;
         boolean continues;
         boolean jumps;
         synchronized (this) {
@@ -71,26 +78,38 @@ final class ReadPipeline {
             previous = current;
         }
         // A caller that has given up a read and asks again keeps its place in the queue, and its reads in advance.
-        Optional<LedgerRead> givenUp = previous.filter(read -> read.first() == first && read.count() <= maxEntries);
-        Optional<LedgerRead> repeated = givenUp.filter(read -> read.isUnsent() || read.isQueued());
-        if (repeated.isEmpty()) {
-            givenUp.ifPresent(LedgerRead::abandon);
+        Optional<Request> givenUp = previous.filter(
+                last -> last.read().first() == first && last.read().count() <= maxEntries);
+        Optional<Request> repeated =
+                givenUp.filter(last -> last.read().isUnsent() || last.read().isQueued());
+        if (repeated.isPresent()) {
+            claim.adopt(repeated.get().room());
+        } else {
+            givenUp.ifPresent(ReadPipeline::drop);
         }
         if ((!continues && givenUp.isEmpty())
                 || nextAhead().filter(next -> next.count() > maxEntries).isPresent()) {
             dropAhead(jumps);
         }
-        LedgerRead read = repeated.or(() -> take(first)).orElseGet(() -> {
+        Request request = repeated.or(() -> take(first, claim)).orElseGet(() -> {
             // After a batch with fewer entries than requested, the reads in advance start later.
             long next = nextAhead().map(LedgerRead::first).orElse(end);
-            return reader.read(first, reader.entriesPerRead(first, next - first, maxEntries, maxBytes), maxBytes, true);
+            int count = reader.entriesPerRead(first, next - first, maxEntries, maxBytes);
+            Room room = claim.newRoom();
+            return new Request(reader.read(first, count, maxBytes, true, room), room, 0);
         });
-        if (!setCurrent(read)) {
+        LedgerRead read = request.read();
+        if (!setCurrent(request)) {
             read.abandon();
         } else if (continues && adjustDepth(read)) {
-            fill(read, end, maxEntries, maxBytes, call);
+            fill(read, end, maxEntries, maxBytes, call, claim);
         }
         CompletableFuture<List<LogEntry>> noted = read.entries().whenComplete((entries, failure) -> {
+            request.room().release();
+            if (failure == null && entries.isEmpty() && !call.isDone()) {
+                // The caller waits for room now, and must hold none meanwhile.
+                dropAhead(false);
+            }
             onEnded(call, failure == null ? first + entries.size() : -1);
             expireUnless(call);
         });
@@ -105,24 +124,24 @@ final class ReadPipeline {
     }
 
     private synchronized Optional<LedgerRead> nextAhead() {
-        return Optional.ofNullable(ahead.peek()).map(Ahead::read);
+        return Optional.ofNullable(ahead.peek()).map(Request::read);
     }
 
-    private Optional<LedgerRead> take(long first) {
-        Ahead taken;
+    private Optional<Request> take(long first, Claim claim) {
+        Request taken;
         synchronized (this) {
             if (ahead.isEmpty() || ahead.element().read().first() != first) {
                 return Optional.empty();
             }
             taken = ahead.remove();
         }
-        taken.left().complete(null);
+        claim.adopt(taken.room());
         taken.read().promote();
-        return Optional.of(taken.read());
+        return Optional.of(taken);
     }
 
-    private synchronized boolean setCurrent(LedgerRead read) {
-        current = Optional.of(read);
+    private synchronized boolean setCurrent(Request request) {
+        current = Optional.of(request);
         return !closed;
     }
 
@@ -139,33 +158,36 @@ final class ReadPipeline {
             return false;
         }
         synchronized (this) {
-            depth = awaited.entries().isDone() ? depth : Math.min(MAX_DEPTH, depth + DEPTH_STEP);
+            // Few large entries fit into one read, so a stock broker's read takes many of them.
+            int likeStock =
+                    reader.isWorthBatches() || depth < 0 ? depth : EntrySource.MAX_SINGLE_READS / awaited.count();
+            depth = awaited.entries().isDone() ? depth : Math.max(likeStock, depth + DEPTH_STEP);
         }
         return true;
     }
 
-    private void fill(LedgerRead awaited, long end, int maxEntries, int maxBytes, CompletableFuture<Boolean> call) {
+    private void fill(
+            LedgerRead awaited, long end, int maxEntries, int maxBytes, CompletableFuture<Boolean> call, Claim claim) {
         long limit = Math.min(end, reader.limitOfAdvance(awaited.first()));
         long from;
         long held;
-        int room;
+        int more;
         synchronized (this) {
             from = ahead.isEmpty() ? awaited.end() : ahead.getLast().read().end();
-            held = ahead.stream().mapToLong(Ahead::cost).sum();
-            room = depth - ahead.size();
+            held = ahead.stream().mapToLong(Request::cost).sum();
+            more = depth - ahead.size();
         }
-        for (; room > 0 && from < limit; room--) {
+        for (; more > 0 && from < limit; more--) {
             // A bookie counts its headers towards the size of a batch. Each batch that it cuts short costs a round
             // trip.
-            int count = reader.entriesPerRead(from, limit - from, maxEntries, maxBytes - maxBytes / 4);
+            int count = reader.entriesPerRead(
+                    from, limit - from, maxEntries, reader.isWorthBatches() ? maxBytes - maxBytes / 4 : maxBytes);
             long cost = reader.cost(count, maxBytes);
-            if (!budget.tryTake(cost, held)) {
+            Room room = claim.roomInAdvance(cost, held).orElse(null);
+            if (room == null) {
                 return;
             }
-            Ahead next = new Ahead(reader.read(from, count, maxBytes, false), cost, new CompletableFuture<>());
-            // A dropped read keeps its part of the budget until the response has arrived.
-            CompletableFuture.allOf(next.read().entries(), next.left())
-                    .whenComplete((both, failure) -> budget.release(cost));
+            Request next = new Request(reader.read(from, count, maxBytes, false, room), room, cost);
             if (!append(next, call)) {
                 drop(next);
                 return;
@@ -178,7 +200,7 @@ final class ReadPipeline {
         }
     }
 
-    private synchronized boolean append(Ahead next, CompletableFuture<Boolean> call) {
+    private synchronized boolean append(Request next, CompletableFuture<Boolean> call) {
         return !closed && !call.isDone() && ahead.add(next);
     }
 
@@ -194,7 +216,7 @@ final class ReadPipeline {
     }
 
     private void dropAhead(boolean afterJump) {
-        List<Ahead> dropped;
+        List<Request> dropped;
         synchronized (this) {
             dropped = List.copyOf(ahead);
             ahead.clear();
@@ -203,8 +225,11 @@ final class ReadPipeline {
         dropped.forEach(ReadPipeline::drop);
     }
 
-    private static void drop(Ahead dropped) {
-        dropped.left().complete(null);
+    /** A dropped read keeps its part of the budget until the response has arrived. */
+    private static void drop(Request dropped) {
+        dropped.read()
+                .entries()
+                .whenComplete((entries, failure) -> dropped.room().release());
         dropped.read().abandon();
     }
 
@@ -215,13 +240,13 @@ final class ReadPipeline {
 
     /** Sends nothing more. */
     void close() {
-        Optional<LedgerRead> last;
+        Optional<Request> last;
         synchronized (this) {
             closed = true;
             askedAgain.complete(true);
             last = current;
         }
         dropAhead(false);
-        last.ifPresent(LedgerRead::abandon);
+        last.ifPresent(ReadPipeline::drop);
     }
 }

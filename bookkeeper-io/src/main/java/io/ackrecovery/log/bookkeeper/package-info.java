@@ -10,12 +10,17 @@
  *
  * <h2>The path of a read</h2>
  *
+ * {@code docs/development/reading.md} has a diagram and all limits.
+ *
  * <ol>
  *   <li>{@code BookKeeperLog} finds the ledger in its {@code LedgerChain}. {@code LedgerOpener} opens that ledger, and
  *       {@code ReaderSlot} keeps it open.
- *   <li>{@code ReadPipeline} requests entries in advance, within the node's {@code ReadBudget}.
+ *   <li>{@code ReadPipeline} requests entries in advance, within the node's budget. That budget, in
+ *       {@code io.ackrecovery.log.internal.budget}, also admits each entry before it is copied. The replay's
+ *       {@code BatchMemory} reports what it holds.
  *   <li>{@code LedgerReader} sizes each {@code LedgerRead}, and submits it to the windows of
- *       {@code io.ackrecovery.log.internal}, which limit the load on each bookie and choose the copy.
+ *       {@code io.ackrecovery.log.internal}, which limit the load on each bookie and choose the copy. There,
+ *       {@code Interleaving} lets logs with large entries take turns.
  *   <li>An {@code EntrySource} makes the requests. That of {@code io.ackrecovery.log.internal.bookie} reads from
  *       single bookies through a {@code ClientLedger}.
  *       {@code HandleSource} reads through any other handle.

@@ -49,6 +49,11 @@ public interface Read {
     /** The bookies that have the entries, the preferred one first. Not empty, and always the same. */
     List<String> copies();
 
+    /** A bookie's read-ahead ends at the first entry that it does not store, so it reads no striped ledger ahead. */
+    default boolean isStriped() {
+        return false;
+    }
+
     /** Whether a request fails in the end if it is not answered. */
     default boolean timesOut() {
         return true;

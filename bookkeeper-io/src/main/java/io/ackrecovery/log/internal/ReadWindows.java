@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,10 @@ public final class ReadWindows {
 
     private static final int DEFAULT_STOCK_THREADS = 8;
     private static final long DEFAULT_MAX_BYTES = 32 << 20;
+
+    /** About one read of a stock broker, with entries of 100 kB. */
+    private static final long BUDGET_PER_LARGE_LOG = 8 << 20;
+
     private static final long TICK = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** A read leaves its copy only to save this much, because each bookie reads ahead in its ledger. */
@@ -56,13 +61,20 @@ public final class ReadWindows {
     private final Map<String, Window> windows = new LinkedHashMap<>();
     private final Set<Window> busy = new LinkedHashSet<>();
     private final Queue<Runnable> effects = new ArrayDeque<>();
-    private final Interleaving interleaving = new Interleaving();
+
+    /** See {@link Interleaving}. Weak, because a log can be closed while it lags. */
+    private final Map<Priority, Interleaving.Lag> lagging = new WeakHashMap<>();
 
     /** Has the log of each read that is not done. */
     private final Multiset<Priority> reading = HashMultiset.create();
 
     private int stockThreads = DEFAULT_STOCK_THREADS;
     private long maxBytes = DEFAULT_MAX_BYTES;
+    private long budgetBytes = Long.MAX_VALUE;
+
+    /** The most windows that were in use at once since all were forgotten. The last busy bookie is likely the slowest. */
+    private int mostBusy = 1;
+
     private int tokens = MAX_TOKENS;
     private long lastNumber;
     private boolean ticking;
@@ -74,7 +86,17 @@ public final class ReadWindows {
 
     /** The windows of all reads that use this BookKeeper client, whichever recovery or tool makes them. */
     public static ReadWindows of(Object client) {
-        return OF_CLIENT.computeIfAbsent(client, first -> new ReadWindows(Timing.SYSTEM));
+        return of(client, Timing.SYSTEM);
+    }
+
+    /** @param timing has an effect only in the first call for a client */
+    public static ReadWindows of(Object client, Timing timing) {
+        return OF_CLIENT.computeIfAbsent(client, first -> new ReadWindows(timing));
+    }
+
+    /** Sets the heap that the logs share for their reads. */
+    public synchronized void matchBudget(long bytes) {
+        budgetBytes = bytes;
     }
 
     /** Lets the windows together begin with the load of a stock broker that has so many replay threads. */
@@ -113,20 +135,24 @@ public final class ReadWindows {
         synchronized (this) {
             long now = timing.nanos();
             ticket = new Ticket(this, read, priority, awaited, hedgeAfter.toNanos(), ++lastNumber);
+            ticket.submittedAt = now;
             reading.add(priority);
+
             enqueue(ticket, choose(ticket.notAsked, now), false, now);
         }
         runEffects();
         return ticket;
     }
 
-    /** The log has read its last entry, so others need not wait for its next read. */
-    public void onLogEnded(Priority log) {
+    /** The log has read a ledger to its end, so others need not wait for its next read at those bookies. */
+    public void onLedgerEnded(Priority log) {
         synchronized (this) {
-            if (!interleaving.forget(log)) {
-                return;
+            long now = timing.nanos();
+            for (Window window : windows.values()) {
+                if (window.interleaving.onLedgerEnded(log)) {
+                    admit(window, now);
+                }
             }
-            List.copyOf(busy).forEach(window -> admit(window, timing.nanos()));
         }
         runEffects();
     }
@@ -178,6 +204,15 @@ public final class ReadWindows {
         return maxBytes / Math.max(1, busy.size());
     }
 
+    /**
+     * How many logs with large entries may read from one bookie. More threads add places only as far as the budget lets
+     * each log fetch what its bookie has read ahead.
+     */
+    private int places() {
+        long logs = Math.max(2, Math.min(stockThreads, budgetBytes / BUDGET_PER_LARGE_LOG));
+        return (int) Math.max(1, logs / mostBusy);
+    }
+
     /** How many logs a stock broker would be reading: one on each thread. */
     private int stockLogs() {
         return Math.max(1, Math.min(stockThreads, reading.elementSet().size()));
@@ -192,7 +227,8 @@ public final class ReadWindows {
         Window window = windows.get(bookie);
         if (window == null || !window.age(now)) {
             forgetIdle(now);
-            window = new Window(bookie, now);
+            mostBusy = windows.isEmpty() ? 1 : mostBusy;
+            window = new Window(bookie, new Interleaving(lagging, now), now);
             windows.put(bookie, window);
         }
         return window;
@@ -222,6 +258,7 @@ public final class ReadWindows {
         ticket.waiting = turn;
         window.add(turn);
         busy.add(window);
+        mostBusy = Math.max(mostBusy, busy.size());
         admit(window, now);
         keepTicking();
     }
@@ -235,14 +272,22 @@ public final class ReadWindows {
     }
 
     private void admit(Window window, long now) {
-        // Only a read can show that a bookie answers again.
-        Predicate<Turn> isAllowed = turn -> !window.isAnswering(now) || interleaving.allows(turn, stockThreads);
-        interleaving.forgetPaused(now);
+        int places = places();
+
+        admit(window, turn -> !window.interleaving.lags(turn) && window.hasPlaceFor(turn, places, now), now);
+        if (!lagging.isEmpty()) {
+            admit(window, turn -> window.hasPlaceFor(turn, places, now), now);
+        }
+        if (window.isIdle()) {
+            busy.remove(window);
+        }
+    }
+
+    private void admit(Window window, Predicate<Turn> isAllowed, long now) {
         for (Optional<Turn> next = window.admit(isAllowed, share(), bytesPerWindow(), now);
                 next.isPresent();
                 next = window.admit(isAllowed, share(), bytesPerWindow(), now)) {
             Turn turn = next.get();
-            interleaving.onServed(turn, now);
             turn.ticket.waiting = null;
             turn.ticket.notAsked.remove(window.bookie);
             turn.ticket.inFlight.add(turn);
@@ -250,9 +295,6 @@ public final class ReadWindows {
         }
         for (Probe probe : window.beginProbes(isAllowed, now)) {
             effects.add(() -> send(probe, window));
-        }
-        if (window.isIdle()) {
-            busy.remove(window);
         }
     }
 
@@ -304,11 +346,6 @@ public final class ReadWindows {
             Ticket ticket = turn.ticket;
             turn.window.onEnded(turn, result, share(), now);
             ticket.inFlight.remove(turn);
-            if (result == Result.COMPLETE || result == Result.PARTIAL) {
-                interleaving.onServed(turn, now);
-            } else {
-                interleaving.forget(ticket.priority);
-            }
             admit(turn.window, now);
             if (result == Result.COMPLETE) {
                 onCompleted(turn);
@@ -361,6 +398,7 @@ public final class ReadWindows {
             ticking = false;
             keepTicking();
             long now = timing.nanos();
+            windows.values().forEach(window -> window.interleaving.forgetPaused(reading::contains, now));
             for (Window window : List.copyOf(busy)) {
                 window.inFlight().forEach(turn -> checkInFlight(turn, now));
                 window.waiting().forEach(turn -> moveIfFaster(turn, now));
@@ -409,6 +447,13 @@ public final class ReadWindows {
                 .toList();
         boolean mayStay = copies.isEmpty() || copies.contains(turn.window.bookie);
         Window best = mayStay ? choose(turn.window, copies, now) : choose(copies, now);
+        if (best == turn.window && !best.interleaving.lags(turn) && !best.hasPlaceFor(turn, places(), now)) {
+            best = copies.stream()
+                    .map(copy -> window(copy, now))
+                    .filter(other -> other.hasFreePlace(places(), now))
+                    .findFirst()
+                    .orElse(best);
+        }
         if (best != turn.window && turn.ticket.waiting == turn) {
             withdraw(turn.ticket);
             enqueue(turn.ticket, best, turn.isHedge, now);

@@ -19,6 +19,7 @@ public final class Ticket {
     @Nullable
     Turn waiting;
 
+    long submittedAt;
     boolean awaited;
 
     /** No further copy is asked once the read is complete or abandoned. */

@@ -9,9 +9,7 @@ final class Turn {
      * window of several ledgers is also answered sooner.
      */
     static final Comparator<Turn> ORDER = Comparator.<Turn, Boolean>comparing(turn -> !turn.ticket.awaited)
-            .thenComparing(turn -> !turn.ticket.priority.urgent())
-            .thenComparingLong(turn -> turn.ticket.priority.entries())
-            .thenComparingLong(turn -> turn.ticket.priority.number())
+            .thenComparing(turn -> turn.ticket.priority, Priority.ORDER)
             .thenComparingLong(turn -> turn.ticket.number);
 
     final Ticket ticket;

@@ -45,6 +45,7 @@ final class Window {
     private static final long COST_OF_SILENCE = Long.MAX_VALUE / 4;
 
     final String bookie;
+    final Interleaving interleaving;
     private final Limit limit;
     private final NavigableSet<Turn> waiting = new TreeSet<>(Turn.ORDER);
 
@@ -72,9 +73,10 @@ final class Window {
 
     private volatile long silentSince;
 
-    Window(String bookie, long now) {
+    Window(String bookie, Interleaving interleaving, long now) {
         this.bookie = bookie;
         limit = new Limit(now);
+        this.interleaving = interleaving;
         usedAt = now;
     }
 
@@ -86,6 +88,19 @@ final class Window {
     void remove(Turn turn) {
         waiting.remove(turn);
         waitingWeight -= turn.entries();
+    }
+
+    /** Only a read can show that a bookie works again, so none waits for a place after a failure or a long silence. */
+    boolean hasPlaceFor(Turn turn, int places, long now) {
+        return failing || (owesResponse && now - silentSince > MAX_PATIENCE) || interleaving.allows(turn, places);
+    }
+
+    /** Whether one more log with large entries would be read at once. */
+    boolean hasFreePlace(int places, long now) {
+
+        return isAnswering(now)
+                && interleaving.hasFreePlace(places)
+                && waiting.stream().allMatch(interleaving::lags);
     }
 
     /** Moves the first waiting turn that is allowed and needs no probe into the window, if it fits. */
@@ -112,6 +127,7 @@ final class Window {
         messages += next.request.messages();
         bytes += next.request.bytes();
         next.sentAt = now;
+        interleaving.onSent(next, now);
         next.testsLimit = weight >= limit.get(share) / (READS + 1);
         if (!owesResponse) {
             owesResponse = true;
@@ -138,7 +154,11 @@ final class Window {
             if (!needsProbe(turn) && isAllowed.test(turn)) {
                 break;
             }
-            if (needsProbe(turn) && turn.ticket.read instanceof Read.OfLedger read && probes.mayProbe(read)) {
+            if (needsProbe(turn)
+                    && turn.ticket.read instanceof Read.OfLedger read
+                    && probes.mayProbe(read)
+                    && isAllowed.test(turn)) {
+                interleaving.onSent(turn, now);
                 begun.add(probes.begin(turn, read, now));
             }
         }
@@ -150,6 +170,9 @@ final class Window {
         usedAt = now;
         if (result.isServed()) {
             onAnswer(now);
+            interleaving.onServed(probe.ticket(), probe.sentAt(), now);
+        } else {
+            interleaving.onFailed(probe.ticket().priority);
         }
     }
 
@@ -193,6 +216,11 @@ final class Window {
             release(turn, now);
             owesResponse &= !inFlight.isEmpty();
             return;
+        }
+        if (result == Result.COMPLETE || result == Result.PARTIAL) {
+            interleaving.onServed(turn.ticket, turn.sentAt, now);
+        } else {
+            interleaving.onFailed(turn.ticket.priority);
         }
         if (result.isServed() && hangs(turn)) {
             hanging.clear();
@@ -238,6 +266,7 @@ final class Window {
             limit.startOver();
         }
         if (idle > KEEPS_DOWN) {
+
             failing = false;
             owesResponse = false;
         }

@@ -68,8 +68,8 @@ class LedgerReaderSimulationTest {
         for (int i = 1; i <= READS; i++) {
             int first = random.nextInt(PAYLOADS.size());
             int count = 1 + random.nextInt(PAYLOADS.size() - first);
-            CompletableFuture<List<LogEntry>> read =
-                    reader.read(first, count, 1_000, true).entries();
+            CompletableFuture<List<LogEntry>> read = reader.read(first, count, 1_000, true, TestReaders.anyRoom())
+                    .entries();
             if (i == READS && random.nextBoolean()) {
                 Answers.of(reader.close());
             }

@@ -2,8 +2,10 @@ package io.ackrecovery.log.bookkeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.reflect.Reflection;
 import io.ackrecovery.log.Answers;
 import io.ackrecovery.log.LogEntry;
+import io.ackrecovery.log.internal.bookie.EntrySource;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
@@ -13,6 +15,8 @@ import java.util.stream.IntStream;
 import org.apache.bookkeeper.client.BKException;
 import org.apache.bookkeeper.client.api.LedgerEntries;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Reads through a handle. {@link BookieRangeTest} covers the reads from bookies. */
 class LedgerReaderTest {
@@ -45,7 +49,7 @@ class LedgerReaderTest {
     }
 
     private static CompletableFuture<List<LogEntry>> read(LedgerReader from, long first, int count) {
-        return from.read(first, count, 1_000, true).entries();
+        return from.read(first, count, 1_000, true, TestReaders.anyRoom()).entries();
     }
 
     private void assertBuffersReleased() {
@@ -133,6 +137,18 @@ class LedgerReaderTest {
         assertThat(reader.entriesPerRead(0, 5, 50, 40)).isEqualTo(5);
         assertThat(reader.entriesPerRead(0, 100, 2, 40)).isEqualTo(2);
         assertThat(reader.entriesPerRead(0, 100, 50, 1)).isEqualTo(1);
+    }
+
+    /** Messages of 10 kB are read in batches of 2 MiB, larger ones singly, and never more than a quarter of a window. */
+    @ParameterizedTest
+    @CsvSource({"10000, 209", "17000, 100", "1000000, 8"})
+    void limitsWhatAReadOfATopicFetches(int messageBytes, int entries) {
+        EntrySource ofHeaders = Reflection.newProxy(
+                EntrySource.class,
+                (self, method, arguments) -> method.getName().equals("entriesPerRead") ? (Object) 1_000 : true);
+
+        assertThat(TestReaders.of(handle, ofHeaders, messageBytes).entriesPerRead(0, 1_000, 1_000, 256 << 10))
+                .isEqualTo(entries);
     }
 
     @Test

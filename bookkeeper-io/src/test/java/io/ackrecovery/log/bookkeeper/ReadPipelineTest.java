@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ackrecovery.log.LogEntry;
+import io.ackrecovery.log.internal.VirtualTiming;
+import io.ackrecovery.log.internal.budget.Claim;
+import io.ackrecovery.log.internal.budget.ReadBudget;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,11 +22,12 @@ class ReadPipelineTest {
 
     private static final int ENTRIES = 2_000;
     private static final int PER_READ = 10;
-    private static final int BYTES = 1_000;
+    private static final int BYTES = 2_000;
     private static final long BUDGET = 25 * BYTES;
 
     private final SlowHandle handle = new SlowHandle();
-    private final ReadBudget budget = new ReadBudget(BUDGET, BUDGET, 0);
+    private final ReadBudget budget = new ReadBudget(BUDGET, BUDGET, 0, new VirtualTiming());
+    private final Claim claim = TestReaders.claimIn(budget);
 
     private record Request(long first, int count, CompletableFuture<LedgerEntries> response) {}
 
@@ -63,13 +67,13 @@ class ReadPipelineTest {
     }
 
     private ReadPipeline pipeline(SlowHandle ledger, Duration expiry) {
-        return new ReadPipeline(TestReaders.of(ledger, 1), budget, expiry);
+        return new ReadPipeline(TestReaders.of(ledger, 1), expiry);
     }
 
     private ReadPipeline afterReads(SlowHandle ledger, int reads) {
         ReadPipeline pipeline = pipeline(ledger, Duration.ofHours(1));
         for (long i = 0; i < reads; i++) {
-            pipeline.read(i * PER_READ, ENTRIES, PER_READ, BYTES);
+            pipeline.read(i * PER_READ, ENTRIES, PER_READ, BYTES, claim);
             ledger.respond(0, ENTRIES);
         }
         return pipeline;
@@ -79,7 +83,7 @@ class ReadPipelineTest {
     void aRetryInAnOutageCostsOneRead() {
         ReadPipeline pipeline = afterReads(handle, 0);
         for (int attempt = 0; attempt < 3; attempt++) {
-            pipeline.read(0, ENTRIES, PER_READ, BYTES);
+            pipeline.read(0, ENTRIES, PER_READ, BYTES, claim);
             assertThat(handle.open).hasSize(1);
             handle.open.remove(0).response().completeExceptionally(new IOException());
         }
@@ -97,8 +101,8 @@ class ReadPipelineTest {
 
     @Test
     void aReplayContinuesWithoutBudget() {
-        while (budget.tryTake(1, 0)) {
-            assertThat(budget.used()).isLessThan(BUDGET);
+        while (claim.roomInAdvance(1, 0).isPresent()) {
+            assertThat(budget.total()).isLessThan(BUDGET);
         }
         afterReads(handle, 30);
 
@@ -109,7 +113,7 @@ class ReadPipelineTest {
     @Test
     void aLedgerThatMayHaveHugeEntriesGetsNoMoreRequestsThanFromPulsar() {
         handle.length = 1L << 30;
-        afterReads(handle, 30).read(30L * PER_READ, ENTRIES, PER_READ, BYTES);
+        afterReads(handle, 30).read(30L * PER_READ, ENTRIES, PER_READ, BYTES, claim);
 
         assertThat(handle.open.stream().mapToInt(Request::count).sum()).isEqualTo(100);
     }
@@ -120,35 +124,35 @@ class ReadPipelineTest {
         handle.open.remove(1).response().completeExceptionally(new IOException());
         handle.respondToAll();
 
-        assertThat(pipeline.read(20, ENTRIES, PER_READ, BYTES).entries()).isCompleted();
-        assertThat(pipeline.read(30, ENTRIES, PER_READ, BYTES).entries()).isCompletedExceptionally();
+        assertThat(pipeline.read(20, ENTRIES, PER_READ, BYTES, claim).entries()).isCompleted();
+        assertThat(pipeline.read(30, ENTRIES, PER_READ, BYTES, claim).entries()).isCompletedExceptionally();
         assertThat(handle.open).isEmpty();
     }
 
     @Test
     void aCallerThatHasStoppedLosesItsBudget() {
         ReadPipeline pipeline = pipeline(handle, Duration.ofMillis(50));
-        pipeline.read(0, ENTRIES, PER_READ, BYTES);
+        pipeline.read(0, ENTRIES, PER_READ, BYTES, claim);
         handle.respondToAll();
-        pipeline.read(PER_READ, ENTRIES, PER_READ, BYTES);
-        assertThat(budget.used()).isPositive();
+        pipeline.read(PER_READ, ENTRIES, PER_READ, BYTES, claim);
+        assertThat(budget.total()).isPositive();
         handle.respondToAll();
 
-        await().until(() -> budget.used() == 0);
+        await().until(() -> budget.total() == 0);
     }
 
     @Test
     void readsInAdvanceAgainAfterAPause() {
         ReadPipeline pipeline = pipeline(handle, Duration.ofMillis(50));
-        pipeline.read(0, ENTRIES, PER_READ, BYTES);
+        pipeline.read(0, ENTRIES, PER_READ, BYTES, claim);
         handle.respondToAll();
-        pipeline.read(PER_READ, ENTRIES, PER_READ, BYTES);
+        pipeline.read(PER_READ, ENTRIES, PER_READ, BYTES, claim);
         handle.respondToAll();
-        await().until(() -> budget.used() == 0);
+        await().until(() -> budget.total() == 0);
 
         int most = 0;
         for (long next = 2 * PER_READ; next < ENTRIES / 2; next += PER_READ) {
-            pipeline.read(next, ENTRIES, PER_READ, BYTES);
+            pipeline.read(next, ENTRIES, PER_READ, BYTES, claim);
             most = Math.max(most, handle.open.size());
             handle.respondToAll();
         }
@@ -162,7 +166,7 @@ class ReadPipelineTest {
         int asked = 0;
 
         for (long next = 0; next < ENTRIES - PER_READ; next += PER_READ + ++asked % 2) {
-            pipeline.read(next, ENTRIES, PER_READ, BYTES);
+            pipeline.read(next, ENTRIES, PER_READ, BYTES, claim);
             handle.respondToAll();
         }
 
@@ -172,9 +176,9 @@ class ReadPipelineTest {
     @Test
     void aCallerThatAsksAgainGetsTheReadThatIsQueued() {
         ReadPipeline pipeline = afterReads(handle, 0);
-        pipeline.read(0, ENTRIES, PER_READ, BYTES);
+        pipeline.read(0, ENTRIES, PER_READ, BYTES, claim);
 
-        LedgerRead again = pipeline.read(0, ENTRIES, PER_READ, BYTES);
+        LedgerRead again = pipeline.read(0, ENTRIES, PER_READ, BYTES, claim);
         handle.respond(0, ENTRIES);
 
         assertThat(again.entries().getNow(List.of())).hasSize(PER_READ);
@@ -191,10 +195,10 @@ class ReadPipelineTest {
             long end = random.nextInt(1, ENTRIES);
             for (long next = 0; next < end; next += random.nextInt(200) == 0 ? random.nextInt(30) : 0) {
                 int limit = random.nextInt(100) == 0 ? random.nextInt(1, 2 * PER_READ) : PER_READ;
-                LedgerRead read = pipeline.read(next, end, limit, BYTES);
+                LedgerRead read = pipeline.read(next, end, limit, BYTES, claim);
                 assertThat(read.count()).as("seed %d", seed).isBetween(1, limit);
                 assertThat(ledger.open).allMatch(request -> request.first() + request.count() <= end);
-                assertThat(budget.used()).isBetween(0L, BUDGET);
+                assertThat(budget.total()).isBetween(0L, BUDGET);
                 while (!read.entries().isDone() && random.nextInt(300) != 0) {
                     respondSomehow(ledger, random);
                 }
@@ -208,7 +212,7 @@ class ReadPipelineTest {
             }
             pipeline.close();
             ledger.respondToAll();
-            assertThat(budget.used()).as("seed %d", seed).isZero();
+            assertThat(budget.total()).as("seed %d", seed).isZero();
             assertThat(ledger.buffers).allMatch(buffer -> buffer.refCnt() == 0);
         }
     }

@@ -1,9 +1,13 @@
 package io.ackrecovery.log.bookkeeper;
 
 import io.ackrecovery.log.bookkeeper.LedgerReader.Lane;
+import io.ackrecovery.log.internal.Priority;
 import io.ackrecovery.log.internal.ReadWindows;
 import io.ackrecovery.log.internal.VirtualTiming;
 import io.ackrecovery.log.internal.bookie.EntrySource;
+import io.ackrecovery.log.internal.budget.Claim;
+import io.ackrecovery.log.internal.budget.ReadBudget;
+import io.ackrecovery.log.internal.budget.Room;
 import io.netty.buffer.ByteBuf;
 import java.time.Duration;
 import org.apache.bookkeeper.client.api.ReadHandle;
@@ -13,18 +17,21 @@ final class TestReaders {
     private TestReaders() {}
 
     static LedgerReader of(ReadHandle handle, long averageBytes) {
-        return of(handle, new HandleSource(handle, "memory", TestReaders::copy), averageBytes);
+        return of(handle, new HandleSource(handle, "memory", ByteBuf::readableBytes), averageBytes);
     }
 
     static LedgerReader of(ReadHandle handle, EntrySource source, long averageBytes) {
         ReadWindows windows = new ReadWindows(new VirtualTiming());
         Lane lane = new Lane(windows, windows.priority(false, 0), Duration.ofSeconds(1));
-        return new LedgerReader(handle, source, averageBytes, lane, new ReadBudget(0, 0, 0));
+        return new LedgerReader(handle, source, averageBytes, lane);
     }
 
-    static byte[] copy(ByteBuf entry) {
-        byte[] payload = new byte[entry.readableBytes()];
-        entry.getBytes(entry.readerIndex(), payload);
-        return payload;
+    /** The read of a tool, which keeps all entries. */
+    static Claim claimIn(ReadBudget budget) {
+        return budget.newAccount(new Priority(false, 0, 0)).claim();
+    }
+
+    static Room anyRoom() {
+        return claimIn(new ReadBudget(0, 0, 0, new VirtualTiming())).newRoom();
     }
 }

@@ -110,7 +110,7 @@ class HangingLedgersTest {
         windows.matchStockThreads(1);
         hanging(1);
         time.advance(ofSeconds(1));
-        largeEntry("b");
+        largeEntry("a");
         largeEntry("a");
         Ticket held = largeEntry("a");
         time.advance(ofMillis(20));

@@ -24,7 +24,7 @@ class ReadWindowsTest {
 
     private record Sent(Read read, String bookie, CompletableFuture<Result> answer) {}
 
-    private final class TestRead implements Read {
+    private class TestRead implements Read {
         private final int entries;
         private final long bytes;
         private final int messages;
@@ -107,7 +107,7 @@ class ReadWindowsTest {
     /** As many logs as may read large entries at once. Each has a read at bookie "a". */
     private List<Priority> largeLogs() {
         List<Priority> logs =
-                Stream.generate(() -> windows.priority(false, 100)).limit(16).toList();
+                Stream.generate(() -> windows.priority(false, 100)).limit(8).toList();
         logs.forEach(log -> submitLargeEntry(log, "a"));
         return logs;
     }
@@ -117,12 +117,12 @@ class ReadWindowsTest {
         List<Priority> earlier = largeLogs();
         Ticket later = submitLargeEntry(windows.priority(false, 100), "a");
         for (int round = 0; round < 10; round++) {
-            answer("a", ofMillis(200), Result.COMPLETE);
+            answer("a", ofMillis(100), Result.COMPLETE);
             earlier.forEach(log -> submitLargeEntry(log, "a"));
         }
         assertThat(later).matches(Ticket::isUnsent).matches(Ticket::isQueued);
 
-        windows.onLogEnded(earlier.get(0));
+        windows.onLedgerEnded(earlier.get(0));
         assertThat(later.isUnsent()).isFalse();
     }
 
@@ -133,6 +133,34 @@ class ReadWindowsTest {
         submitLargeEntry(windows.priority(false, 100), "b");
 
         assertThat(unanswered("b")).hasSize(1);
+    }
+
+    @Test
+    void stripedLedgersNeedNoPlace() {
+        largeLogs();
+
+        Ticket striped = submit(new TestRead(1, 100_000, 1, "a") {
+            @Override
+            public boolean isStriped() {
+                return true;
+            }
+        });
+
+        assertThat(striped.isUnsent()).isFalse();
+    }
+
+    @ParameterizedTest(name = "{0} threads, {1} MiB, {2} entries")
+    @CsvSource({"64, 8, 100, 1", "64, 8, 10, 2", "64, 64, 100, 4", "8, 1024, 100, 4", "64, 1024, 100, 32"})
+    void twoBookiesDivideAsManyPlacesAsThreadsAndBudgetAllow(int threads, long mebibytes, int entries, int places) {
+        windows.matchStockThreads(threads);
+        windows.matchBudget(mebibytes << 20);
+        submit(1, "b");
+
+        for (int log = 0; log < 50; log++) {
+            submitLargeEntry(windows.priority(false, entries), "a");
+        }
+
+        assertThat(unanswered("a")).hasSize(places);
     }
 
     @Test
@@ -232,7 +260,8 @@ class ReadWindowsTest {
         windows.limitBytes(64 << 20);
         windows.matchStockThreads(250);
         for (int i = 0; i < 500; i++) {
-            submit(new TestRead(1, 1 << 20, 1, "bookie" + i % 2));
+            windows.submit(
+                    new TestRead(1, 1 << 20, 1, "bookie" + i % 2), windows.priority(false, 1), true, HEDGE_AFTER);
         }
         answerRounds(3, "bookie0", ofMillis(1));
 

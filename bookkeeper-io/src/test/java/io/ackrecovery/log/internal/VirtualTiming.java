@@ -23,7 +23,7 @@ public final class VirtualTiming implements Timing {
         timers.add(new Timer(now + nanos, made++, task));
     }
 
-    void advance(Duration time) {
+    public void advance(Duration time) {
         long end = now + time.toNanos();
         while (!timers.isEmpty() && timers.element().at() <= end) {
             Timer next = timers.remove();
@@ -33,7 +33,7 @@ public final class VirtualTiming implements Timing {
         now = end;
     }
 
-    boolean hasTimers() {
+    public boolean hasTimers() {
         return !timers.isEmpty();
     }
 }

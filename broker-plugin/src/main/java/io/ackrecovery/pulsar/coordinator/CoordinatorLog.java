@@ -11,6 +11,7 @@ import io.ackrecovery.log.bookkeeper.FailureContext;
 import io.ackrecovery.log.bookkeeper.LogParts;
 import io.ackrecovery.log.bookkeeper.ManagedLedgerLog;
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.log.internal.budget.Budgeted;
 import io.ackrecovery.log.internal.loss.Losses;
 import io.ackrecovery.store.record.CoordinatorRecord.Operation;
 import io.ackrecovery.store.record.CoordinatorRecordReader;
@@ -46,6 +47,7 @@ final class CoordinatorLog extends ForwardingLog {
     CoordinatorLog(LogParts parts, Set<Long> abandoned, Losses losses, CompletableFuture<LogPosition> firstBatch) {
         super(ManagedLedgerLog.over(parts, abandoned, losses, upTo -> {}));
         withDeleted = ManagedLedgerLog.withDeleted(parts, abandoned, losses);
+        ((Budgeted.View) withDeleted).joinBudgetOf((Budgeted.View) log);
         this.firstBatch = firstBatch;
     }
 
@@ -154,16 +156,6 @@ final class CoordinatorLog extends ForwardingLog {
                 .filter(entry -> end.isAfter(entry.position()))
                 .toList();
         return new LogBatch(before, before.isEmpty() || read.next().isAfter(end) ? end : read.next());
-    }
-
-    /** A log then releases what it keeps from tiered storage. */
-    @Override
-    public CompletionStage<Void> confirmOwned() {
-        return firstBatch.isDone()
-                ? Stages.classified(
-                        super.confirmOwned().thenAcceptBoth(withDeleted.confirmOwned(), (one, other) -> {}),
-                        FailureContext.of(name(), "confirm its ownership"))
-                : super.confirmOwned();
     }
 
     @Override

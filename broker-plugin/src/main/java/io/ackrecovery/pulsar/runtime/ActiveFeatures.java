@@ -4,6 +4,7 @@ import io.ackrecovery.pulsar.checkpoint.CheckpointSettings;
 import io.ackrecovery.pulsar.compat.Feature;
 import io.ackrecovery.pulsar.compat.Provider;
 import io.ackrecovery.pulsar.guard.Guard;
+import io.ackrecovery.store.internal.BudgetSize;
 import io.ackrecovery.supervisor.cluster.ClusterPreflight;
 import io.ackrecovery.supervisor.cluster.ClusterSettings;
 import io.ackrecovery.supervisor.settings.SettingsBinder;
@@ -33,7 +34,10 @@ public final class ActiveFeatures implements BiFunction<ServiceConfiguration, Co
             checkCluster(settings.cluster(), warnings);
             warnAboutAddress(settings.cluster().bindAddress(), conf, warnings);
         }
-        return describe(settings, conf);
+        // The broker's heap is not that of this process. These are the defaults of the Helm chart and of Pulsar.
+        String small = budget(settings, 256L << 20);
+        String large = budget(settings, 2L << 30);
+        return describe(settings, conf, small.equals(large) ? small : small + "(-Xmx256m)," + large + "(-Xmx2g)");
     }
 
     private static void checkCluster(ClusterSettings cluster, Consumer<String> warnings) {
@@ -62,7 +66,15 @@ public final class ActiveFeatures implements BiFunction<ServiceConfiguration, Co
         return CLUSTER_KEY.matcher(message).replaceAll(key -> SettingsBinder.camelCase(key.group()));
     }
 
+    private static String budget(BrokerSettings settings, long maxHeap) {
+        return Math.max(1, Math.round(BudgetSize.of(settings.config(), maxHeap).total() / (double) (1 << 20))) + "MiB";
+    }
+
     static String describe(BrokerSettings settings, ServiceConfiguration conf) {
+        return describe(settings, conf, budget(settings, Runtime.getRuntime().maxMemory()));
+    }
+
+    private static String describe(BrokerSettings settings, ServiceConfiguration conf, String budget) {
         List<Provider> providers = Stream.of(Provider.values())
                 .filter(provider -> provider.isActive(conf))
                 .toList();
@@ -74,6 +86,7 @@ public final class ActiveFeatures implements BiFunction<ServiceConfiguration, Co
         boolean hasStores = providers.contains(Provider.SUBSCRIPTIONS);
         return "maxPermits=" + settings.recovery().supervisor().maxPermits()
                 + " skipLostData=" + settings.recovery().skipLostData()
+                + " replayBytes=" + budget
                 + " recovers="
                 + list(providers.stream().map(provider -> provider.name().toLowerCase(Locale.ROOT)))
                 + " replayOnly=" + settings.replayOnly()

@@ -37,6 +37,16 @@ class ActiveFeaturesTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
+            ackRecoveryStoreMaxBatchEntries | 1001  | 16MiB(-Xmx256m),128MiB(-Xmx2g)
+            ackRecoveryStoreMaxBatchBytes   | 1MiB  | 34MiB(-Xmx256m),146MiB(-Xmx2g)
+            ackRecoveryLogReplayBytes       | 40MiB | 40MiB
+            """)
+    void checkShowsTheBudget(String key, String value, String budget) {
+        assertThat(with(key, value)).contains(" replayBytes=" + budget + " ");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
             Interval=2s | after-seek
             MinEntries= | after-seek
             ForSize=true | for-size,after-seek

@@ -1,101 +1,151 @@
 package io.ackrecovery.store.replay;
 
+import com.google.common.collect.Sets;
 import io.ackrecovery.log.LogBatch;
 import io.ackrecovery.log.PendingAckLog;
-import java.util.ArrayDeque;
+import io.ackrecovery.log.internal.budget.Account;
+import io.ackrecovery.log.internal.budget.Budgeted;
+import io.ackrecovery.log.internal.budget.ReadBudget;
+import io.ackrecovery.supervisor.policy.AttemptGivenUp;
+import java.time.Duration;
 import java.util.Collection;
-import java.util.Deque;
+import java.util.IdentityHashMap;
+import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Keeps the batches of one attempt within what their log can {@linkplain PendingAckLog#reserve reserve}. With too little
- * room, the attempt first stops reading ahead, and then reads smaller batches. It never waits for another replay.
- * Sizes are estimates in bytes, from the latest batch.
+ * Keeps the batches of one attempt within the node's {@link ReadBudget}. It sizes each read by the latest batch, and
+ * reports what the batches really take. With too little room, the attempt first stops reading ahead, and then reads
+ * smaller batches. If not even one entry fits, the log's read waits.
  */
 final class BatchMemory {
-
-    /** Besides the payload, in a JVM without compressed pointers. */
-    private static final int ENTRY_BYTES = 96;
-
-    private static final int RECORD_BYTES = 96;
 
     /** Small entries take the most heap for their payload, so a log is assumed to have them until its first batch. */
     private static final int SMALL_PAYLOAD = 48;
 
+    /** How long a target may keep an overdraft that others wait for. It gets this much more after each withdrawal. */
+    private static final Duration PATIENCE = Duration.ofSeconds(1);
+
+    /** The pause after a withdrawal doubles this often. */
+    private static final int MAX_DOUBLINGS = 5;
+
+    private final Setup setup;
+    private final Replay replay;
     private final PendingAckLog log;
-    private final StoreSettings settings;
+    private final Optional<Account> account;
 
-    /** The heap of each batch that is not applied yet, the oldest first. */
-    private final Deque<Long> batches = new ArrayDeque<>();
+    /** The heap of each batch that is not applied yet, in bytes. */
+    private final IdentityHashMap<LogBatch, Long> batches = new IdentityHashMap<>(4);
 
-    private long held;
     private long payloadPerEntry = SMALL_PAYLOAD;
     private long recordsPerEntry = 1;
     private boolean isMeasured;
 
-    BatchMemory(PendingAckLog log, StoreSettings settings) {
-        this.log = log;
-        this.settings = settings;
+    BatchMemory(Setup setup, Replay replay) {
+        this.setup = setup;
+        this.replay = replay;
+        log = replay.slot().log();
+        account = Budgeted.accountOf(log);
+        account.ifPresent(own -> own.setParked(false));
     }
 
     /**
-     * Returns the limit for the payloads of the next read. Empty if a batch must be decoded or applied first, and so never while
-     * none is held.
+     * Returns the limit for the payloads of the next read, which must follow. Empty if a batch must be decoded or applied
+     * first, and so never while none is held.
      */
     OptionalInt reserveRead() {
         if (!isMeasured && !batches.isEmpty()) {
             return OptionalInt.empty();
         }
+        StoreSettings settings = setup.settings();
         long entries = Math.max(1, Math.min(settings.maxBatchEntries(), settings.maxBatchBytes() / payloadPerEntry));
-        long fitting = (log.reserve(held + entries * heapPerEntry()) - held) / heapPerEntry();
-        if (fitting >= entries) {
-            return OptionalInt.of(settings.maxBatchBytes());
+        long each = payloadPerEntry + ReadBudget.ENTRY_BYTES + (recordsPerEntry - 1) * ReadBudget.RECORD_BYTES;
+        long held = held();
+        long fitting = (log.reserve(held + entries * each) - held) / each;
+        if (fitting < entries && !batches.isEmpty()) {
+            return OptionalInt.empty();
         }
-        return batches.isEmpty() ? OptionalInt.of((int) Math.max(1, fitting * payloadPerEntry)) : OptionalInt.empty();
-    }
-
-    private long heapPerEntry() {
-        return payloadPerEntry + ENTRY_BYTES + recordsPerEntry * RECORD_BYTES;
+        account.ifPresent(Account::beginRead);
+        return OptionalInt.of(
+                fitting >= entries ? settings.maxBatchBytes() : (int) Math.max(1, fitting * payloadPerEntry));
     }
 
     void onRead(LogBatch batch) {
-        int entries = batch.entries().size();
+        long entries = batch.entries().size();
+        long payloads = batch.entries().stream()
+                .mapToLong(entry -> entry.payload().length)
+                .sum();
         if (entries > 0) {
-            long payloads = batch.entries().stream()
-                    .mapToLong(entry -> entry.payload().length)
-                    .sum();
             payloadPerEntry = Math.max(1, payloads / entries);
         }
-        batches.add(entries * heapPerEntry());
-        held += batches.getLast();
+        batches.put(batch, payloads + entries * ReadBudget.ENTRY_BYTES);
     }
 
     /** An entry that is decoded to a collection, as a coordinator's is, has that many records. */
     <R> DecodedBatch<R> onDecoded(DecodedBatch<R> batch) {
-        if (!batch.records().isEmpty()) {
+        int entries = batch.records().size();
+        if (entries > 0) {
             long records = batch.records().stream()
                     .mapToLong(entry -> entry instanceof Collection<?> several ? several.size() : 1)
                     .sum();
-            recordsPerEntry = records / batch.records().size();
-            if (!isMeasured) {
-                // The first batch is the only one, and was counted with one record for each entry.
-                keep(0);
-                onRead(batch.batch());
-                isMeasured = true;
-            }
+            recordsPerEntry = records / entries;
+            isMeasured = true;
+            batches.merge(batch.batch(), (records - entries) * ReadBudget.RECORD_BYTES, Long::sum);
         }
         return batch;
     }
 
-    /** All but this many of the latest batches have been applied or dropped. */
-    void keep(int count) {
-        while (batches.size() > count) {
-            held -= batches.remove();
+    /** Forgets the batches that neither of these has any more. */
+    void keep(ReadAhead<?> reads, CurrentBatch<?> target) {
+        Stream<LogBatch> kept = Stream.concat(reads.held(), target.held());
+        batches.keySet().retainAll(kept.collect(Collectors.toCollection(Sets::newIdentityHashSet)));
+        account.ifPresent(own -> own.hold(held(), reads.isReading()));
+    }
+
+    private long held() {
+        long bytes = 0;
+        for (long ofBatch : batches.values()) {
+            bytes += ofBatch;
         }
+        return bytes;
     }
 
     /** Returns to the budget what no batch uses. */
     void releaseUnused() {
-        log.reserve(held);
+        log.reserve(held());
+    }
+
+    /** Other logs can use the room of a read that takes long. Its answer must then find new room. */
+    void onWait(ReadDeadline.Wait wait) {
+        if (wait != ReadDeadline.Wait.SHORT) {
+            releaseUnused();
+        }
+        if (wait == ReadDeadline.Wait.PARKED) {
+            account.ifPresent(own -> own.setParked(true));
+        }
+    }
+
+    /** While the target has a batch. A blocked thread must not keep the logs of other threads from their large entries. */
+    void watchOverdraft() {
+        if (account.filter(Account::isOverdrawn).isPresent()
+                && !setup.timers().isTimerActive(Message.Awaited.OVERDRAFT)) {
+            setup.startDeadline(Message.Awaited.OVERDRAFT, PATIENCE.multipliedBy(1L + replay.yields()));
+        }
+    }
+
+    boolean blocksOthers() {
+        return account.filter(Account::blocksOthers).isPresent();
+    }
+
+    /** The batch was withdrawn for other replays. Returns why the attempt ends, which is no failure. */
+    AttemptGivenUp yieldToOthers() {
+        account.ifPresent(own -> own.yieldFor(PATIENCE.multipliedBy(1L << Math.min(MAX_DOUBLINGS, replay.yields()))));
+        replay.onYielded();
+        String why = "the target of log " + setup.logName() + " is busy, and other replays need its memory";
+        AttemptGivenUp cause = new AttemptGivenUp(why);
+        cause.initCause(new ReplayTargetBusy(why));
+        return cause;
     }
 }

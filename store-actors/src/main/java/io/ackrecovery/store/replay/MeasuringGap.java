@@ -3,9 +3,7 @@ package io.ackrecovery.store.replay;
 import io.ackrecovery.log.LogException;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.LogUnavailable;
-import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.internal.EntrySet;
-import io.ackrecovery.supervisor.RecoveryReport;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -20,10 +18,12 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 final class MeasuringGap extends ReplayPhase {
 
     private final LogException failure;
+    private final ReadDeadline deadline;
 
     private MeasuringGap(Setup setup, Replay replay, int attempt, LogException failure) {
         super(setup, replay, attempt);
         this.failure = failure;
+        deadline = new ReadDeadline(setup, replay, attempt);
     }
 
     static Behavior<Message> enter(Setup setup, Replay replay, int attempt, LogException failure) {
@@ -42,8 +42,7 @@ final class MeasuringGap extends ReplayPhase {
         if (found.isDone()) {
             return report(found.getNow(Set.of()));
         }
-        setup.startDeadline(Message.Awaited.READ, setup.settings().readTimeout());
-        setup.startDeadline(Message.Awaited.WAIT_REPORT, Recovering.WAIT_REPORT_INTERVAL);
+        deadline.start();
         Calls.onSuccess(found, entries -> setup.self().tell(new Message.GapMeasured(attempt, entries)));
         return this;
     }
@@ -62,14 +61,7 @@ final class MeasuringGap extends ReplayPhase {
         if (what != Message.Awaited.WAIT_REPORT) {
             return what == Message.Awaited.READ ? report(Set.of()) : Behaviors.unhandled();
         }
-        PendingAckLog log = replay.slot().log();
-        boolean queued = log.isQueued();
-        if (queued) {
-            setup.startDeadline(Message.Awaited.READ, setup.settings().readTimeout());
-        }
-        log.awaitedStorage()
-                .ifPresent(storage -> setup.report(new RecoveryReport.Waiting(setup.id(), attempt, storage, queued)));
-        setup.startDeadline(Message.Awaited.WAIT_REPORT, Recovering.WAIT_REPORT_INTERVAL);
+        deadline.reportWait();
         return this;
     }
 

@@ -22,6 +22,8 @@ sealed interface Message {
         /** No deadline: time to tell the supervisor what the read waits for. */
         WAIT_REPORT,
         APPLY,
+        /** The target is slow with entries whose memory other replays may need. */
+        OVERDRAFT,
         OWNERSHIP,
         EVIDENCE,
         APPROVAL,
@@ -49,13 +51,16 @@ sealed interface Message {
     /** A successful answer of the log. */
     sealed interface LogAnswer extends AttemptAnswer {}
 
-    record BatchRead(int attempt, LogBatch batch) implements LogAnswer {}
+    /** An answer for {@link Recovering}. */
+    sealed interface BatchAnswer extends AttemptAnswer {}
 
-    record ReadFailed(int attempt, Throwable cause) implements AttemptAnswer {}
+    record BatchRead(int attempt, LogBatch batch) implements LogAnswer, BatchAnswer {}
 
-    record Applied(int attempt) implements AttemptAnswer {}
+    record ReadFailed(int attempt, Throwable cause) implements BatchAnswer {}
 
-    record ApplyFailed(int attempt, Throwable cause) implements AttemptAnswer {}
+    record Applied(int attempt) implements BatchAnswer {}
+
+    record ApplyFailed(int attempt, Throwable cause) implements BatchAnswer {}
 
     record OwnershipConfirmed(int attempt) implements LogAnswer {}
 

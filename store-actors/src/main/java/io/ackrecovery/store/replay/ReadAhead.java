@@ -6,6 +6,7 @@ import io.ackrecovery.log.LogPosition;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Reads ahead for one attempt: one read at a time and a bounded number of batches that wait to be applied. Checks each batch
@@ -105,6 +106,10 @@ final class ReadAhead<R> {
     DecodedBatch<R> poll() {
         decode();
         return waiting.poll();
+    }
+
+    Stream<LogBatch> held() {
+        return Stream.concat(waiting.stream().map(DecodedBatch::batch), undecoded.stream());
     }
 
     /** The number of waiting batches. */

@@ -42,8 +42,9 @@ final class Replay {
     private ApprovedGaps skipped = ApprovedGaps.NONE;
 
     private int attemptsWithoutProgress;
+    private int yields;
     private boolean progressed;
-    private boolean readOutlivesAttempt;
+    private boolean keepsLogOpen;
     private SkippableLoss skippable;
 
     /** What the latest failed read has found unavailable; null if that is not known. */
@@ -149,6 +150,7 @@ final class Replay {
     void applied(int entries, LogPosition last) {
         applied += entries;
         lastApplied = last;
+        yields = 0;
         progressed = true;
     }
 
@@ -159,17 +161,27 @@ final class Replay {
 
     void beginAttempt() {
         progressed = false;
-        readOutlivesAttempt = false;
+        keepsLogOpen = false;
         suspectEntry.beginAttempt();
     }
 
-    /** The next attempt can wait for the same read. Reopening the log would start a slow read over, again and again. */
-    void onReadOutlivesAttempt() {
-        readOutlivesAttempt = true;
+    /** Reopening the log would not help after this attempt. It would start a slow read over, again and again. */
+    void keepLogOpen() {
+        keepsLogOpen = true;
+    }
+
+    /** How often the replay has left its memory to others since it has last applied an entry. */
+    int yields() {
+        return yields;
+    }
+
+    void onYielded() {
+        yields++;
+        keepLogOpen();
     }
 
     void attemptFailed() {
-        attemptsWithoutProgress = progressed || readOutlivesAttempt ? 0 : attemptsWithoutProgress + 1;
+        attemptsWithoutProgress = progressed || keepsLogOpen ? 0 : attemptsWithoutProgress + 1;
         suspectEntry.attemptFailed(progressed);
     }
 

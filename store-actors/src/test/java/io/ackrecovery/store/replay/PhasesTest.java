@@ -134,6 +134,7 @@ class PhasesTest {
         assertThat(outdated().map(Object::getClass).map(Class::getSimpleName))
                 .containsExactlyInAnyOrderElementsOf(concrete(Message.class)
                         .filter(name -> !"FromSupervisor".equals(name))
+                        .distinct()
                         .toList());
         assertThat(commands().stream().map(Object::getClass).map(Class::getSimpleName))
                 .containsExactlyInAnyOrderElementsOf(

@@ -121,8 +121,8 @@ class MutationsSimulationTest {
             inReplay(
                     "Recovering",
                     "continue applying after a failed apply",
-                    "        failure = cause;\n        reads.discard();",
-                    "        failure = cause;"),
+                    "discardRest(target.onFailed(failed.cause()));",
+                    "failure = target.onFailed(failed.cause());"),
             inReplay("ReadAhead", "read ahead without limit", "size() < settings.readAhead()", "size() < 64"),
             inReplay(
                     "Replay",

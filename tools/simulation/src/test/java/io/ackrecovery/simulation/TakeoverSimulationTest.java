@@ -84,7 +84,7 @@ public class TakeoverSimulationTest {
                         "waited(id, report.queued())",
                         "waited(id, false)"),
                 Mutation.inReplay(
-                        "Recovering", "let a waiting read time out", "if (!log.isQueued()) {", "if (true) {"));
+                        "ReadDeadline", "let a waiting read time out", "queued = log.isQueued();", "queued = false;"));
     }
 
     @Tag("long")

@@ -18,7 +18,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
@@ -36,8 +35,11 @@ import org.jspecify.annotations.Nullable;
  * its own.
  */
 final class BookieRange implements EntrySource.Range {
+    /** Stands for an entry that has arrived intact and is not kept. No other copy is asked for it. */
+    private static final LogEntry DROPPED = new LogEntry(LogPosition.EARLIEST, new byte[0]);
+
     private final BookieLedger ledger;
-    private final Function<ByteBuf, byte[]> copy;
+    private final EntryCopy copy;
     private final long first;
     private final int maxBatchBytes;
     private final long expectedBytes;
@@ -48,6 +50,9 @@ final class BookieRange implements EntrySource.Range {
 
     private final int[] failedCopies;
     private final int[] codes;
+    /** The first offset that is not kept. */
+    private int keptUntil;
+
     private boolean isLedgerDenied;
     private int receivedCount;
     private long receivedBytes;
@@ -56,23 +61,17 @@ final class BookieRange implements EntrySource.Range {
     private volatile @Nullable Throwable broken;
 
     /**
-     * @param copy returns the needed bytes of a payload
      * @param maxBatchBytes 0 if the range must be read entry by entry
      * @param expectedBytes of each entry
      */
-    BookieRange(
-            BookieLedger ledger,
-            Function<ByteBuf, byte[]> copy,
-            long first,
-            int count,
-            int maxBatchBytes,
-            long expectedBytes) {
+    BookieRange(BookieLedger ledger, EntryCopy copy, long first, int count, int maxBatchBytes, long expectedBytes) {
         this.ledger = ledger;
         this.copy = copy;
         this.first = first;
         this.maxBatchBytes = maxBatchBytes;
         this.expectedBytes = expectedBytes;
         received = new LogEntry[count];
+        keptUntil = count;
         failedCopies = new int[Math.min(count, MAX_SINGLE_READS)];
         codes = new int[failedCopies.length];
     }
@@ -112,7 +111,7 @@ final class BookieRange implements EntrySource.Range {
     public synchronized List<LogEntry> entries() {
         List<LogEntry> entries = new ArrayList<>(received.length);
         for (LogEntry entry : received) {
-            if (entry == null) {
+            if (entry == null || entries.size() == keptUntil) {
                 break;
             }
             entries.add(entry);
@@ -165,6 +164,12 @@ final class BookieRange implements EntrySource.Range {
         return receivedBytes / Math.max(1, receivedCount);
     }
 
+    @Override
+    public synchronized void release() {
+        keptUntil = 0;
+        Arrays.setAll(received, offset -> received[offset] == null ? null : DROPPED);
+    }
+
     /** Whether a bookie has answered that it lacks an entry, or cannot read it. */
     synchronized boolean hasMetHole() {
         for (int code : codes) {
@@ -187,7 +192,7 @@ final class BookieRange implements EntrySource.Range {
         try {
             ByteBuf payload = ledger.verify(first + offset, stored);
             int bytes = payload.readableBytes();
-            add(offset, new LogEntry(new LogPosition(ledger.id(), first + offset), copy.apply(payload)), bytes);
+            add(offset, isWanted(offset) ? copy.of(payload) : null, bytes);
             return Code.OK;
         } catch (BKException.BKDigestMatchException damaged) {
             return Code.DigestMatchException;
@@ -197,8 +202,20 @@ final class BookieRange implements EntrySource.Range {
         }
     }
 
-    private synchronized void add(int offset, LogEntry entry, int bytes) {
-        received[offset] = entry;
+    private synchronized boolean isWanted(int offset) {
+        return offset < keptUntil && received[offset] == null;
+    }
+
+    private synchronized void add(int offset, byte @Nullable [] payload, int bytes) {
+        if (received[offset] != null) {
+            return;
+        }
+        if (payload == null || offset >= keptUntil) {
+            keptUntil = Math.min(keptUntil, offset);
+            received[offset] = DROPPED;
+        } else {
+            received[offset] = new LogEntry(new LogPosition(ledger.id(), first + offset), payload);
+        }
         receivedCount++;
         receivedBytes += bytes;
     }
@@ -308,6 +325,11 @@ final class BookieRange implements EntrySource.Range {
                     missing * expectedBytes,
                     missing,
                     onResponse -> served(bookie, singles(bookie, onResponse)));
+        }
+
+        @Override
+        public boolean isStriped() {
+            return stripes.step() > 1;
         }
 
         @Override

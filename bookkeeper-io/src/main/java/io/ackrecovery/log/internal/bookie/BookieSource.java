@@ -14,8 +14,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
+import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.bookkeeper.client.BookiesHealthInfo;
@@ -48,7 +50,7 @@ public final class BookieSource implements EntrySource {
 
     private final ReadHandle handle;
     private final BookieLedger.OfClient ledger;
-    private final Function<ByteBuf, byte[]> copy;
+    private final ToIntFunction<ByteBuf> keptBytes;
     private final boolean keepsHeaders;
 
     private final Map<Stripe, List<BookieId>> policyOrder = new ConcurrentHashMap<>();
@@ -67,15 +69,15 @@ public final class BookieSource implements EntrySource {
     private volatile LongPredicate isOmitted = entry -> false;
 
     /**
-     * @param copy returns the needed bytes of a payload
+     * @param keptBytes how many bytes of a payload are needed
      * @param keepsHeaders whether those are only the headers of a message
      */
     public BookieSource(
-            ReadHandle handle, BookieLedger.OfClient ledger, Function<ByteBuf, byte[]> copy, boolean keepsHeaders) {
+            ReadHandle handle, BookieLedger.OfClient ledger, ToIntFunction<ByteBuf> keptBytes, boolean keepsHeaders) {
         this.keepsHeaders = keepsHeaders;
         this.handle = handle;
         this.ledger = ledger;
-        this.copy = copy;
+        this.keptBytes = keptBytes;
     }
 
     @Override
@@ -108,12 +110,18 @@ public final class BookieSource implements EntrySource {
     }
 
     @Override
-    public Range range(long first, int wanted, int maxBatchBytes, long averageBytes) {
+    public Range range(long first, int wanted, int maxBatchBytes, long averageBytes, IntPredicate takeRoom) {
         LedgerMetadata metadata = handle.getLedgerMetadata();
         boolean mayBatch = maxBatchBytes > 0 && !hasHoles && first + wanted - 1 <= handle.getLastAddConfirmed();
         int count = inEnsemble(
                 metadata, first, mayBatch && !isStriped(metadata) ? wanted : Math.min(wanted, MAX_SINGLE_READS));
-        BookieRange range = new BookieRange(ledger, copy, first, count, mayBatch ? maxBatchBytes : 0, averageBytes);
+        BookieRange range = new BookieRange(
+                ledger,
+                EntryCopy.within(keptBytes, takeRoom),
+                first,
+                count,
+                mayBatch ? maxBatchBytes : 0,
+                averageBytes);
         if (isStriped(metadata)) {
             range.omit(isOmitted);
         }

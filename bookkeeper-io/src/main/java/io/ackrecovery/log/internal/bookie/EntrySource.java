@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 
@@ -25,7 +26,7 @@ public interface EntrySource {
         /** One read for each set of bookies that stores a part of the range. None if all entries are omitted. */
         List<? extends Read> parts();
 
-        /** The entries from the first one on, at least one, once all parts are complete. */
+        /** The entries from the first one on, once all parts are complete. Empty only if the first has found no room. */
         List<LogEntry> entries();
 
         /**
@@ -36,6 +37,9 @@ public interface EntrySource {
 
         /** The mean size of the stored entries that have arrived. */
         long averageBytes();
+
+        /** Forgets the entries. An unanswered request to another copy would otherwise keep them until it times out. */
+        void release();
     }
 
     /** The failure of a range that was given up before all copies were asked. A retry can succeed. */
@@ -55,8 +59,9 @@ public interface EntrySource {
     /**
      * @param maxBatchBytes 0 to read entry by entry
      * @param averageBytes the expected size of an entry
+     * @param takeRoom see {@link EntryCopy#within}
      */
-    Range range(long first, int count, int maxBatchBytes, long averageBytes);
+    Range range(long first, int count, int maxBatchBytes, long averageBytes, IntPredicate takeRoom);
 
     /** Lets later ranges return these entry ids as {@link #OMITTED}. Returns false if this source cannot do that. */
     default boolean omit(LongPredicate isOmitted) {

@@ -15,6 +15,8 @@ import io.ackrecovery.log.internal.Reply;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import java.lang.ref.Reference;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -23,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import org.apache.bookkeeper.client.BKException;
 import org.apache.bookkeeper.client.BKException.Code;
@@ -125,6 +128,38 @@ class BookieRangeTest {
 
     private static List<Long> upTo(long end) {
         return LongStream.range(0, end).boxed().toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, false", "3, false", "0, true", "3, true"})
+    void anEntryWithoutRoomEndsTheRangeAndIsNoFailureOfItsCopy(int dropped, boolean batches) {
+        bookies.withBatches.addAll(batches ? List.of(A) : List.of());
+        AtomicInteger offered = new AtomicInteger();
+        EntryCopy copy = EntryCopy.within(ByteBuf::readableBytes, bytes -> offered.getAndIncrement() != dropped);
+        BookieRange range = new BookieRange(bookies, copy, 0, 10, 1 << 20, Long.BYTES);
+        range.addPart(new Stripes(0, 1, List.of(List.of(A, B))), served -> {}, () -> false);
+
+        assertThat(ask(range.parts().get(0), "a")).isEqualTo(Result.COMPLETE);
+
+        assertThat(range.entries())
+                .extracting(entry -> entry.position().entryId())
+                .isEqualTo(upTo(dropped));
+        assertThat(offered).hasValue(dropped + 1);
+        assertThat(range.hasMetHole()).isFalse();
+    }
+
+    @Test
+    void aRequestThatOutlivesItsRangeKeepsNoEntries() {
+        BookieRange range = range(10);
+        Read.Request hanging = range.parts().get(0).requestTo("a");
+        ask(range.parts().get(0), "b");
+        WeakReference<LogEntry> entry = new WeakReference<>(range.entries().get(0));
+
+        range.release();
+        System.gc();
+
+        assertThat(entry.get()).isNull();
+        Reference.reachabilityFence(hanging);
     }
 
     @Test

@@ -7,6 +7,8 @@ import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.internal.offload.TieredStorage;
 import io.ackrecovery.store.internal.Problem;
+import io.ackrecovery.store.replay.ReplayTargetBusy;
+import io.ackrecovery.supervisor.policy.AttemptGivenUp;
 import io.ackrecovery.supervisor.policy.Causes;
 import io.ackrecovery.supervisor.policy.Verdict;
 import io.ackrecovery.supervisor.status.Outcome;
@@ -46,6 +48,10 @@ public final class UnfinishedRecoveries implements RecoveryObserver {
 
     @Override
     public void attemptFailed(String id, int attempt, RecoveryPhase phase, Throwable cause, Verdict verdict) {
+        if (cause instanceof AttemptGivenUp && cause.getCause() instanceof ReplayTargetBusy) {
+            // The replay has left its memory to others, which says nothing about its storage.
+            return;
+        }
         unfinished.computeIfPresent(id, (same, begun) -> new Begun(begun.at(), cause));
     }
 

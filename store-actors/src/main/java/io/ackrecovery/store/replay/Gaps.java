@@ -1,0 +1,56 @@
+package io.ackrecovery.store.replay;
+
+import io.ackrecovery.log.EntryLost;
+import io.ackrecovery.log.LogException;
+import io.ackrecovery.log.LogGap;
+import io.ackrecovery.log.LogLoss;
+import io.ackrecovery.log.LogUnavailable;
+import io.ackrecovery.supervisor.RecoveryReport;
+import io.ackrecovery.supervisor.status.Gap;
+import org.apache.pekko.actor.typed.Behavior;
+
+/** Finds the gaps at both ends of {@link Recovering}: those that the log has already, and the one that a skip would add. */
+final class Gaps {
+
+    private Gaps() {}
+
+    /** The log leaves these entries out without a failure, so they need no verdict. */
+    static void reportGivenUp(Setup setup, Replay replay, int attempt) {
+        for (LogGap lost : replay.slot().log().givenUp()) {
+            Gap gap = LogReplay.describe(lost);
+            if (!replay.gaps().contains(gap)) {
+                replay.remember(gap);
+                setup.records().onSkipped(lost, false);
+                setup.report(new RecoveryReport.Skipped(setup.id(), attempt, gap));
+            }
+        }
+    }
+
+    /**
+     * Records what the failure says about the next entries, and enters the phase that reports or measures it.
+     *
+     * @param wasHeldBack whether the read has timed out before it was sent, which says nothing about its entries
+     */
+    static Behavior<Message> afterFailure(ReplayPhase phase, Throwable cause, ReadAhead<?> reads, boolean wasHeldBack) {
+        Setup setup = phase.setup;
+        Replay replay = phase.replay;
+        if (wasHeldBack && cause instanceof LogUnavailable) {
+            replay.suspectEntry().onHeldBack();
+            return AwaitingVerdict.enter(setup, replay, phase.attempt, cause);
+        }
+        Throwable failure = cause instanceof LogUnavailable unavailable
+                ? replay.suspectEntry().onUnavailable(setup.logName(), reads.from(), reads.requested(), unavailable)
+                : cause;
+        if (failure instanceof LogLoss loss) {
+            replay.onLossInRead(loss, reads.requested());
+        } else if (failure instanceof LogUnavailable unavailable) {
+            replay.onUnavailableRead(replay.slot().log(), unavailable, reads.requested());
+            failure = replay.onUnavailable(unavailable);
+        }
+        // Not for an entry that evidence has found lost: its neighbours are readable.
+        if (replay.skippableEntry().isPresent() && (cause instanceof EntryLost || failure instanceof LogUnavailable)) {
+            return MeasuringGap.enter(setup, replay, phase.attempt, (LogException) cause);
+        }
+        return AwaitingVerdict.enter(setup, replay, phase.attempt, failure);
+    }
+}
