@@ -17,7 +17,7 @@ slow_set=EndingIT,GuardsIT,RepairIT,RepairReadersIT,TakeoverIT,TenantsIT,Throwin
 version_set=AfterReplayIT,AppendsIT,BatchedCoordinatorIT,BrokerTrimmingIT,CheckpointTrimIT,CumulativeCommitIT,ExportIT
 version_set+=,ForeignSegmentIT,GuardCostsIT,GuardsIT,HeldLocksIT,IdleLogIT,InstalledRepairIT,PlainReplayIT,ReplacedSubscriptionIT
 version_set+=,SeekIT,SeekRepairIT,TopicRecoveryIT,UnavailableTopicIT,UnloadIT,WaitingRequestsIT
-version_set+=,LateBatchesIT,OrdinaryTopicsIT
+version_set+=,LargeEntriesIT,LateBatchesIT,OrdinaryTopicsIT
 
 maven() {
   local more

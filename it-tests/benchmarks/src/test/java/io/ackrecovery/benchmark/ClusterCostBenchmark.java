@@ -1,8 +1,8 @@
 package io.ackrecovery.benchmark;
 
-import io.ackrecovery.it.support.BookieSettings;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+import io.ackrecovery.it.support.BookieSettings;
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.ManySubscriptions;
 import io.ackrecovery.it.support.NodeProcesses;

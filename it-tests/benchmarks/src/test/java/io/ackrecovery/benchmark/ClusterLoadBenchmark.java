@@ -1,8 +1,8 @@
 package io.ackrecovery.benchmark;
 
-import io.ackrecovery.it.support.BookieSettings;
 import io.ackrecovery.it.support.Acks;
 import io.ackrecovery.it.support.BookieLoad;
+import io.ackrecovery.it.support.BookieSettings;
 import io.ackrecovery.it.support.OtherReads;
 import io.ackrecovery.it.support.Parallel;
 import io.ackrecovery.it.support.Pause;

@@ -1,7 +1,7 @@
 package io.ackrecovery.benchmark;
 
-import io.ackrecovery.it.support.BookieSettings;
 import io.ackrecovery.benchmark.Rounds.Side;
+import io.ackrecovery.it.support.BookieSettings;
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.ProductionCluster;
 import io.ackrecovery.it.support.TopicWriter;

@@ -1,38 +1,23 @@
 package io.ackrecovery.benchmark;
 
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import java.util.function.ToLongFunction;
 import com.google.common.collect.Lists;
 import io.ackrecovery.it.support.BookieLoad;
 import io.ackrecovery.it.support.BookieSettings;
 import io.ackrecovery.it.support.BrokerCluster;
-import io.ackrecovery.it.support.Compactions;
-import io.ackrecovery.it.support.DirectSubscription;
-import io.ackrecovery.it.support.Parallel;
-import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.ProductionCluster;
-import io.ackrecovery.it.support.SubscriptionLogs;
-import io.ackrecovery.it.support.TopicWriter;
-import io.ackrecovery.it.support.TransactionClient;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
-import org.apache.bookkeeper.mledger.Position;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.pulsar.broker.PulsarService;
-import org.apache.pulsar.broker.service.persistent.PersistentTopic;
-import org.apache.pulsar.client.admin.LongRunningProcessStatus;
 import org.apache.pulsar.client.api.Schema;
-import org.apache.pulsar.client.api.transaction.TxnID;
-import org.apache.pulsar.common.api.proto.CommandSubscribe.InitialPosition;
 
 /** What a healthy broker uses with the plug-in and without it. Each measurement has a new {@link MeasuredBroker}. */
 final class FootprintBenchmark {
@@ -47,7 +32,14 @@ final class FootprintBenchmark {
 
     /** How late the reads of the sick logs are, for each value of {@code --faults}. */
     private static final Map<String, Duration> FAULTS = Map.of(
-            "none", Duration.ZERO, "slow-bookie", Duration.ZERO, "slow", Duration.ofMillis(300), "hanging", Duration.ofDays(1));
+            "none",
+            Duration.ZERO,
+            "slow-bookie",
+            Duration.ZERO,
+            "slow",
+            Duration.ofMillis(300),
+            "hanging",
+            Duration.ofDays(1));
 
     /** Topics that are loaded together, of which so many are sick. */
     private record Topics(String name, int count, int sick) {}
@@ -88,28 +80,37 @@ final class FootprintBenchmark {
         int logs = options.number("--logs", 150);
         int kilobytes = options.number("--kilobytes", 1_000);
         Map<Integer, List<Long>> ledgers = new HashMap<>();
-try (PulsarService writer = cluster.storage()
-                .start(
-                        BrokerCluster.STOCK,
-                        conf -> ProductionCluster.configure(
-                                conf, cluster.storage().metadataUrl()))) {
+        try (PulsarService writer = cluster.storage().start(BrokerCluster.STOCK, conf -> {
+            ProductionCluster.configure(conf, cluster.storage().metadataUrl());
+            conf.setManagedLedgerDefaultEnsembleSize(options.number("--ensemble", 2));
+        })) {
             ColdStartBenchmark.acquireNamespace(writer);
             writer.getAdminClient()
                     .schemas()
                     .createSchema(ColdStartBenchmark.topic(WARM_UP, 0), Schema.INT32.getSchemaInfo());
-            FootprintTopics.write(writer, WARM_UP, 1, new EntryShape(false, 200).entries(2_000).toList());
+            FootprintTopics.write(
+                    writer,
+                    WARM_UP,
+                    1,
+                    new EntryShape(false, 200).entries(2_000).toList());
             FootprintTopics.compactOneSnapshot(writer);
-            FootprintTopics.write(writer, "plain", cases.contains("topics") ? topics * Collections.max(scales) : 0, List.of());
-            FootprintTopics.write(writer, "outlier", cases.contains("outlier") ? logs : 0, FootprintTopics.logWithOutlier());
+            FootprintTopics.write(
+                    writer, "plain", cases.contains("topics") ? topics * Collections.max(scales) : 0, List.of());
+            FootprintTopics.write(
+                    writer, "outlier", cases.contains("outlier") ? logs : 0, FootprintTopics.logWithOutlier());
             FootprintTopics.writeMessages(writer, "messages", cases.contains("messages") ? logs : 0);
             for (int scale : scales) {
                 List<byte[]> log = FootprintTopics.batchedLog(1_000L * kilobytes * scale);
-                ledgers.put(scale, FootprintTopics.write(writer, "log" + scale, cases.contains("takeover") ? logs : 0, log));
+                ledgers.put(
+                        scale,
+                        FootprintTopics.write(writer, "log" + scale, cases.contains("takeover") ? logs : 0, log));
             }
         }
         cluster.flushBookies();
         for (int bookie = 0; bookie < cluster.loads().size(); bookie++) {
-            cluster.loads().get(bookie).watchEntryLogs(cluster.storage().bookies().get(bookie));
+            cluster.loads()
+                    .get(bookie)
+                    .watchEntryLogs(cluster.storage().bookies().get(bookie));
         }
         if (cases.contains("takeover")) {
             for (int scale : scales) {
@@ -129,7 +130,10 @@ try (PulsarService writer = cluster.storage()
                 cluster.setBookieLatency(Duration.ofMillis(Integer.parseInt(millis)));
                 for (int scale : scales) {
                     compareLoads(
-                            "%d topics, %s ms".formatted(topics * scale, millis), new Topics("plain", topics * scale, 0), List.of(), List.of());
+                            "%d topics, %s ms".formatted(topics * scale, millis),
+                            new Topics("plain", topics * scale, 0),
+                            List.of(),
+                            List.of());
                 }
             }
         }
@@ -186,7 +190,9 @@ try (PulsarService writer = cluster.storage()
                     double served = megabytes(BookieLoad::servedBytes);
                     samples.add(side + " ready s", load.seconds());
                     samples.add(side + " served MB", served);
-                    samples.add(side + " bytes read per byte served", served == 0 ? 0 : megabytes(BookieLoad::entryLogBytes) / served);
+                    samples.add(
+                            side + " bytes read per byte served",
+                            served == 0 ? 0 : megabytes(BookieLoad::entryLogBytes) / served);
                     samples.add(side + " peak pinned MiB", load.peakPinnedBytes() / MeasuredBroker.MIB);
                     samples.add(side + " peak heap MiB", load.peakBytes() / MeasuredBroker.MIB);
                     MeasuredBroker.Use after = broker.use();
@@ -272,5 +278,4 @@ try (PulsarService writer = cluster.storage()
         });
         byFigure.forEach((figure, sides) -> findings.add(title + ": " + figure, sides));
     }
-
 }

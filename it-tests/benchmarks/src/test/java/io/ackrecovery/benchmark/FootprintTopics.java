@@ -1,36 +1,25 @@
 package io.ackrecovery.benchmark;
 
-import io.ackrecovery.it.support.BookieSettings;
-import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.Compactions;
 import io.ackrecovery.it.support.DirectSubscription;
 import io.ackrecovery.it.support.Parallel;
 import io.ackrecovery.it.support.Pause;
-import io.ackrecovery.it.support.ProductionCluster;
 import io.ackrecovery.it.support.SubscriptionLogs;
 import io.ackrecovery.it.support.TopicWriter;
 import io.ackrecovery.it.support.TransactionClient;
-import java.io.IOException;
-import java.time.Duration;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import org.apache.bookkeeper.mledger.Position;
+import java.util.stream.Stream;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
 import org.apache.pulsar.client.admin.LongRunningProcessStatus;
-import org.apache.pulsar.client.api.Schema;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.api.proto.CommandSubscribe.InitialPosition;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
-import java.util.stream.Stream;
 
 /** Writes the topics of {@link FootprintBenchmark}. Blocking. */
 final class FootprintTopics {
@@ -59,7 +48,12 @@ final class FootprintTopics {
                 DirectSubscription.await(writer.topic()
                         .createSubscription(TransactionClient.SUBSCRIPTION, InitialPosition.Earliest, false, null));
                 DirectSubscription.await(ColdStartBenchmark.load(broker, topic));
-                long ledger = log.isEmpty() ? -1 : SubscriptionLogs.write(broker, topic, TransactionClient.SUBSCRIPTION, log.size() + 1, log.stream()).get(0).getLedgerId();
+                long ledger = log.isEmpty()
+                        ? -1
+                        : SubscriptionLogs.write(
+                                        broker, topic, TransactionClient.SUBSCRIPTION, log.size() + 1, log.stream())
+                                .get(0)
+                                .getLedgerId();
                 writer.send(null).get(1, TimeUnit.MINUTES);
                 return ledger;
             });

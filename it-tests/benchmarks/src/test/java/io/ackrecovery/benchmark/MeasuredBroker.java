@@ -1,6 +1,5 @@
 package io.ackrecovery.benchmark;
 
-import java.util.Optional;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.base.Stopwatch;
 import io.ackrecovery.it.support.BrokerCluster;
@@ -21,10 +20,10 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.ServiceConfiguration;
 import org.apache.pulsar.broker.service.Topic;
@@ -33,7 +32,7 @@ import org.apache.pulsar.common.allocator.PulsarByteBufAllocator;
 /** A broker alone in its process, which reports what it uses. Blocking. */
 final class MeasuredBroker implements AutoCloseable {
     static final double MIB = 1 << 20;
-static final String REPLAY_THREADS = "numTransactionReplayThreadPoolSize";
+    static final String REPLAY_THREADS = "numTransactionReplayThreadPoolSize";
 
     private static final String RESULT = "result\t";
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -182,7 +181,7 @@ static final String REPLAY_THREADS = "numTransactionReplayThreadPoolSize";
                     .get();
             running.stop();
             peakPinned = Math.max(peakPinned, pinnedBytes());
-Histogram heap = Histogram.take();
+            Histogram heap = Histogram.take();
             peak = Math.max(peak, heap.bytes());
             if (isReady) {
                 return new Load(running.elapsed(TimeUnit.NANOSECONDS) / 1e9, peak, peakPinned);

@@ -1,9 +1,9 @@
 package io.ackrecovery.benchmark;
 
-import io.ackrecovery.it.support.BookieSettings;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.ackrecovery.it.support.BookieSettings;
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.ProductionCluster;
 import java.io.BufferedReader;
@@ -45,7 +45,9 @@ final class Sides implements AutoCloseable {
     Sides(Options options) throws IOException {
         boolean isControl = Boolean.parseBoolean(options.text("--control", "false"));
         for (String side : inOrder(0)) {
-            String provider = (side.equals("ours") && !isControl) || options.hasEarlier() ? BrokerCluster.OURS : BrokerCluster.STOCK;
+            String provider = (side.equals("ours") && !isControl) || options.hasEarlier()
+                    ? BrokerCluster.OURS
+                    : BrokerCluster.STOCK;
             List<String> command = new ArrayList<>();
             command.add(ProcessHandle.current().info().command().orElse("java"));
             command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
@@ -139,7 +141,8 @@ final class Sides implements AutoCloseable {
 
     /** The main loop of a side. Ends with its input. */
     static void serve(Options options) throws Exception {
-        try (ProductionCluster cluster = new ProductionCluster(options.text("--provider", ""), options::configure, BookieSettings.ofPulsar())) {
+        try (ProductionCluster cluster =
+                new ProductionCluster(options.text("--provider", ""), options::configure, BookieSettings.ofPulsar())) {
             Workload workload = switch (options.text("--benchmark", "")) {
                 case "steady" -> new SteadyBenchmark(cluster, options);
                 case "long-replay" -> new LongReplayBenchmark(cluster, options);

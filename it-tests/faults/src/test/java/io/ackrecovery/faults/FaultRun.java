@@ -238,6 +238,9 @@ public final class FaultRun {
         // Pulsar cannot list a transaction unless its topics are loaded.
         admin.topics().getStats(ReplayedLog.TOPIC);
         admin.topics().getStats(DamagedLog.TOPIC);
+        for (String topic : LargeEntries.TOPICS) {
+            admin.topics().getStats(topic);
+        }
         return admin.transactions().getSlowTransactions(0, TimeUnit.SECONDS).values().stream()
                 .filter(transaction ->
                         transaction.timeoutAt <= TimeUnit.SECONDS.toMillis(Application.TRANSACTION_SECONDS))

@@ -12,7 +12,7 @@ import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.awaitility.core.ConditionTimeoutException;
 
-/** A transaction that is open during all faults, with acknowledgements in two logs. These must be replayed each time their topics are loaded. */
+/** A transaction that is open during all faults, with acknowledgements in several logs. These must be replayed each time their topics are loaded. */
 final class LongTransaction {
 
     private static final Duration TIMEOUT = Duration.ofDays(7);
@@ -22,6 +22,7 @@ final class LongTransaction {
     private final Transaction transaction;
     private final ReplayedLog replayed;
     private final DamagedLog damaged;
+    private final LargeEntries large;
 
     LongTransaction(PulsarCluster cluster, PulsarAdmin admin) throws Exception {
         clients = () -> new TransactionClient(cluster.serviceUrl(), Duration.ofSeconds(15));
@@ -29,6 +30,7 @@ final class LongTransaction {
         transaction = client.begin(TIMEOUT);
         replayed = new ReplayedLog(admin, client, transaction);
         damaged = new DamagedLog(cluster, admin, client, transaction, DamagedLog.TOPIC);
+        large = new LargeEntries(client, transaction);
     }
 
     ReplayedLog replayed() {
@@ -45,6 +47,7 @@ final class LongTransaction {
         if (!violations.isEmpty()) {
             return violations;
         }
+        large.closeConsumers();
         try {
             PulsarCluster.awaitRecovery().untilAsserted(this::commit);
         } catch (ConditionTimeoutException refused) {
@@ -52,6 +55,9 @@ final class LongTransaction {
         }
         violations.addAll(check(ReplayedLog.TOPIC, List.of()));
         violations.addAll(check(DamagedLog.TOPIC, damaged.affected()));
+        for (String topic : LargeEntries.TOPICS) {
+            violations.addAll(check(topic, LargeEntries.SIZES));
+        }
         return violations;
     }
 

@@ -1,7 +1,5 @@
 package io.ackrecovery.it.support;
 
-import org.apache.bookkeeper.proto.BookieProtocol;
-import java.util.function.LongFunction;
 import io.netty.channel.Channel;
 import io.netty.channel.group.ChannelGroup;
 import java.lang.reflect.Method;
@@ -9,7 +7,9 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
 import org.apache.bookkeeper.processor.RequestProcessor;
+import org.apache.bookkeeper.proto.BookieProtocol;
 import org.apache.bookkeeper.proto.BookieRequestHandler;
 import org.apache.bookkeeper.proto.BookieServer;
 
@@ -88,7 +88,8 @@ public final class BookieLink {
         Duration more = arguments[0] instanceof BookieProtocol.ReadRequest read
                 ? readDelay.apply((Long) Interception.field(BookieProtocol.Request.class, "ledgerId", read))
                 : Duration.ZERO;
-        passable.thenRun(() -> connection.ctx().executor().schedule(process, latency.plus(more).toNanos(), TimeUnit.NANOSECONDS));
+        passable.thenRun(() ->
+                connection.ctx().executor().schedule(process, latency.plus(more).toNanos(), TimeUnit.NANOSECONDS));
         return null;
     }
 }

@@ -1,6 +1,5 @@
 package io.ackrecovery.it.support;
 
-import java.util.List;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -8,6 +7,7 @@ import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -87,8 +87,8 @@ public final class BookieLoad {
     public void reset(int newReadsPerSecond) {
         readsPerSecond = newReadsPerSecond;
         reads.clear();
-servedBytes.set(0);
-entryLogBytes.set(0);
+        servedBytes.set(0);
+        entryLogBytes.set(0);
         refused.set(0);
         pending.set(0);
         mostPending.set(0);
@@ -124,8 +124,8 @@ entryLogBytes.set(0);
             reads.computeIfAbsent((Long) arguments[0], first -> new AtomicInteger())
                     .incrementAndGet();
             int bytes = ((ByteBuf) result).readableBytes();
-servedBytes.addAndGet(bytes);
-awaitDisk(1 + bytes / BYTES_PER_READ, readsPerSecond);
+            servedBytes.addAndGet(bytes);
+            awaitDisk(1 + bytes / BYTES_PER_READ, readsPerSecond);
         }
         return result;
     }

@@ -24,6 +24,8 @@ public final class BookieSettings {
     /** For benchmarks: what Pulsar's {@code bookkeeper.conf} sets for reads, writes and storage, except the caches. */
     public static ServerConfiguration ofPulsar() {
         ServerConfiguration conf = withSmallCaches();
+        // An entry of 5 MB must fit into half of it.
+        conf.setProperty("dbStorage_writeCacheMaxSizeMb", 16);
         conf.setProperty("dbStorage_readAheadCacheBatchSize", 1_000);
         conf.setProperty("readBufferSizeBytes", 4_096);
         conf.setProperty("flushEntrylogBytes", 32 << 20);

@@ -13,8 +13,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
-import org.apache.bookkeeper.bookie.storage.ldb.DbLedgerStorage;
-import org.apache.bookkeeper.common.allocator.PoolingPolicy;
 import org.apache.bookkeeper.conf.ServerConfiguration;
 import org.apache.bookkeeper.proto.BookieServer;
 import org.apache.pulsar.broker.PulsarService;
@@ -87,8 +85,6 @@ public final class BrokerCluster implements AutoCloseable {
             ensemble.start();
         }
     }
-
-    
 
     /**
      * Starts a broker with one replay thread for all subscriptions, and short ledgers.

@@ -1,6 +1,5 @@
 package io.ackrecovery.it.support;
 
-import org.apache.bookkeeper.conf.ServerConfiguration;
 import com.google.common.cache.Cache;
 import java.io.IOException;
 import java.time.Duration;
@@ -16,6 +15,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
+import org.apache.bookkeeper.conf.ServerConfiguration;
 import org.apache.bookkeeper.discover.RegistrationClient;
 import org.apache.bookkeeper.net.BookieId;
 import org.apache.bookkeeper.proto.BookieServer;
@@ -82,7 +82,8 @@ public final class ProductionCluster implements AutoCloseable {
         this(provider, change, BROKERS, BookieSettings.quick());
     }
 
-    public ProductionCluster(String provider, Consumer<ServiceConfiguration> change, ServerConfiguration ofBookies) throws Exception {
+    public ProductionCluster(String provider, Consumer<ServiceConfiguration> change, ServerConfiguration ofBookies)
+            throws Exception {
         this(provider, change, BROKERS, ofBookies);
     }
 
@@ -95,7 +96,9 @@ public final class ProductionCluster implements AutoCloseable {
         return new ProductionCluster(BrokerCluster.STOCK, conf -> {}, 0, ofBookies);
     }
 
-    private ProductionCluster(String provider, Consumer<ServiceConfiguration> change, int count, ServerConfiguration ofBookies) throws Exception {
+    private ProductionCluster(
+            String provider, Consumer<ServiceConfiguration> change, int count, ServerConfiguration ofBookies)
+            throws Exception {
         this.provider = provider;
         this.change = change;
         try {
