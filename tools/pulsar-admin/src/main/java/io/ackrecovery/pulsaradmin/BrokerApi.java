@@ -192,9 +192,11 @@ final class BrokerApi {
         if (response.getStatusCode() / 100 == 2) {
             return body;
         }
+        // As when a broker interceptor rejects the request.
+        String ofPulsar = body.path("reason").asText(response.getStatusText());
         String reason = response.getStatusCode() == 404 && !body.has("error")
                 ? withoutApi()
-                : Output.escaped(body.path("error").asText(response.getStatusText()));
+                : Output.escaped(body.path("error").asText(ofPulsar));
         throw new PulsarAdminException(reason, null, reason, response.getStatusCode());
     }
 }

@@ -28,6 +28,12 @@ record Reply(Answer answer, int bytes) {
             return new Reply(new Answer(status, body, Map.of(), ""), response.bytes());
         }
         Optional<String> error = Optional.ofNullable(body.path("error").textValue());
+        if (error.isEmpty() && body.hasNonNull("reason") && status != 401 && status != 404) {
+            // Pulsar's format, in which a broker interceptor rejects a request.
+            return unusable(
+                    broker,
+                    "answered with HTTP " + status + ": " + body.get("reason").asText());
+        }
         if (status == 401 || status == 403) {
             // Passing this status on would blame the credentials of the caller.
             return unusable(

@@ -126,7 +126,7 @@ public final class AdminServlet extends GenericServlet {
         HttpServletRequest request = (HttpServletRequest) received;
         AsyncContext async = request.startAsync();
         async.setTimeout(0);
-        Exchange exchange = new Exchange(settings, api, exchanges, timer, async);
+        Exchange exchange = new Exchange(settings, api, exchanges, timer, async, request);
         try {
             String method = request.getMethod();
             List<String> path = path(request.getRequestURI());

@@ -37,7 +37,11 @@ final class Exchange implements ReadListener, EventHub.Watcher {
     private final Exchanges exchanges;
     private final ScheduledExecutorService timer;
     private final AsyncContext async;
+    private final HttpServletRequest filtered;
+
+    /** The container's own stream. That of Pulsar's filter blocks, has no limits, and never calls a listener. */
     private final ServletInputStream in;
+
     private final boolean proxied;
     private final Output output;
     private final ByteArrayOutputStream body = new ByteArrayOutputStream();
@@ -46,13 +50,21 @@ final class Exchange implements ReadListener, EventHub.Watcher {
     private Future<?> deadline;
     private volatile EventHub hub;
 
-    Exchange(AdminSettings settings, Api api, Exchanges exchanges, ScheduledExecutorService timer, AsyncContext async)
+    /** @param filtered the request as the servlet has received it, with the wrappers of all filters */
+    Exchange(
+            AdminSettings settings,
+            Api api,
+            Exchanges exchanges,
+            ScheduledExecutorService timer,
+            AsyncContext async,
+            HttpServletRequest filtered)
             throws IOException {
         this.settings = settings;
         this.api = api;
         this.exchanges = exchanges;
         this.timer = timer;
         this.async = async;
+        this.filtered = filtered;
         this.in = async.getRequest().getInputStream();
         this.proxied = ((HttpServletRequest) async.getRequest()).getHeader("Via") != null;
         this.output = new Output(async, this::ended);
@@ -76,9 +88,18 @@ final class Exchange implements ReadListener, EventHub.Watcher {
 
     @Override
     public void onDataAvailable() throws IOException {
+        readAvailable(in);
+    }
+
+    private void readAvailable(ServletInputStream stream) throws IOException {
         byte[] buffer = new byte[BUFFER_BYTES];
-        while (!answered.get() && in.isReady() && !in.isFinished()) {
-            body.write(buffer, 0, Math.max(0, in.read(buffer)));
+        while (!answered.get() && stream.isReady() && !stream.isFinished()) {
+            int count = stream.read(buffer);
+            if (count < 0) {
+                // The stream of Pulsar 4.0's filter never says that it is finished.
+                return;
+            }
+            body.write(buffer, 0, count);
             if (body.size() > settings.maxBodyBytes()) {
                 respond(tooLarge());
             }
@@ -86,11 +107,29 @@ final class Exchange implements ReadListener, EventHub.Watcher {
     }
 
     @Override
-    public void onAllDataRead() {
+    public void onAllDataRead() throws IOException {
+        if (!answered.get() && body.size() == 0 && announcesBody()) {
+            // A filter has taken the body. The client has sent all of it, so reading the filter's copy cannot block.
+            readAvailable(filtered.getInputStream());
+            if (body.size() == 0 && filtered.getContentLengthLong() > 0) {
+                // Some commands take an empty body for their defaults.
+                respond(Answer.error(
+                        500,
+                        "a broker interceptor or servlet filter has consumed the body, so nothing was done;"
+                                + " it must read with RequestWrapper.getBody()"));
+            }
+        }
+        if (answered.get()) {
+            return;
+        }
         exchanges.answering(this);
         Request complete = request.apply(body.toByteArray());
         startDeadline(api.timeout(complete), () -> respond(Answer.TIMED_OUT));
         api.answer(complete).thenAccept(this::respond);
+    }
+
+    private boolean announcesBody() {
+        return filtered.getContentLengthLong() > 0 || filtered.getHeader("Transfer-Encoding") != null;
     }
 
     @Override
