@@ -174,7 +174,8 @@ final class Loading extends BrokerLog.WithRecovery {
         if (outcome instanceof Outcome.Stopped stopped) {
             if (stopped.cause() instanceof ReplayTargetFailed late && late.getCause() == null) {
                 // The owner waits for a lock, and a stock broker would go on after that.
-                return setup.isCoordinator() ? Stopped.untilCallReturns(setup, load, log, late) : startOver(late);
+                fail(load, setup.isCoordinator() ? late : HandleExceptions.notReplayed(setup.log()));
+                return Stopped.untilCallReturns(setup, load, log, late);
             }
             load.calls().run(() -> load.stopped(stopped.cause()));
             return Stopped.enter(setup, load, log, stopped.cause());
@@ -194,13 +195,9 @@ final class Loading extends BrokerLog.WithRecovery {
     @Override
     Behavior<Command> onFailure(Throwable thrown) {
         setup.loadEndedBy(thrown);
-        return startOver(thrown);
-    }
-
-    /** The unload waits for the end of the recovery, so that its outcome cannot reach the next load. */
-    private Behavior<Command> startOver(Throwable cause) {
+        // The unload waits for the end of the recovery, so that its outcome cannot reach the next load.
         return canHandleRetry()
-                ? unload(HandleExceptions.unexpected(setup.log(), cause))
+                ? unload(HandleExceptions.unexpected(setup.log(), thrown))
                 : unload(HandleExceptions.notReplayed(setup.log())).thenReload();
     }
 

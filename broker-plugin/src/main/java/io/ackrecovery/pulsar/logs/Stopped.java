@@ -19,6 +19,7 @@ final class Stopped extends BrokerLog.WithRecovery {
 
     private final Throwable cause;
     private boolean retried;
+    private boolean awaitsBackoff;
 
     private Stopped(LogContext setup, LoadRequest load, OpenLog log, Throwable cause) {
         super(setup, load, log);
@@ -33,12 +34,17 @@ final class Stopped extends BrokerLog.WithRecovery {
         return new Stopped(setup, load, log, cause);
     }
 
-    /** For a coordinator whose stuck call holds up its reload. It stays listed meanwhile. */
+    /** For a failed load whose stuck call holds up its reload. It stays listed meanwhile. */
     static Behavior<Command> untilCallReturns(LogContext setup, LoadRequest load, OpenLog log, Throwable cause) {
-        fail(load, cause);
         log.close();
         Stopped stopped = new Stopped(setup, load, log, cause);
-        stopped.reload();
+        if (setup.isCoordinator()) {
+            stopped.reload();
+        } else {
+            // Each reload disconnects the topic's clients, and the next load may be as slow.
+            stopped.awaitsBackoff = true;
+            setup.startTimer(TimerKey.RELOAD, setup.nextReloadDelay());
+        }
         return stopped;
     }
 
@@ -57,6 +63,12 @@ final class Stopped extends BrokerLog.WithRecovery {
         if (message instanceof Retry retry) {
             retry.answer().complete(Optional.of(new Accepted(setup.log())));
             reload();
+            return this;
+        }
+        if (awaitsBackoff && message instanceof TimerExpired expired && expired.key() == TimerKey.RELOAD) {
+            if (!retried) {
+                reload();
+            }
             return this;
         }
         if (message instanceof Skip skip) {

@@ -30,6 +30,7 @@ public final class PluginProvider
                 Consumer<ServiceConfiguration> {
 
     private final TransactionPendingAckStoreProvider stock;
+    private final RunningCalls running = new RunningCalls();
 
     /** @param stock Pulsar's default provider, used for topics that are not {@code persistent://} and for storage other than BookKeeper */
     public PluginProvider(TransactionPendingAckStoreProvider stock) {
@@ -87,7 +88,7 @@ public final class PluginProvider
         }
         TopicLog log = recovery.get().found().take(live).orElseGet(live::log);
         Supplier<CompletableFuture<PendingAckStore>> stockStore = () -> stock.newPendingAckStore(subscription);
-        SubscriptionLoadRequest load = new SubscriptionLoadRequest(live, log, recovery.get(), stockStore);
+        SubscriptionLoadRequest load = new SubscriptionLoadRequest(live, log, recovery.get(), running, stockStore);
         return LogLookup.findClaim(live, log, recovery.get())
                 .thenCompose(claim ->
                         LogLookup.claims(live, recovery.get()).newStore(subscription, claim, load::start, stockStore));

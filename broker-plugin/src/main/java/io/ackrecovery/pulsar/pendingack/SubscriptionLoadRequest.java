@@ -29,6 +29,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.apache.bookkeeper.client.BookKeeper;
@@ -47,6 +48,8 @@ final class SubscriptionLoadRequest implements LoadRequest {
     private final TopicLog log;
     private final BrokerSupervision recovery;
     private final OwnerCalls calls;
+    private final RunningCalls running;
+    private final AtomicBoolean awaitsReload = new AtomicBoolean();
     private final Supplier<CompletableFuture<PendingAckStore>> stock;
     private final HandleTarget target = new HandleTarget(Ticker.system());
     private final CompletableFuture<PendingAckStore> answer = new CompletableFuture<>();
@@ -61,10 +64,12 @@ final class SubscriptionLoadRequest implements LoadRequest {
             LiveSubscription subscription,
             TopicLog log,
             BrokerSupervision recovery,
+            RunningCalls running,
             Supplier<CompletableFuture<PendingAckStore>> stock) {
         this.subscription = subscription;
         this.log = log;
         this.recovery = recovery;
+        this.running = running;
         this.stock = stock;
         calls = recovery.newCalls(log.name());
     }
@@ -148,7 +153,8 @@ final class SubscriptionLoadRequest implements LoadRequest {
     }
 
     /** Called by the handle's store when the handle requests the replay. */
-    void replayInto(PendingAckHandleImpl handle, Executor executor, ActorPendingAckStore store) {
+    void replayInto(PendingAckHandleImpl handle, Executor ofHandle, ActorPendingAckStore store) {
+        Executor executor = running.into(subscription.topic(), ofHandle);
         MLPendingAckReplyCallBack callBack = new MLPendingAckReplyCallBack(handle);
         ManagedCursor cursor = subscription.subscription().getCursor();
         ReplayedHandle replayed = new ReplayedHandle(handle, callBack, cursor);
@@ -230,9 +236,19 @@ final class SubscriptionLoadRequest implements LoadRequest {
         }
     }
 
+    /** Leaves the topic open while the replay of any of its subscriptions is stuck in it. */
     @Override
     public void reload() {
-        subscription.reloadTopic();
+        if (!awaitsReload.getAndSet(true)) {
+            running.whenReturned(subscription.topic()).thenRun(() -> calls.run(this::reloadIfInUse));
+        }
+    }
+
+    private void reloadIfInUse() {
+        awaitsReload.set(false);
+        if (closedReason().isEmpty()) {
+            subscription.reloadTopic();
+        }
     }
 
     CheckpointSchedule checkpoints() {

@@ -8,6 +8,7 @@ import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RecoveryResource;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.lines.Release;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.apache.bookkeeper.mledger.ManagedLedger;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
+import org.apache.pulsar.client.api.Consumer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
@@ -155,6 +157,7 @@ class HeldLocksIT {
                             .anyMatch(line ->
                                     line.contains("ReplayTargetFailed") && line.contains(String.valueOf(owner.id)))));
             new RecoveryResource(ours, coordinator.logs().get(0)).await("stopped");
+            new RecoveryResource(ours, both.get(0).logs().get(1)).await("stopped");
             assertThat(locks.waiting()).noneMatch(PulsarTap::isOfActors);
         }
 
@@ -166,6 +169,41 @@ class HeldLocksIT {
         synchronized (lock) {
             assertThat(passed).hasSize(2);
         }
+    }
+
+    @Test
+    void aTopicStaysOpenWhileTheReplayOfOneSubscriptionIsStuck() throws Exception {
+        OwningTopic owner = new OwningTopic(ours);
+        long ofLog = owner.ledgers.get(1);
+        ours.tap().failReads(ofLog, Integer.MAX_VALUE);
+        RecoveryResource recovery = new RecoveryResource(ours, owner.logs().get(1));
+        try (Consumer<Integer> other = ours.client().subscribe(owner.name, "other")) {
+            PersistentTopic topic = topicOf(owner);
+            ours.client().deliveredBefore(other, 7);
+            Pause.until(() -> recovery.get().path("lastCause").asText().contains("LogUnavailable"));
+            try (HeldLocks locks =
+                    new HeldLocks(List.of(ours.subscription(owner.name).getCursor()))) {
+                ours.tap().failReads(ofLog, 0);
+                Pause.until(() -> topic.isClosingOrDeleting()
+                        || recovery.get().path("phase").asText().equals("stopped"));
+                recovery.retry();
+
+                // Longer than the backoff of a reload.
+                Awaitility.await()
+                        .during(Duration.ofSeconds(2))
+                        .atMost(Pause.TIMEOUT)
+                        .failFast(topic::isClosingOrDeleting)
+                        .untilAsserted(() -> {
+                            other.redeliverUnacknowledgedMessages();
+                            assertThat(ours.client().deliveredBefore(other, 7)).hasSize(7);
+                        });
+                assertThat(recovery.get().path("lastCause").asText()).contains("ReplayTargetFailed");
+                assertThat(locks.waiting()).isNotEmpty().noneMatch(PulsarTap::isOfActors);
+            }
+            Pause.until(() -> owner.ready().isPresent());
+        }
+        owner.use();
+        owner.useAgainAndRemove();
     }
 
     /** Owners that share an executor have only one waiting thread between them. */
