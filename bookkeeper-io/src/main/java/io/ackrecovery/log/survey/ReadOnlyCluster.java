@@ -149,6 +149,11 @@ public final class ReadOnlyCluster implements AutoCloseable {
 
     /** All matching logs. Unlike {@link #find(LogFilter, Set)}, includes topics whose snapshots are unavailable. */
     public CompletionStage<LogListing> list(LogFilter filter) {
+        return list(filter, EnumSet.allOf(LogKind.class));
+    }
+
+    /** Like {@link #list(LogFilter)}, for logs of these kinds. Reads snapshots only if they include topics. */
+    public CompletionStage<LogListing> list(LogFilter filter, Set<LogKind> kinds) {
         Map<String, LogException> undecided = new ConcurrentHashMap<>();
         Map<String, CompletableFuture<Void>> schemas = new ConcurrentHashMap<>();
         Function<String, CompletableFuture<Void>> requireSchemas = log -> schemas.computeIfAbsent(
@@ -157,7 +162,7 @@ public final class ReadOnlyCluster implements AutoCloseable {
         LogDirectory directory = new LogDirectory(store, stored, filter);
         CompletionStage<List<FoundLog>> found = find(
                 directory,
-                EnumSet.allOf(LogKind.class),
+                kinds,
                 log -> snapshots
                         .checkSegmentsTopic(LogKind.topicOf(log))
                         .thenCompose(usable -> snapshots.checkForTransactions(LogKind.topicOf(log)))

@@ -1,5 +1,6 @@
 package io.ackrecovery.cli;
 
+import io.ackrecovery.cli.internal.TopicEntries;
 import io.ackrecovery.log.survey.ClusterAddress;
 import io.ackrecovery.log.survey.ReadOnlyCluster;
 import java.nio.file.Path;
@@ -39,6 +40,13 @@ public final class PulsarClusterOptions {
     @Mixin
     private LegacyOptions legacy;
 
+    private TopicEntries topicEntries = TopicEntries.PLAIN;
+
+    /** Valid after {@link #address}: the file can be a pipe, so it is read once. The result is of an internal type. */
+    public TopicEntries topicEntries() {
+        return topicEntries;
+    }
+
     public boolean isGiven() {
         return brokerConf != null || metadataUrl != null;
     }
@@ -56,6 +64,7 @@ public final class PulsarClusterOptions {
             throw CommandFailed.usage("--connect-timeout " + connectTimeout.toSeconds() + "s: must be from 1s to 10m");
         }
         Properties conf = brokerConf == null ? new Properties() : BrokerConfFile.read(brokerConf);
+        topicEntries = TopicEntries.of(conf);
         legacy.applyTo(conf, brokerConf == null ? System.getenv() : Map.of());
         if (metadataUrl != null) {
             validate("--metadata-url:", () -> ClusterAddress.of(metadataUrl));

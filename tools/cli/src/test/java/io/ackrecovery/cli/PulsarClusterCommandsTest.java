@@ -427,6 +427,29 @@ class PulsarClusterCommandsTest {
     }
 
     @Test
+    void withPayloadProcessorsNoEntryOfATopicIsDecoded() throws Exception {
+        String setting = "brokerEntryPayloadProcessors";
+        String with = "--broker-conf=" + Files.writeString(folder.resolve("with.conf"), setting + "=a.Cipher");
+        String empty = "--broker-conf=" + Files.writeString(folder.resolve("empty.conf"), setting + "= ");
+        String first = json(run("inspect", "shop/n/sold", empty, "--output=json", "--confirm-after=0s"))
+                .get("first")
+                .asText();
+
+        Ran entry = run("inspect", "shop/n/sold", with, "--entry=" + first, "--output=json");
+        Ran subscription = run("inspect", LOG, with, "--output=json", "--confirm-after=0s");
+        Ran partitions = run("inspect", "parts", with);
+        Ran onlyTopics = run("audit", "--tenant=shop", with);
+
+        assertThat(json(entry).get("payload").asText()).startsWith("0e01");
+        assertThat(json(entry).get("records").isNull()).isTrue();
+        assertThat(json(subscription).get("openTransactions")).hasSize(2);
+        assertThat(List.of(entry, subscription, partitions, onlyTopics))
+                .allMatch(ran -> ran.err().size() == 1 && ran.err().get(0).contains(setting))
+                .map(Ran::code)
+                .containsExactly(0, 0, 1, 1);
+    }
+
+    @Test
     void anErrorNamesTheKeyAndTheBrokerConf() throws Exception {
         Path conf = Files.writeString(folder.resolve("broker.conf"), "metadataStoreUrl=");
 

@@ -158,8 +158,13 @@ final class Repair {
     }
 
     private Survey examine() {
+        UnloadedLogs unloaded = new UnloadedLogs(broker, new Calls(work.reader(), Work.TIMEOUT));
+        // First, because the brokers report a payload processor only as a provider that has no effect.
+        unloaded.blindSpot().ifPresent(reason -> {
+            throw new RepairStopped("The repair cannot examine every ledger: " + reason + ".");
+        });
         brokers.facts();
-        Survey survey = newSurvey();
+        Survey survey = newSurvey(unloaded);
         survey.named().requireOthersRunning();
         named = Optional.of(survey.named());
         scope = Work.await(survey.logs().inUse(request.filter()));
@@ -202,11 +207,7 @@ final class Repair {
                 .toList();
     }
 
-    private Survey newSurvey() {
-        UnloadedLogs unloaded = new UnloadedLogs(broker, new Calls(work.reader(), Work.TIMEOUT));
-        unloaded.blindSpot().ifPresent(reason -> {
-            throw new RepairStopped("The repair cannot examine every ledger: " + reason + ".");
-        });
+    private Survey newSurvey(UnloadedLogs unloaded) {
         StoredMetadata stored = Work.await(unloaded.open()).metadata();
         BookKeeper client = (BookKeeper) stored.client();
         NamedBookies bookies = new NamedBookies(

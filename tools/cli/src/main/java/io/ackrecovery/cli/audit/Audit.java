@@ -9,6 +9,7 @@ import io.ackrecovery.cli.Replays;
 import io.ackrecovery.cli.hanging.HangingCheck;
 import io.ackrecovery.cli.hanging.HangingReport;
 import io.ackrecovery.cli.hanging.Suspects;
+import io.ackrecovery.cli.internal.TopicEntries;
 import io.ackrecovery.log.LogException;
 import io.ackrecovery.log.internal.loss.EmptiedBookieSearch;
 import io.ackrecovery.log.internal.loss.EmptiedBookies;
@@ -64,7 +65,7 @@ record Audit(
             return AuditReport.of(
                     options.address().metadataUrl(),
                     options.shard(),
-                    AuditScope.of(options.filter(), options.bookies()),
+                    AuditScope.of(options.filter(), options.bookies()).with(options.topicEntries()),
                     options.skipLostData(),
                     started,
                     Duration.between(started, clock.instant()),
@@ -90,7 +91,7 @@ record Audit(
     }
 
     private List<LogReport> examine(ReadOnlyCluster cluster, Suspects suspects) throws InterruptedException {
-        LogListing listing = Await.result(cluster.list(options.filter()), LIST_TIMEOUT);
+        LogListing listing = Await.result(cluster.list(options.filter(), options.kinds()), LIST_TIMEOUT);
         requireMatch(listing.logs());
         requireKnownBookies(cluster, listing.logs());
         List<FoundLog> found = listing.logs().stream()
@@ -118,7 +119,11 @@ record Audit(
     private void requireMatch(List<FoundLog> logs) {
         if (logs.isEmpty() && !options.filter().equals(LogFilter.ALL)) {
             throw CommandFailed.usage("no log matches " + options.filter().pattern()
-                    + ", so nothing was examined; check the names (only topics that had transactions have logs)");
+                    + ", so nothing was examined; check the names ("
+                    + (options.topicEntries() == TopicEntries.PLAIN
+                            ? "only topics that had transactions have logs"
+                            : "topics are left out, because " + TopicEntries.REASON)
+                    + ")");
         }
     }
 

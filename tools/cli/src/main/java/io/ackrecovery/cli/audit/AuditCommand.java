@@ -157,7 +157,14 @@ public final class AuditCommand implements Callable<Integer> {
             throw CommandFailed.usage("--bookie needs the id of a bookie");
         }
         AuditOptions options = new AuditOptions(
-                cluster.address(), filter.filter(), Shard.parse(shard), parallelism, skipLostData, logTimeout, ids);
+                cluster.address(),
+                cluster.topicEntries(),
+                filter.filter(),
+                Shard.parse(shard),
+                parallelism,
+                skipLostData,
+                logTimeout,
+                ids);
         Config loaded = settingsOptions.load(Replays.defaults(options.parallelism()));
         RecoverySettings settings = Settings.recovery(loaded);
         if (settingsOptions.isVerbose()) {
@@ -171,7 +178,14 @@ public final class AuditCommand implements Callable<Integer> {
         InstantSource clock = InstantSource.system();
         LogAccess access =
                 new LogAccess(options.address(), loaded, settings, observer, parallelism, logTimeout, skipLostData);
-        Audit audit = new Audit(options, loaded, settings, observer, clock, hanging.check(access, clock), progress);
+        Audit audit = new Audit(
+                options,
+                loaded,
+                settings,
+                observer,
+                clock,
+                hanging.check(access, options.topicEntries(), clock),
+                progress);
         return Await.interruptibly(audit::run);
     }
 

@@ -1,6 +1,8 @@
 package io.ackrecovery.cli.audit;
 
 import io.ackrecovery.cli.CommandFailed;
+import io.ackrecovery.cli.internal.TopicEntries;
+import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.survey.ClusterAddress;
 import io.ackrecovery.log.survey.LogFilter;
 import java.time.Duration;
@@ -15,6 +17,7 @@ import java.util.Set;
  */
 record AuditOptions(
         ClusterAddress address,
+        TopicEntries topicEntries,
         LogFilter filter,
         Shard shard,
         int parallelism,
@@ -32,5 +35,11 @@ record AuditOptions(
             throw CommandFailed.usage("--log-timeout " + logTimeout.toSeconds() + "s: must be from 1s to 24h");
         }
         bookies = Set.copyOf(bookies);
+    }
+
+    Set<LogKind> kinds() {
+        return topicEntries == TopicEntries.PLAIN
+                ? Set.of(LogKind.values())
+                : Set.of(LogKind.PENDING_ACKS, LogKind.COORDINATOR);
     }
 }

@@ -1,5 +1,6 @@
 package io.ackrecovery.cli.audit;
 
+import io.ackrecovery.cli.internal.TopicEntries;
 import io.ackrecovery.log.survey.LogFilter;
 import java.util.List;
 import java.util.Objects;
@@ -41,6 +42,21 @@ record AuditScope(String topics, List<String> bookies, List<String> notExamined)
         return new AuditScope(filter.pattern(), List.copyOf(bookies), notExamined);
     }
 
+    AuditScope with(TopicEntries entries) {
+        return entries == TopicEntries.PLAIN
+                ? this
+                : new AuditScope(
+                        topics,
+                        bookies,
+                        notExamined.stream()
+                                .map(what -> what.equals(OTHER_TOPICS) ? TopicEntries.LEFT_OUT : what)
+                                .toList());
+    }
+
+    boolean omitsTopicEntries() {
+        return notExamined.contains(TopicEntries.LEFT_OUT);
+    }
+
     boolean coversAllTopics() {
         return topics.equals(LogFilter.ALL.pattern());
     }
@@ -51,6 +67,7 @@ record AuditScope(String topics, List<String> bookies, List<String> notExamined)
 
     /** The filter and the bookies as text, which is equal for all shards of one audit. */
     String selection() {
-        return "topics " + topics + (bookies.isEmpty() ? "" : ", bookies " + String.join(", ", bookies));
+        return "topics " + topics + (bookies.isEmpty() ? "" : ", bookies " + String.join(", ", bookies))
+                + (omitsTopicEntries() ? ", with " + TopicEntries.SETTING : "");
     }
 }

@@ -3,7 +3,10 @@ package io.ackrecovery.cli.audit;
 import io.ackrecovery.cli.Colors;
 import io.ackrecovery.cli.TerminalText;
 import io.ackrecovery.cli.audit.LogReport.Kind;
+import io.ackrecovery.cli.hanging.HangingReport;
 import io.ackrecovery.cli.hanging.HangingTable;
+import io.ackrecovery.cli.internal.TopicEntries;
+import io.ackrecovery.log.LogRefused;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.internal.loss.EmptiedBookies;
 import io.ackrecovery.log.survey.LogFilter;
@@ -66,7 +69,12 @@ final class AuditTable {
         hanging.print(report.hanging());
 
         summary(report);
-        hanging.printConclusion(report.hanging());
+        if (report.scope().omitsTopicEntries() && report.hanging().equals(HangingReport.NONE)) {
+            out.println("No hanging transaction was found in subscriptions and coordinators.");
+            out.println("For loaded topics, run: pulsar-admin ack-recovery find-hanging");
+        } else {
+            hanging.printConclusion(report.hanging());
+        }
     }
 
     private void printEmptiedBookies(AuditReport report) {
@@ -270,7 +278,9 @@ final class AuditTable {
         if (report.unknown() > 0) {
             return paint.waiting("NOT every log could be read: " + whyUnknown(report) + ".");
         }
-        String every = report.scope().coversAllTopics() && report.shard().equals(Shard.ALL)
+        String every = report.scope().coversAllTopics()
+                        && !report.scope().omitsTopicEntries()
+                        && report.shard().equals(Shard.ALL)
                 ? "Every log"
                 : "Every examined log";
         long lacking = report.logs().stream()
@@ -312,6 +322,9 @@ final class AuditTable {
         }
         if (log.cause() != null && log.cause().isRefusal()) {
             return "access was refused, as with a wrong managedLedgerPassword";
+        }
+        if (log.kind() == Kind.topic && log.cause() != null && log.cause().is(LogRefused.class)) {
+            return "see the causes above, and pass --broker-conf if the brokers set " + TopicEntries.SETTING;
         }
         return log.cause() != null && log.cause().is(LogUnavailable.class)
                 ? "bookies or metadata are unreachable"

@@ -13,6 +13,7 @@ import io.ackrecovery.store.internal.Problem;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Why a log would not load.
@@ -77,8 +78,9 @@ record CauseReport(
     /** Whether access was refused. The class of that failure also stands for unknown exceptions. */
     boolean isRefusal() {
         return is(LogRefused.class)
-                && !OfflineAdvice.of(LogRefused.unexpected(message, null), LogKind.PENDING_ACKS)
-                        .equals(remedy);
+                && Stream.of(LogKind.values())
+                        .map(log -> OfflineAdvice.of(LogRefused.unexpected(message, null), log))
+                        .noneMatch(ofUnknown -> ofUnknown.equals(remedy));
     }
 
     boolean is(Class<? extends Throwable> type) {

@@ -143,6 +143,7 @@ record Finding(
         }
         boolean fails = kind != HangingKind.OVERDUE
                 && participants.entrySet().stream()
+                        .filter(each -> !each.getValue().equals(ParticipantState.Unreadable.TRANSFORMED))
                         .anyMatch(each -> ParticipantReport.of(id, each.getKey(), each.getValue())
                                 .state()
                                 .fails());

@@ -1,6 +1,7 @@
 package io.ackrecovery.cli.hanging;
 
 import io.ackrecovery.cli.CommandFailed;
+import io.ackrecovery.cli.internal.TopicEntries;
 import java.time.Duration;
 import java.time.InstantSource;
 import picocli.CommandLine.Option;
@@ -26,11 +27,16 @@ public final class HangingOptions {
 
     /** @throws CommandFailed if an option is invalid */
     public HangingCheck check(LogAccess access, InstantSource clock) {
+        return check(access, TopicEntries.PLAIN, clock);
+    }
+
+    /** For the commands of this project only, because {@link TopicEntries} is no API. */
+    public HangingCheck check(LogAccess access, TopicEntries topicEntries, InstantSource clock) {
         if (pause.compareTo(MAX_PAUSE) > 0) {
             throw CommandFailed.usage("--confirm-after " + pause.toSeconds() + "s: must be from 0s to 1h");
         }
         return new HangingCheck(
-                () -> StoredTransactionLogs.connect(access),
+                () -> StoredTransactionLogs.connect(access, topicEntries),
                 access.parallelism(),
                 access.timeout(),
                 grace,

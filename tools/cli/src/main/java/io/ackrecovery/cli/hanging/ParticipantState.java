@@ -1,5 +1,6 @@
 package io.ackrecovery.cli.hanging;
 
+import io.ackrecovery.cli.internal.TopicEntries;
 import io.ackrecovery.log.survey.ParticipantLog;
 import io.ackrecovery.store.hanging.Decision;
 import io.ackrecovery.store.hanging.Trace;
@@ -23,7 +24,10 @@ sealed interface ParticipantState {
 
     record Absent(ParticipantLog.Missing missing) implements ParticipantState {}
 
-    record Unreadable(String cause) implements ParticipantState {}
+    record Unreadable(String cause) implements ParticipantState {
+        /** A topic that brokers can read, but this command cannot. */
+        static final Unreadable TRANSFORMED = new Unreadable("not examined, because " + TopicEntries.REASON);
+    }
 
     /**
      * What one transaction holds back.

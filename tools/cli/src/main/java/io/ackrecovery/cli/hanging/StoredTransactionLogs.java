@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.ackrecovery.cli.PulsarClusterOptions;
 import io.ackrecovery.cli.Replays;
+import io.ackrecovery.cli.internal.TopicEntries;
 import io.ackrecovery.log.LogEntry;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.LogRefused;
@@ -52,11 +53,13 @@ final class StoredTransactionLogs implements TransactionLogs {
     private static final String COUNTER = "max_local_txn_id";
 
     private final LogAccess access;
+    private final TopicEntries topicEntries;
     private final ReadOnlyCluster cluster;
     private final StoredLogs stored;
     private final Replays replays;
 
-    private StoredTransactionLogs(LogAccess access, ReadOnlyCluster cluster) {
+    private StoredTransactionLogs(LogAccess access, TopicEntries topicEntries, ReadOnlyCluster cluster) {
+        this.topicEntries = topicEntries;
         this.access = access;
         this.cluster = cluster;
         stored = cluster.storedLogs();
@@ -68,8 +71,8 @@ final class StoredTransactionLogs implements TransactionLogs {
                 PendingAckFailurePolicy.standard());
     }
 
-    static TransactionLogs connect(LogAccess access) throws InterruptedException {
-        return new StoredTransactionLogs(access, PulsarClusterOptions.connect(access.address()));
+    static TransactionLogs connect(LogAccess access, TopicEntries topicEntries) throws InterruptedException {
+        return new StoredTransactionLogs(access, topicEntries, PulsarClusterOptions.connect(access.address()));
     }
 
     @Override
@@ -140,6 +143,16 @@ final class StoredTransactionLogs implements TransactionLogs {
         if (!participant.isPersistent()) {
             return CompletableFuture.completedFuture(new ParticipantState.Absent(ParticipantLog.Missing.TOPIC));
         }
+        if (participant.subscription() == null && topicEntries == TopicEntries.TRANSFORMED) {
+            return limited(Stages.call(() -> cluster.exists(ReadOnlyCluster.logName(participant.topic()))))
+                    .thenCompose(exists -> exists
+                            ? CompletableFuture.completedFuture(ParticipantState.Unreadable.TRANSFORMED)
+                            : findAndRead(participant, wanted));
+        }
+        return findAndRead(participant, wanted);
+    }
+
+    private CompletionStage<ParticipantState> findAndRead(Participant participant, Set<TxnId> wanted) {
         return limited(cluster.participant(participant.topic(), Optional.ofNullable(participant.subscription()))
                 .thenCompose(found -> found instanceof ParticipantLog.Present present
                         ? read(present.log(), wanted)

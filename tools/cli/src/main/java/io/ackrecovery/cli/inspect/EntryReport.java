@@ -36,6 +36,11 @@ record EntryReport(int version, String entry, String payload, List<String> recor
         }
     }
 
+    static EntryReport undecoded(LogEntry entry) {
+        String payload = HexFormat.of().formatHex(entry.payload());
+        return new EntryReport(InspectReport.VERSION, entry.position().toString(), payload, null, null, null);
+    }
+
     static EntryReport unreadable(LogPosition position, String failure, List<RawCopy> copies) {
         List<Copy> reported = copies.stream()
                 .map(copy ->

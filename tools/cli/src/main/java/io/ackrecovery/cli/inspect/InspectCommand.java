@@ -11,6 +11,7 @@ import io.ackrecovery.cli.Replays;
 import io.ackrecovery.cli.Settings;
 import io.ackrecovery.cli.SettingsOptions;
 import io.ackrecovery.cli.hanging.HangingOptions;
+import io.ackrecovery.cli.internal.TopicEntries;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.survey.ClusterAddress;
 import io.ackrecovery.store.RecoverySettings;
@@ -44,7 +45,7 @@ import picocli.CommandLine.Spec;
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:the log can be replayed completely, or the entry can be decoded",
-            "1:invalid option or setting, unknown log, or not a Pulsar cluster",
+            "1:invalid option or setting, unknown log, not a Pulsar cluster, or a topic with payload processors",
             "2:data is lost, or the entry cannot be read or decoded",
             "3:metadata or bookies unreachable",
             "130:interrupted by Ctrl-C",
@@ -124,14 +125,23 @@ public final class InspectCommand implements Callable<Integer> {
         }
         ClusterAddress address = cluster.address();
         LogSelection selection = LogSelection.of(log, Optional.ofNullable(subscription));
-        Inspection inspection = new Inspection(address, selection);
+        Inspection inspection = new Inspection(address, cluster.topicEntries(), selection);
+        int code = inspect(inspection, loaded, settings, window);
+        if (cluster.topicEntries() == TopicEntries.TRANSFORMED) {
+            spec.commandLine().getErr().println("Not examined: " + TopicEntries.LEFT_OUT);
+        }
+        return code;
+    }
+
+    private int inspect(Inspection inspection, Config loaded, RecoverySettings settings, Supplier<RecordWindow> window)
+            throws Exception {
         if (entry != null) {
             LogPosition position = position("--entry", entry);
             return print(Await.interruptibly(() -> inspection.entry(position)));
         }
         List<InspectReport> reports =
                 Await.interruptibly(() -> inspection.run(loaded, settings, window, records, hanging));
-        return selection.names().contains(reports.get(0).source())
+        return inspection.selection().names().contains(reports.get(0).source())
                 ? print(reports.get(0))
                 : print(new PartitionsReport(InspectReport.VERSION, reports));
     }

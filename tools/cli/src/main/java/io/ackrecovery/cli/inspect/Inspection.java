@@ -13,6 +13,8 @@ import io.ackrecovery.cli.hanging.HangingOptions;
 import io.ackrecovery.cli.hanging.HangingReport;
 import io.ackrecovery.cli.hanging.LogAccess;
 import io.ackrecovery.cli.hanging.Suspects;
+import io.ackrecovery.cli.internal.TopicEntries;
+import io.ackrecovery.log.LogEntry;
 import io.ackrecovery.log.LogException;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.LogPosition;
@@ -45,7 +47,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 
 /** Inspects a log of a Pulsar cluster or one of its entries. Blocks. */
-record Inspection(ClusterAddress address, LogSelection selection) {
+record Inspection(ClusterAddress address, TopicEntries topicEntries, LogSelection selection) {
 
     private static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration REPLAY_TIMEOUT = Duration.ofHours(24);
@@ -60,6 +62,7 @@ record Inspection(ClusterAddress address, LogSelection selection) {
             throws InterruptedException {
         HangingCheck check = hanging.check(
                 new LogAccess(address, config, settings, new RecoveryObserver() {}, 1, REQUEST_TIMEOUT, false),
+                topicEntries,
                 InstantSource.system());
         Suspects suspects = new Suspects();
         Set<String> used = new HashSet<>();
@@ -67,6 +70,11 @@ record Inspection(ClusterAddress address, LogSelection selection) {
         try (ReadOnlyCluster cluster = PulsarClusterOptions.connect(address)) {
             MeteredLogs logs = new MeteredLogs(cluster.logs(settings.log()), Ticker.system());
             for (FoundLog found : find(cluster)) {
+                if (isTransformed(found)) {
+                    throw CommandFailed.usage(
+                            "this topic was not examined, because " + TopicEntries.REASON
+                                    + "; add --subscription or --entry, or ask a broker with pulsar-admin ack-recovery diagnose");
+                }
                 reports.add(replay(cluster, logs, found, config, window.get(), withRecords, suspects));
                 if (found.isUsed()) {
                     used.add(found.name());
@@ -125,11 +133,16 @@ record Inspection(ClusterAddress address, LogSelection selection) {
         try (ReadOnlyCluster cluster = PulsarClusterOptions.connect(address)) {
             FoundLog found = findWith(cluster, position);
             try {
-                return EntryReport.of(found.kind(), Await.result(cluster.entry(position), REQUEST_TIMEOUT));
+                LogEntry entry = Await.result(cluster.entry(position), REQUEST_TIMEOUT);
+                return isTransformed(found) ? EntryReport.undecoded(entry) : EntryReport.of(found.kind(), entry);
             } catch (CommandFailed e) {
                 return EntryReport.unreadable(position, e.getMessage(), copies(cluster, position));
             }
         }
+    }
+
+    private boolean isTransformed(FoundLog log) {
+        return log.kind() == LogKind.TRANSACTION_BUFFER && topicEntries == TopicEntries.TRANSFORMED;
     }
 
     /** Empty if the ledger no longer exists. */
@@ -157,7 +170,7 @@ record Inspection(ClusterAddress address, LogSelection selection) {
     }
 
     private List<FoundLog> find(ReadOnlyCluster cluster) throws InterruptedException {
-        List<FoundLog> found = selection.find(cluster, REQUEST_TIMEOUT);
+        List<FoundLog> found = selection.find(cluster, topicEntries, REQUEST_TIMEOUT);
         if (found.isEmpty()) {
             throw CommandFailed.usage("log " + selection.names().get(0) + " does not exist in the Pulsar cluster at "
                     + address.metadataUrl() + "; use audit to list all logs");

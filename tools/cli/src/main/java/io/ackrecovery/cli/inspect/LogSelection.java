@@ -2,11 +2,13 @@ package io.ackrecovery.cli.inspect;
 
 import io.ackrecovery.cli.Await;
 import io.ackrecovery.cli.CommandFailed;
+import io.ackrecovery.cli.internal.TopicEntries;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.LogNaming;
 import io.ackrecovery.log.TopicNames;
 import io.ackrecovery.log.survey.FoundLog;
 import io.ackrecovery.log.survey.LogFilter;
+import io.ackrecovery.log.survey.LogListing;
 import io.ackrecovery.log.survey.ReadOnlyCluster;
 import java.time.Duration;
 import java.util.List;
@@ -43,7 +45,7 @@ record LogSelection(List<String> names, Optional<String> topic, Optional<String>
     }
 
     /** One log, the logs of all partitions, or none. Blocks. */
-    List<FoundLog> find(ReadOnlyCluster cluster, Duration timeout) throws InterruptedException {
+    List<FoundLog> find(ReadOnlyCluster cluster, TopicEntries entries, Duration timeout) throws InterruptedException {
         for (String name : names) {
             Optional<FoundLog> found = Await.result(cluster.find(name), timeout);
             if (found.isPresent() && !belongsToSibling(found.get())) {
@@ -56,7 +58,11 @@ record LogSelection(List<String> names, Optional<String> topic, Optional<String>
         LogFilter filter = LogFilter.parse("*", "*", topic.get());
         List<FoundLog> logs = subscription.isPresent()
                 ? Await.result(cluster.find(filter, Set.of(LogKind.PENDING_ACKS)), timeout)
-                : Await.result(cluster.list(filter), timeout).logs();
+                : Await.result(
+                        entries == TopicEntries.PLAIN
+                                ? cluster.list(filter).thenApply(LogListing::logs)
+                                : cluster.storedLogs().inUse(filter),
+                        timeout);
         return logs.stream()
                 .filter(log -> log.topic().map(TopicNames::withoutPartition).equals(topic))
                 .filter(log ->

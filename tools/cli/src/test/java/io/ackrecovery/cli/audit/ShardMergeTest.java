@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ackrecovery.cli.CommandFailed;
 import io.ackrecovery.cli.JsonOutput;
 import io.ackrecovery.cli.hanging.HangingReport;
+import io.ackrecovery.cli.internal.TopicEntries;
 import io.ackrecovery.log.internal.loss.EmptiedBookies;
 import io.ackrecovery.log.survey.LogFilter;
 import io.ackrecovery.supervisor.status.Gap;
@@ -88,6 +89,7 @@ class ShardMergeTest {
         for (AuditScope scope : List.of(
                 AuditScope.of(new LogFilter("t", "*", "*"), Set.of()),
                 AuditScope.of(LogFilter.ALL, Set.of("b:3181")),
+                AuditScope.of(LogFilter.ALL, Set.of()).with(TopicEntries.TRANSFORMED),
                 AuditScope.UNRECORDED)) {
             Path file = file(
                     "other",

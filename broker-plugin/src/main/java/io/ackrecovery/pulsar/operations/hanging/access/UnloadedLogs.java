@@ -88,9 +88,14 @@ public record UnloadedLogs(PulsarService broker, Calls calls) {
                         calls.thread()));
     }
 
+    /** Payload processors apply to topics, but not to the logs of subscriptions and coordinators. */
+    public boolean canDecodeTopics() {
+        return broker.getConfiguration().getBrokerEntryPayloadProcessors().isEmpty();
+    }
+
     /** Why a search can miss markers without a failure. */
     public Optional<String> blindSpot() {
-        if (!broker.getConfiguration().getBrokerEntryPayloadProcessors().isEmpty()) {
+        if (!canDecodeTopics()) {
             return Optional.of("brokerEntryPayloadProcessors changes how messages are stored");
         }
         return broker.getManagedLedgerStorage().getStorageClasses().size() > 1

@@ -144,6 +144,9 @@ public record EvidenceSearch(
 
     private CompletableFuture<Set<Fact>> inListed(
             TxnID transaction, StoredLogs logs, Participant listed, BooleanSupplier isAwaited) {
+        if (listed.subscription() == null && !participants.unloaded().canDecodeTopics()) {
+            return CompletableFuture.completedFuture(Set.of());
+        }
         TxnId id = TxnIds.fromPulsar(transaction);
         AtomicBoolean hasGap = new AtomicBoolean();
         return logs.participant(listed.topic(), Optional.ofNullable(listed.subscription()))

@@ -74,7 +74,9 @@ final class FullSearch {
                 .thenCompose(logs -> logs.participants()
                         .thenAcceptAsync(
                                 listed -> {
-                                    all = listed;
+                                    all = listed.stream()
+                                            .filter(this::canDecode)
+                                            .toList();
                                     readNext(logs);
                                 },
                                 thread()))
@@ -85,6 +87,10 @@ final class FullSearch {
                         },
                         thread());
         return this;
+    }
+
+    private boolean canDecode(FoundLog log) {
+        return log.kind() != LogKind.TRANSACTION_BUFFER || unloaded.canDecodeTopics();
     }
 
     private void readNext(StoredLogs logs) {

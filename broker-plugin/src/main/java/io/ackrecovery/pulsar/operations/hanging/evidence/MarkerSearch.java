@@ -66,6 +66,9 @@ record MarkerSearch(
 
     /** Fails if an entry that is not lost cannot be read. */
     CompletableFuture<Result> run(int maxEntries) {
+        if (holder instanceof LoadedBuffer && !unloaded.canDecodeTopics()) {
+            return omit();
+        }
         Calls calls = unloaded.calls();
         return calls.read(isAwaited ->
                         holder.log().thenComposeAsync(log -> search(log, maxEntries, isAwaited), calls.thread()))
