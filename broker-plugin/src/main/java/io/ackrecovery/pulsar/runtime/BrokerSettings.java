@@ -99,6 +99,11 @@ public record BrokerSettings(
                             + " Kafka transactions from Pulsar consumers. If Kafka producers use transactions, keep Pulsar's own "
                             + Provider.BUFFERS.key() + "; see docs/guarantees.md#limits");
         }
+        if (conf.isLazyCursorRecovery()) {
+            warnings.accept("lazyCursorRecovery=true lets Pulsar confirm a commit or abort that has not reached a"
+                    + " subscription, also without the plug-in: set it to false;"
+                    + " see docs/guarantees.md#defects-of-pulsar-that-remain");
+        }
         return settings;
     }
 

@@ -109,6 +109,16 @@ class ActiveFeaturesTest {
     }
 
     @Test
+    void lazyCursorRecoveryIsAWarning() {
+        conf.setLazyCursorRecovery(true);
+        List<String> warnings = new ArrayList<>();
+
+        new ActiveFeatures().apply(conf, warnings::add);
+
+        assertThat(warnings).singleElement().asString().contains("lazyCursorRecovery=true", "set it to false");
+    }
+
+    @Test
     void aMisspeltRuleForReadsIsAnError() {
         assertThatThrownBy(() -> with("ackRecoveryAccessReads", "authorised"))
                 .hasMessageContainingAll("ackRecoveryAccessReads", "authorized or any-role");
