@@ -11,6 +11,7 @@ controlled=(4.0.8 4.2.4 5.0.2)
 # The classes of it-tests/lines. One that no list names runs in .ci/long on 4.2. .ci/weekly has all on each line.
 # In .ci/run on 4.0 and 5.0, and in .ci/long on 4.2 and 5.0.1.
 short_set=AcknowledgementsIT,AutoSkipIT,CompatibilityTableIT,FixturesLinkIT,LostLedgerIT,OutageIT,ParityIT,WebPortIT
+short_set+=,ExtensionPointsIT,InterceptorIT
 # In .ci/run on 4.2.
 slow_set=EndingIT,GuardsIT,RepairIT,RepairReadersIT,TakeoverIT,TenantsIT,ThrowingCallsIT
 # These depend on the version of Pulsar, so .ci/long has them on the oldest and the newest line instead of 4.2.

@@ -92,6 +92,37 @@
               </artifactItems>
             </configuration>
           </execution>
+          <execution>
+            <!-- For ExtensionsIT of each line, which runs this proxy as a process. -->
+            <id>proxy</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>copy</goal>
+              <goal>build-classpath</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/proxy</outputDirectory>
+              <outputFile>${project.build.directory}/proxy/class-path</outputFile>
+              <excludeGroupIds>io.ackrecovery</excludeGroupIds>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.apache.pulsar</groupId>
+                  <artifactId>pulsar-proxy</artifactId>
+                  <version>4.0.8</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.eclipse.jetty</groupId>
+                  <artifactId>jetty-proxy</artifactId>
+                  <version>9.4.58.v20250814</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.github.seancfoley</groupId>
+                  <artifactId>ipaddress</artifactId>
+                  <version>5.5.0</version>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>

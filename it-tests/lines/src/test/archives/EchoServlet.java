@@ -1,0 +1,36 @@
+package example;
+
+import java.io.IOException;
+import javax.servlet.GenericServlet;
+import javax.servlet.ServletRequest;
+import javax.servlet.ServletResponse;
+import org.apache.pulsar.broker.web.plugin.servlet.AdditionalServlet;
+import org.apache.pulsar.common.configuration.PulsarConfiguration;
+
+/** Answers with the body of the request. */
+public final class EchoServlet extends GenericServlet implements AdditionalServlet {
+
+    @Override
+    public void loadConfig(PulsarConfiguration conf) {}
+
+    @Override
+    public String getBasePath() {
+        return "/echo";
+    }
+
+    public Object getServletInstance() {
+        return this;
+    }
+
+    // Only 4.0: public org.eclipse.jetty.servlet.ServletHolder getServletHolder() {
+    // Only 4.0:     return new org.eclipse.jetty.servlet.ServletHolder(this);
+    // Only 4.0: }
+
+    @Override
+    public void service(ServletRequest request, ServletResponse response) throws IOException {
+        request.getInputStream().transferTo(response.getOutputStream());
+    }
+
+    @Override
+    public void close() {}
+}

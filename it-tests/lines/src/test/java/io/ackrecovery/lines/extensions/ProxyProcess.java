@@ -1,0 +1,55 @@
+package io.ackrecovery.lines.extensions;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ackrecovery.it.support.FreePort;
+import io.ackrecovery.it.support.JavaProcess;
+import io.ackrecovery.it.support.Pause;
+import io.ackrecovery.it.support.Roles;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.pulsar.broker.PulsarService;
+
+/** Pulsar 4.0's proxy in front of the web port of one broker, with the tokens of {@link Roles}. */
+record ProxyProcess(JavaProcess process, int port) implements AutoCloseable {
+
+    private static final Path JARS = Path.of("../pulsar-4.0/target/proxy").toAbsolutePath();
+
+    static ProxyProcess start(Path folder, PulsarService broker) throws IOException {
+        int port = FreePort.take();
+        Map<String, String> settings = new HashMap<>(Roles.settings());
+        settings.put("authorizationEnabled", "false");
+        settings.put("brokerClientAuthenticationParameters", "token:" + Roles.token(Roles.PROXY));
+        settings.put("clusterName", broker.getConfiguration().getClusterName());
+        settings.put("bindAddress", "127.0.0.1");
+        settings.put("advertisedAddress", "127.0.0.1");
+        settings.put("servicePort", "0");
+        settings.put("webServicePort", String.valueOf(port));
+        settings.put("brokerServiceURL", broker.getBrokerServiceUrl());
+        settings.put("brokerWebServiceURL", broker.getWebServiceAddress());
+        Files.write(
+                folder.resolve("proxy.conf"),
+                settings.entrySet().stream().map(Object::toString).toList());
+        String classPath = JARS.resolve("*") + File.pathSeparator + Files.readString(JARS.resolve("class-path"));
+        List<String> main = List.of("org.apache.pulsar.proxy.server.ProxyServiceStarter", "--config", "proxy.conf");
+        return new ProxyProcess(JavaProcess.foreign(folder, List.of(), classPath, main), port);
+    }
+
+    String awaitUrl() throws IOException {
+        Pause.until(() -> !process.isAlive() || process.out().toString().contains("Server started at end point"));
+        assertThat(process.isAlive())
+                .as("The proxy runs: %s %s", process.out(), process.err())
+                .isTrue();
+        return "http://127.0.0.1:" + port;
+    }
+
+    @Override
+    public void close() {
+        process.close();
+    }
+}
