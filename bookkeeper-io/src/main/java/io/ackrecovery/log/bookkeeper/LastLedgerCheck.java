@@ -109,8 +109,8 @@ record LastLedgerCheck(
                                 + copies.keySet()
                                 + " did not answer whether they have entries of it; start these bookies, but follow"
                                 + " docs/lost-disk.md if a disk is empty. If their ids will never be used"
-                                + " again, delete their cookies with bookkeeper shell cookie_delete, or in the"
-                                + " metadata store if an id is not HOST:PORT",
+                                + " again, decommission them. Only after a repair, use bookkeeper shell cookie_delete:"
+                                + " docs/repair.md#bring-the-bookies-back",
                         lost.getCause()));
             }
             LOG.warn(

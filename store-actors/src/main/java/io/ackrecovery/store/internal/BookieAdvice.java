@@ -26,6 +26,10 @@ public final class BookieAdvice {
             "Give it a new bookieId. If it must keep its id, restart all brokers while it"
                     + " is down, or confirmed messages can be LOST later.";
 
+    /** No tool of ours examines every ledger of a bookie, so none of their results permits this. */
+    public static final String KEEP_DISKS =
+            "Keep a bookie's disks until 'bookkeeper shell decommissionbookie' has succeeded for it.";
+
     static final String DECOMMISSION = "bookkeeper shell decommissionbookie -bookieid ";
 
     /**
@@ -104,16 +108,15 @@ public final class BookieAdvice {
         return Advice.inOrder(
                 Step.of("Start them. Recoveries and consumers then continue by themselves. " + EMPTY_DISK),
                 // No command to paste, because a bookie that still has its disks cannot start without its cookie.
-                Step.of("If only one bookie has lost a disk, wait until it is listed here. " + NEW_ID_OR_RESTART
-                        + " Add a bookie if too few remain for an ensemble. With autorecovery running, run '"
-                        + DECOMMISSION
-                        + "ID' for the old id. Start the bookie with empty directories after that has succeeded."),
-                REPAIR,
                 Step.of(
-                        "A retired bookie counts as down while it has a cookie. Keep the cookie if its id may be used again."
-                                + " Otherwise delete it once its copies are restored,"
-                                + " with 'bookkeeper shell cookie_delete HOST:PORT'. For an id of another form, delete"
-                                + " /ledgers/cookies/ID in BookKeeper's metadata store."));
+                        "If only one bookie has lost a disk, wait until it is listed here. " + NEW_ID_OR_RESTART
+                                + " Add a bookie if too few remain for an ensemble. With autorecovery running, run '"
+                                + DECOMMISSION
+                                + "ID' for the old id. Start the bookie with empty directories after that has succeeded,"
+                                + " and keep its old disks until then. If it does not end: docs/lost-disk.md#if-the-decommissioning-does-not-end"),
+                REPAIR,
+                Step.of("A retired bookie counts as down until its decommissioning has deleted its cookie."
+                        + " After a repair, see docs/repair.md#bring-the-bookies-back instead."));
     }
 
     public static Step forTooFewBookies() {

@@ -27,7 +27,8 @@ class AuditOfAStoppedBookieTest {
 
             Ran ran = Ran.of("audit", "--metadata-url", "rocksdb:" + data.resolve("metadata"), "--bookie", "bookie-0");
 
-            assertThat(ran.out()).contains("1 unknown", "Logs at risk without bookie-0: 1");
+            assertThat(ran.out())
+                    .contains("1 unknown", "Logs at risk without bookie-0: 1 (counts only transaction logs");
         }
     }
 }

@@ -92,7 +92,7 @@ public final class AuditCommand implements Callable<Integer> {
             paramLabel = "ID",
             showDefaultValue = Visibility.NEVER,
             description =
-                    "List the logs that would lose entries if these bookies were lost: ids separated by commas, or lines of listbookies. Can be repeated.")
+                    "List the transaction logs, but no other topics, that would lose entries if these bookies were lost: ids separated by commas, or lines of listbookies. Can be repeated.")
     private Set<String> bookies = Set.of();
 
     @Option(

@@ -241,8 +241,10 @@ final class AuditTable {
                     .count();
             String line = TerminalText.of("Logs at risk without "
                     + String.join(", ", report.scope().bookies()) + ": " + atRisk
-                    + (notKnown == 0 ? "" : "; NOT KNOWN for " + notKnown + ", whose ledgers cannot be listed"));
+                    + (notKnown == 0 ? "" : "; not known for " + notKnown + ", whose ledgers cannot be listed")
+                    + " (counts only transaction logs, not other topics, cursors or schemas)");
             out.println(atRisk + notKnown == 0 ? line : paint.bad(line));
+            out.println(BookieAdvice.KEEP_DISKS + " More: docs/lost-disk.md");
         }
         if (report.scope()
                         .equals(AuditScope.of(
