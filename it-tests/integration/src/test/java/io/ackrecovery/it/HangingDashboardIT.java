@@ -47,7 +47,7 @@ class HangingDashboardIT {
                             transaction + " is unknown to its coordinator, open for at least",
                             "public/default/<i>orders: holds back all messages",
                             "Both ends may be wrong.",
-                            "UNCOMMITTED",
+                            "uncommitted",
                             "This command is only a preview.",
                             "The evidence, strongest first:",
                             "1. ");
@@ -91,7 +91,7 @@ class HangingDashboardIT {
                 .isPositive()
                 .isEqualTo(pixels(browser, "nodes", "scrollHeight"));
         assertThat(pixels(browser, "scroll", "clientHeight")).isGreaterThan(100);
-        assertThat(browser.text("#hanging li")).containsSubsequence("counter JUMPS", "end-transaction --transaction");
+        assertThat(browser.text("#hanging li")).containsSubsequence("counter jumps", "end-transaction --transaction");
         assertThat(Accessibility.violations(browser)).isEmpty();
     }
 

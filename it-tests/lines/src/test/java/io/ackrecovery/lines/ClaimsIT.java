@@ -48,7 +48,7 @@ class ClaimsIT {
 
     private static final Duration HOUR = Duration.ofHours(1);
     private static final String DIAGNOSE = "pulsar-admin ack-recovery diagnose --fail-on-findings";
-    private static final String JUMPS = "fails back within a transaction BLOCKS";
+    private static final String JUMPS = "counter jumps";
 
     private static TwoBrokers brokers;
 
@@ -152,7 +152,7 @@ class ClaimsIT {
                         "undecided",
                         "has aborted it",
                         "that is no proof",
-                        "LOST ENTRIES");
+                        "has lost entries");
         assertThat(found.get("facts").toString()).contains("entries_lost");
         assertThat(shell.pasteRefused("pulsar-admin ack-recovery end-transaction --commit --transaction '" + id + "'"))
                 .contains("which has a preview");

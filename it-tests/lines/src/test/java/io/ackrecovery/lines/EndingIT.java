@@ -269,7 +269,7 @@ class EndingIT {
         assertThat(nearApi.awaitHanging(id).toString()).contains("is terminated");
         assertThat(nearApi.send(id, "commit")).startsWith("409").contains("--give-up");
         assertThat(shell.paste(agreedCommand(id)))
-                .contains("LOST", "without its terminated topics")
+                .contains("never delivers its messages", "without its terminated topics")
                 .doesNotContain("come again");
         assertThat(brokers.delivered(NEAR + "terminated"))
                 .as("Pulsar has acknowledged the input")

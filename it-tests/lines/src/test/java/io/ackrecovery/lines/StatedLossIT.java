@@ -182,7 +182,7 @@ class StatedLossIT {
         JsonNode hanging = api.awaitHanging(id);
         String command = hanging.at("/commands/0").asText();
         OperatorShell shell = bookies.shell(folder);
-        String[] costs = {"may belong to two transactions", "UNCOMMITTED", "HIDE"};
+        String[] costs = {"may belong to two transactions", "uncommitted", "would hide"};
 
         assertThat(command).endsWith(" --commit --search");
         assertThat(List.of(

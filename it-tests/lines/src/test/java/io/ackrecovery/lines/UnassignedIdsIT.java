@@ -180,7 +180,7 @@ class UnassignedIdsIT {
         JsonNode commands = new HangingResource(broker).awaitHanging(id).get("commands");
         String abort = commands.get(1).asText();
 
-        assertThat(shell().pasteRefused(abort)).contains("STOP TRANSACTIONAL CLIENTS", "recorded its commit");
+        assertThat(shell().pasteRefused(abort)).contains("Stop transactional clients", "recorded its commit");
         assertThat(shell().pasteRefused(abort.replace(" --search", ""))).contains("add --search");
         assertThat(shell().paste("pulsar-admin ack-recovery diagnose " + OUT).replaceAll("\\s+", " "))
                 .containsSubsequence("log was ever deleted", "end-transaction --transaction");

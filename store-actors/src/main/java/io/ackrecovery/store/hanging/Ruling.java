@@ -99,39 +99,36 @@ public final class Ruling {
     private static final String RESTORE =
             "; the search could not read all logs: restore those that it names or skip their losses, or"
                     + " check them in the application and add --accept-loss";
-    private static final String IF_MIGRATED =
-            " If that topic was migrated, stream consumers also get no new message of the scalable topic.";
-    private static final String LOST = " Its messages in a terminated topic are LOST, and so are all later ones there."
-            + " Pulsar may already have acknowledged their inputs, so send them again." + IF_MIGRATED;
-    private static final String STAYS_BLOCKED =
-            " A terminated topic still delivers no later message: send those again." + IF_MIGRATED;
+    private static final String LOST = " A terminated topic never delivers its messages, or any later one."
+            + " After a migration, the other Pulsar cluster may have them: run find-hanging there first."
+            + " Send those that it lacks again, because Pulsar may already have acknowledged their inputs.";
+    private static final String STAYS_BLOCKED = " A terminated topic still delivers no later message: send those again,"
+            + " unless a migration has taken them to another Pulsar cluster.";
     private static final String PASSES_OTHERS =
             " Afterwards Pulsar may abort the other transactions of its scalable coordinator in regular topics, also"
-                    + " committed and future ones: stop their clients and END THE COMMITTED ONES FIRST.";
+                    + " committed and future ones: stop their clients and end the committed ones first.";
     private static final String OVERRULE =
             "; if the application shows that this end is right for all that is open, add --accept-loss";
-    private static final String UNASSIGNED =
-            "This id probably comes from another Pulsar cluster, because its coordinator has not assigned it."
-                    + " In that case, no client has committed it here. Once one such id has ended, Pulsar may abort the others."
-                    + " If the coordinator's log was ever deleted or has lost its end, the id may be its own, and committed in part."
-                    + " Then stop transactional clients and ADD --search."
-                    + " If the coordinator does not exist, do not add it while a topic retains these messages.";
+    private static final String FOREIGN =
+            "The id probably comes from another Pulsar cluster, after a migration or failover, and may have been committed there."
+                    + " Before either end, ask that cluster's coordinator or the application.";
+    private static final String IF_LOG_LOST = " If the local coordinator's log was ever deleted or cut, add --search.";
     private static final String COUNTER_WENT_BACK =
-            "The coordinator may have lost its log, because an id that it has not assigned was committed. STOP TRANSACTIONAL"
-                    + " CLIENTS until all such transactions have ended. After the first has ended, Pulsar may abort the others.";
-    private static final String JUMPS =
-            "The coordinator's counter JUMPS far beyond this id, unless it already has. A client that then fails back"
-                    + " within a transaction BLOCKS topics of the other Pulsar cluster. A stock broker has no"
-                    + " command for that. First see docs/repair.md#geo-replication.";
+            "The coordinator may have lost its log, because an id that it has not assigned was committed."
+                    + " After a migration, another Pulsar cluster may also have committed this one.";
+    private static final String STOP_CLIENTS =
+            " Stop transactional clients until all such ids have ended: at the first end,"
+                    + " the coordinator's counter jumps past them, and Pulsar can then abort the others.";
+    private static final String JUMPS = "The coordinator's counter jumps far beyond this id, unless it already has.";
     private static final String REUSED =
             "its id may belong to two transactions, because messages are open although it has ended";
     private static final String COSTS_OF_REUSE =
-            "The id may belong to two transactions. If a client has failed over from another Pulsar cluster, the open"
-                    + " messages are its own, and a commit delivers UNCOMMITTED results. An abort is refused: it would HIDE"
+            "If a client has come from another Pulsar cluster, by a migration or failover, the open messages are its own,"
+                    + " and may be uncommitted. An abort is refused: it would hide"
                     + " all messages with this id in their topics, also committed ones. Pulsar can do that by itself when a"
-                    + " later transaction ends there. See docs/hanging.md#one-id-for-two-transactions.";
+                    + " later transaction ends there.";
     private static final String PASSED_LOSS =
-            "An examined log has LOST ENTRIES, which may include messages or markers of this transaction.";
+            "An examined log has lost entries, which may include messages or markers of this transaction.";
     private static final String RELEASED =
             "a subscription has recorded an abort, and delivers the acknowledged messages again";
     private static final Basis DOUBTFUL_ABORT = Basis.undecided(
@@ -212,10 +209,12 @@ public final class Ruling {
             return Basis.undecided("the decision is unknown: " + scalable.clause());
         }
         if (is(NEVER_ASSIGNED) && !has(SEARCHED_ALL)) {
-            return Basis.undecided("no coordinator has assigned its id", "no operator has ended it");
+            return Basis.undecided(
+                    "no coordinator of this Pulsar cluster has assigned its id", "no operator has ended it");
         }
-        String searched =
-                has(SEARCHED_ALL) ? "no remaining log records a decision" : "the search for a decision is incomplete";
+        String searched = has(SEARCHED_ALL)
+                ? "no remaining log of this Pulsar cluster records a decision"
+                : "the search for a decision is incomplete";
         return Basis.undecided(searched).plus(hasLostRecords(), "lost entries may have recorded one");
     }
 
@@ -301,20 +300,43 @@ public final class Ruling {
                 .toList();
     }
 
-    /** Why the transaction may have participants and markers that were not examined, as sentences. */
+    /** The section of the manual with the steps and the rarer cases, relative to the release. */
+    public String section() {
+        if (idMayBeReused()) {
+            return "docs/hanging.md#one-id-for-two-transactions";
+        }
+        if (scalable != ScalableState.NOT_ASSIGNED) {
+            return "docs/hanging.md#transactions-of-the-pulsar-5-client";
+        }
+        if (has(TERMINATED)) {
+            return "docs/hanging.md#a-topic-is-terminated";
+        }
+        if (isUnassigned()) {
+            return "docs/hanging.md#ids-from-another-pulsar-cluster";
+        }
+        return is(IN_DOUBT) ? "docs/operations.md#transactions-in-doubt" : "docs/operations.md#hanging-transactions";
+    }
+
+    /** Where the transaction may have participants or a decision that were not examined, and what to do first, as sentences. */
     public Optional<String> unexamined() {
-        return Stream.concat(unsearched().stream(), when(has(ENTRIES_LOST), PASSED_LOSS).stream())
+        return Stream.concat(origin().or(this::unsearched).stream(), when(has(ENTRIES_LOST), PASSED_LOSS).stream())
                 .reduce((first, second) -> first + " " + second);
     }
 
+    private boolean isUnassigned() {
+        return has(NEVER_ASSIGNED) && scalable == ScalableState.NOT_ASSIGNED && isGone();
+    }
+
+    /** No search rules out a commit in another Pulsar cluster. */
+    private Optional<String> origin() {
+        if (isUnassigned() && (has(FORGOTTEN) || (has(COMMIT_MARKER) && !has(OPERATOR_COMMIT)))) {
+            return Optional.of(COUNTER_WENT_BACK + STOP_CLIENTS);
+        }
+        return when(
+                isUnassigned() && is(NEVER_ASSIGNED), FOREIGN + STOP_CLIENTS + (has(SEARCHED_ALL) ? "" : IF_LOG_LOST));
+    }
+
     private Optional<String> unsearched() {
-        boolean isUnassigned = has(NEVER_ASSIGNED) && scalable == ScalableState.NOT_ASSIGNED;
-        if (isUnassigned && isGone() && (has(FORGOTTEN) || (has(COMMIT_MARKER) && !has(OPERATOR_COMMIT)))) {
-            return Optional.of(COUNTER_WENT_BACK);
-        }
-        if (isUnassigned && is(NEVER_ASSIGNED) && !has(SEARCHED_ALL)) {
-            return Optional.of(UNASSIGNED);
-        }
         if (!isIncomplete()) {
             return Optional.empty();
         }
@@ -402,10 +424,10 @@ public final class Ruling {
 
     private String sideEffect(Decision end) {
         return (idMayBeReused() ? " " + COSTS_OF_REUSE : "")
-                + (jumps(end) ? (isScalable() ? PASSES_OTHERS : "") + " " + JUMPS : "");
+                + (jumps(end) && origin().isEmpty() ? (isScalable() ? PASSES_OTHERS : "") + " " + JUMPS : "");
     }
 
-    /** What an offered end does beyond this transaction, for an output that lacks {@link End#effect}. */
+    /** What an offered end does beyond this transaction, for an output that has {@link #unexamined} but lacks {@link End#effect}. */
     public Optional<String> warning() {
         return Stream.of(Decision.values())
                 .filter(end -> offers(end) && !sideEffect(end).isEmpty())
@@ -504,8 +526,8 @@ public final class Ruling {
     }
 
     /**
-     * Only an operator can have committed an id that no coordinator has assigned, and that decision is stored. A broker
-     * that doubts the coordinator's counter also reports the id as forgotten, which counts first.
+     * In this Pulsar cluster, only an operator can have committed an id that no coordinator has assigned, and that
+     * decision is stored. A broker that doubts the coordinator's counter also reports the id as forgotten, which counts first.
      */
     private boolean isIncomplete() {
         boolean mayBeScalableCommit = isScalable() && !scalable.opposes(COMMIT);

@@ -150,7 +150,8 @@ public record TopicAdvice(String topic, boolean hasPartitions) {
     }
 
     public static Step forTerminated() {
-        return Step.of("Send the messages again to another topic, also the later ones of other producers.");
+        return Step.of("After a migration, the other Pulsar cluster may have the messages: run find-hanging there."
+                + " Otherwise send them again to another topic, also the later ones of other producers.");
     }
 
     public static Step toAskCoordinator(TxnId id) {

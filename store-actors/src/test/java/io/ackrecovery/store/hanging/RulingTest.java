@@ -148,7 +148,7 @@ class RulingTest {
                             && (!facts.contains(SEARCHED_ALL) || (allows(lost, COMMIT) && allows(lost, ABORT)))
                     : lost.end(COMMIT).acknowledgements() == intact.end(COMMIT).acknowledgements()
                             && ends(end -> allows(lost, end)).equals(ends(end -> allows(intact, end)));
-            return isAsExpected && lost.unexamined().orElseThrow().contains("LOST ENTRIES");
+            return isAsExpected && lost.unexamined().orElseThrow().contains("has lost entries");
         });
     }
 
@@ -193,7 +193,7 @@ class RulingTest {
                         ruling.end(COMMIT).effect(),
                         ruling.end(ABORT).effect(),
                         ruling.warning().orElse("")))
-                .allMatch(text -> (text.contains("UNCOMMITTED") && text.contains("HIDE")) == mayBeReused);
+                .allMatch(text -> (text.contains("uncommitted") && text.contains("would hide")) == mayBeReused);
         assertThat(ends(end -> allows(ruling, end))).isEqualTo("commit");
     }
 

@@ -111,7 +111,7 @@ record TransactionFindings(Observations seen, long now) {
 
     private static Draft undeliverable(Draft draft) {
         return draft.detail("The topic is terminated, so it can never deliver these messages, or any later one.")
-                .detail("If it was migrated, stream consumers also get no new message of the scalable topic.")
+                .detail("If it was migrated to a scalable topic, stream consumers also get no new message there.")
                 .lasts()
                 .step(TopicAdvice.forTerminated());
     }

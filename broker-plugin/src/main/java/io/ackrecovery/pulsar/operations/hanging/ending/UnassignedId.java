@@ -21,9 +21,8 @@ import org.apache.pulsar.transaction.coordinator.impl.MLTransactionMetadataStore
  * what is open under it, and a topic that has aborted the id would hide the new messages. Topics and subscriptions may
  * know any id near this one, so the coordinator's counter jumps far beyond it.
  *
- * <p>Pulsar's low-water mark then aborts the other ids that the jump has passed. That loses nothing, because no client
- * can commit them: the coordinator does not have them. The ids of a scalable coordinator are the exception, see
- * {@link io.ackrecovery.store.hanging.Ruling#claimsId}.
+ * <p>Pulsar's low-water mark then aborts the other ids that the jump has passed. Their own coordinator may have
+ * committed them, so {@link io.ackrecovery.store.hanging.Ruling} asks the operator to stop the clients until all have ended.
  */
 record UnassignedId(Coordinators coordinators, TxnID id) {
 

@@ -124,7 +124,7 @@ record MarkerSearch(
     }
 
     /**
-     * No client can commit an id from another Pulsar cluster. So the commit of an unassigned id suggests that the
+     * Another Pulsar cluster writes no marker here. So the commit of an unassigned id suggests that the
      * counter has gone back with a lost log, and that the coordinator has assigned and forgotten this id too.
      */
     private CompletableFuture<Boolean> hasCounterGoneBack(List<TxnId> committed) {
