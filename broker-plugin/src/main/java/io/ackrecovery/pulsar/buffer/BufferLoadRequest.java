@@ -182,6 +182,11 @@ final class BufferLoadRequest implements LoadRequest {
     }
 
     @Override
+    public boolean isInLastStep() {
+        return !recovery.hasEnded();
+    }
+
+    @Override
     public void recovered() {
         if (recovery.hasEnded()) {
             return;

@@ -215,6 +215,11 @@ final class CoordinatorLoadRequest implements LoadRequest {
     }
 
     @Override
+    public boolean isInLastStep() {
+        return !answer.isDone();
+    }
+
+    @Override
     public void recovered() {
         Stages.call(store::publish).exceptionally(failure -> {
             fail(failure);

@@ -64,6 +64,11 @@ public interface LoadRequest {
     /** The replay has succeeded; the owner becomes ready. */
     void recovered();
 
+    /** After the replay, whether the owner has neither become ready nor failed. Calls nothing of Pulsar. */
+    default boolean isInLastStep() {
+        return false;
+    }
+
     /** The recovery has stopped; the owner fails and does not retry. */
     void stopped(Throwable cause);
 

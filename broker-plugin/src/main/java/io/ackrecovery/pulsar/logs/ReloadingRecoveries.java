@@ -22,7 +22,11 @@ import org.apache.pekko.actor.typed.ActorRef;
  * reloads its topic instead. A transaction buffer can also skip its snapshot, of which the supervisor knows nothing.
  */
 public record ReloadingRecoveries(
-        Recoveries supervised, WorkingLogs working, ActorRef<BrokerLogs.Command> logs, Duration answerTimeout)
+        Recoveries supervised,
+        WorkingLogs working,
+        LastSteps lastSteps,
+        ActorRef<BrokerLogs.Command> logs,
+        Duration answerTimeout)
         implements Recoveries {
 
     @Override
@@ -33,9 +37,9 @@ public record ReloadingRecoveries(
                 .thenCompose(page -> Stages.forEach(
                                 page.recoveries(), page.recoveries().size(), this::withSnapshot)
                         .thenApply(recoveries -> new SupervisorStatus(
-                                recoveries,
+                                recoveries.stream().map(lastSteps::correct).toList(),
                                 page.total(),
-                                page.byPhase(),
+                                lastSteps.correct(page.byPhase()),
                                 page.outage(),
                                 page.permitLimit(),
                                 page.permitsInUse(),
@@ -55,7 +59,8 @@ public record ReloadingRecoveries(
                 .find(log)
                 .thenCompose(found -> found.isEmpty()
                         ? CompletableFuture.completedStage(working.findAdopted(log))
-                        : withSnapshot(found.get()).thenApply(Optional::of));
+                        : withSnapshot(found.get()).thenApply(Optional::of))
+                .thenApply(found -> found.map(lastSteps::correct));
     }
 
     private CompletionStage<RecoveryStatus> withSnapshot(RecoveryStatus status) {

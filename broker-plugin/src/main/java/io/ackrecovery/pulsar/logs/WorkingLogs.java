@@ -11,8 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
@@ -47,6 +49,14 @@ public final class WorkingLogs {
     boolean contains(String name, LoadRequest load) {
         Working working = logs.get(name);
         return working != null && working.load() == load;
+    }
+
+    /** The logs whose owners have not taken over the result of the replay yet. */
+    public Set<String> unready() {
+        return logs.entrySet().stream()
+                .filter(each -> each.getValue().load().isInLastStep())
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
     }
 
     /** Call this periodically. */

@@ -11,6 +11,7 @@ import io.ackrecovery.admin.internal.Repairs;
 import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.pulsar.brokers.BrokerDirectory;
 import io.ackrecovery.pulsar.brokers.WebLink;
+import io.ackrecovery.pulsar.logs.LastSteps;
 import io.ackrecovery.pulsar.logs.ReloadingRecoveries;
 import io.ackrecovery.pulsar.logs.TopicLog;
 import io.ackrecovery.pulsar.logs.TransactionDoubts;
@@ -46,6 +47,9 @@ final class BrokerAdmin {
     /** Where {@code AckRecoveryServlet} serves the API. */
     static final String API_BASE = "/admin/v3/ack-recovery";
 
+    /** Far longer than a healthy owner takes to become ready. */
+    private static final Duration LAST_STEP = Duration.ofSeconds(2);
+
     private static final String RELOADS = "The topic is closed and loaded again. Its clients reconnect automatically.";
 
     /** What the API and the other tools need of {@link Tool#HANGING}, or the replacements while it is off. */
@@ -59,13 +63,14 @@ final class BrokerAdmin {
     private final InstantSource clock;
     private final RecoveryFeed feed = new RecoveryFeed();
     private final LossBook losses = new LossBook();
+    private final LastSteps lastSteps = new LastSteps();
     private final UnfinishedRecoveries unfinished;
     private final LastSkip lastSkip;
 
     BrokerAdmin(Tools tools, InstantSource clock) {
         this.tools = tools;
         this.clock = clock;
-        unfinished = new UnfinishedRecoveries(clock);
+        unfinished = new UnfinishedRecoveries(clock, lastSteps);
         lastSkip = new LastSkip(clock);
     }
 
@@ -83,6 +88,7 @@ final class BrokerAdmin {
                 API_BASE,
                 () -> settings.access().authorizesReads(broker.getConfiguration()));
         atEnd(replay, link::close);
+        watchLastSteps(replay);
         Hanging hanging =
                 tools.start(Tool.HANGING, () -> startHanging(replay, link)).orElseGet(() -> withoutHanging(replay));
         AdminContext node = node(replay, hanging.previews());
@@ -100,12 +106,21 @@ final class BrokerAdmin {
                 request -> BrokerCaller.of(broker, settings.access(), request));
     }
 
+    private void watchLastSteps(Replay replay) {
+        Runnable check = () -> lastSteps.check(
+                replay.working().unready(), clock.millis(), log -> feed.waiting(log, LastSteps.OWNER, false));
+        replay.system()
+                .scheduler()
+                .scheduleWithFixedDelay(
+                        LAST_STEP, LAST_STEP, check, replay.system().executionContext());
+    }
+
     private AdminContext node(Replay replay, LossPreviews previews) {
         Duration answerTimeout = replay.settings().admin().answerTimeout();
         Recoveries supervised = Recoveries.of(replay.system(), replay.system().scheduler(), answerTimeout);
         return new AdminContext(
                 replay.broker().getBrokerId(),
-                new ReloadingRecoveries(supervised, replay.working(), replay.logs(), answerTimeout),
+                new ReloadingRecoveries(supervised, replay.working(), lastSteps, replay.logs(), answerTimeout),
                 feed,
                 replay.history(),
                 log -> LogOwners.name(replay.broker().getBrokerService(), replay.users(), log),

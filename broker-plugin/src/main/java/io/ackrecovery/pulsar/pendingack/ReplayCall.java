@@ -13,8 +13,9 @@ record ReplayCall(PendingAckHandleImpl handle, MLPendingAckReplyCallBack callBac
     /**
      * @param before runs before the handle becomes ready
      * @param onFailure runs if the handle cannot become ready, as after its executor was shut down
+     * @param after runs in both cases
      */
-    void complete(Runnable before, Consumer<Throwable> onFailure) {
+    void complete(Runnable before, Consumer<Throwable> onFailure, Runnable after) {
         onExecutor(() -> {
             try {
                 before.run();
@@ -22,6 +23,7 @@ record ReplayCall(PendingAckHandleImpl handle, MLPendingAckReplyCallBack callBac
             } catch (RuntimeException | LinkageError thrown) {
                 onFailure.accept(thrown);
             }
+            after.run();
             onExecutor(() -> handle.pendingAckHandleFuture()
                     .completeExceptionally(new ServiceUnitNotReadyException("the handle did not become ready")));
         });

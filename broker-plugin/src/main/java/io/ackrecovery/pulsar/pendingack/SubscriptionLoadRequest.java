@@ -54,6 +54,7 @@ final class SubscriptionLoadRequest implements LoadRequest {
     private volatile ReplayCall replay;
     private volatile DeferredAcks deferred;
     private volatile boolean isClosing;
+    private volatile boolean isHandedOver;
     private volatile ApprovedGaps approved = ApprovedGaps.NONE;
 
     /** @param stock creates the store with Pulsar's own provider, for logs that are not in BookKeeper */
@@ -182,6 +183,11 @@ final class SubscriptionLoadRequest implements LoadRequest {
     }
 
     @Override
+    public boolean isInLastStep() {
+        return !isHandedOver;
+    }
+
+    @Override
     public void recovered() {
         replay.complete(
                 () -> {
@@ -199,7 +205,8 @@ final class SubscriptionLoadRequest implements LoadRequest {
                 thrown -> {
                     stepFailed(replay.handle(), thrown);
                     closeAsync();
-                });
+                },
+                () -> isHandedOver = true);
     }
 
     /** Has the topic reloaded, and the clients of the handle ask again. */

@@ -148,7 +148,7 @@ class DashboardIT {
         goTo(browser, "skip");
         browser.press(ENTER);
         Pause.until(() -> browser.text("#preview-gap").matches("ledger \\d+ from entry 0: \\d+ entries"));
-        assertThat(browser.text("#preview-notes")).contains("A skip loses no message", "read-only");
+        assertThat(browser.text("#preview-notes")).contains("processed twice", "read-only");
         assertThat(browser.text(".consent")).contains("I accept these consequences");
         assertThat(browser.text("#preview-transactions-title")).contains("transaction");
         assertThat(browser.script("return document.getElementById('confirm-skip').disabled")

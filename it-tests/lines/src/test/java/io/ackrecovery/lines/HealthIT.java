@@ -96,7 +96,7 @@ class HealthIT {
     @Test
     void aHealthyClusterSaysWhatWasExamined() throws Exception {
         assertThat(shell.paste(DIAGNOSE + " --fail-on-findings"))
-                .contains("Found nothing wrong.", "Examined 2 brokers", "Bookies: 3 writable", "1 of 1 are loaded");
+                .contains("Found nothing wrong", "Examined 2 brokers", "Bookies: 3 writable", "1 of 1 are loaded");
     }
 
     @Test

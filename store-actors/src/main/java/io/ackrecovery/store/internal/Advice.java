@@ -31,8 +31,9 @@ public record Advice(List<Step> steps) {
                     + " example in Flink, may still do so, and would LOSE these results. An abort hides its messages, and releases"
                     + " those that it has acknowledged.";
 
-    public static final String BEFORE_DELETE = "Before you delete a log, check that nothing uses it:"
-            + " 'pulsar-admin topics subscriptions TOPIC' must not list its subscription.";
+    public static final String BEFORE_DELETE =
+            "A deletion cannot be undone. Before you delete a log, check that nothing uses it:"
+                    + " 'pulsar-admin topics subscriptions TOPIC' must not list its subscription.";
 
     private static final String TOOL = "pulsar-admin ack-recovery ";
     private static final String PREVIEW = "Omit --yes for a preview.";
@@ -185,10 +186,7 @@ public record Advice(List<Step> steps) {
                                         beforeSkip(log.kind(), true),
                                         log.skip("skip --unavailable"))
                                 : BookieAdvice.REPAIR);
-            default ->
-                List.of(
-                        Step.of(
-                                "Diagnose it again. If nothing changes, a thread of its broker may be blocked: take a thread dump."));
+            default -> List.of(forBlockedThread());
         };
     }
 
@@ -203,7 +201,9 @@ public record Advice(List<Step> steps) {
         warnings.addAll(
                 switch (kind) {
                     case PENDING_ACKS ->
-                        List.of("A skip loses no message, but some can be delivered again or stay pending.");
+                        List.of(
+                                "The topic's messages are not in this log. Those that the skipped entries acknowledged can be"
+                                        + " processed twice, and others can stay pending.");
                     case TRANSACTION_BUFFER ->
                         List.of(
                                 "After a skip, the messages in the gap are LOST. A transaction whose end was among them is in doubt, and you must end it.");
@@ -286,6 +286,11 @@ public record Advice(List<Step> steps) {
 
     public static Step forMissingPermit() {
         return Step.of("If the bookies are not busy, raise ackRecoverySupervisorMaxPermits.");
+    }
+
+    public static Step forBlockedThread() {
+        return Step.of(
+                "Diagnose it again. If nothing changes, a thread of its broker may be blocked: take a thread dump.");
     }
 
     public static Step whileReplaying() {

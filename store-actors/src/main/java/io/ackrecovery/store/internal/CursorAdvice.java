@@ -124,7 +124,7 @@ public record CursorAdvice(String topic, String cursor, Role role, boolean isTop
                         isTopicReplicated
                                 ? "Another Pulsar cluster may have these messages. Do not replicate this subscription"
                                         + " before they are consumed there."
-                                : "Only these messages are LOST.",
+                                : "Their messages are lost for it, even if the ledger returns.",
                         "The consumers reconnect, and get all later messages, also acknowledged ones, so run this only once."),
                 AdminCommands.onCursor("topics reset-cursor", topic, cursor, "--messageId " + gap.next()));
     }

@@ -44,6 +44,13 @@ public record TopicAdvice(String topic, boolean hasPartitions) {
         return Step.of("If this lasts, take a thread dump of that broker and restart it.");
     }
 
+    /** Pulsar fails at the topic's own ledgers, before any recovery begins. */
+    public static Step forRefusedLoad() {
+        return Step.of(
+                "BookKeeper says that access is refused. Set managedLedgerPassword to the value with which the ledgers were"
+                        + " written, and restart the broker. Do not repair or skip.");
+    }
+
     public Step toLoad() {
         return withStatistics("Load the topic, which shows the error if that fails. Then diagnose it again.");
     }

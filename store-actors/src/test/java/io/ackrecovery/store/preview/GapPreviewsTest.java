@@ -72,7 +72,7 @@ class GapPreviewsTest {
                             assertThat(pending.positionCount()).isEqualTo(30);
                         });
         assertThat(preview.notes())
-                .filteredOn(note -> note.matches("(?i).*no message.*"))
+                .filteredOn(note -> note.matches("(?i).*are not in this log.*"))
                 .hasSize(1);
         assertThat(preview.notes())
                 .anyMatch(note -> note.contains("The gap holds acknowledgements"))

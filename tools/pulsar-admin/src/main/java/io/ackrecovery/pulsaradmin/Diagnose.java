@@ -45,7 +45,10 @@ record Diagnose(BrokerApi api, Output out) {
                 + diagnosis.path("checkedAt").asText());
         JsonNode findings = diagnosis.path("findings");
         if (findings.isEmpty()) {
-            out.paragraph(topic == null ? "Found nothing wrong." : "Found nothing that holds back its consumers.");
+            out.paragraph(
+                    topic == null
+                            ? "Found nothing wrong in what was examined:"
+                            : "Found nothing that holds back its consumers in what was examined:");
             diagnosis.path("checked").forEach(line -> out.wrap("  ", line.asText()));
         }
         print(findings, topic != null);

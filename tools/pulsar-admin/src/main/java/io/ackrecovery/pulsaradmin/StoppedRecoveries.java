@@ -59,7 +59,7 @@ record StoppedRecoveries(PulsarAdmin admin, Recoveries recoveries, RecoveryFilte
             return "The coordinator is not loaded; it loads when a client with transactions connects";
         }
         if (loadedBefore.isEmpty() && filter.topic() != null) {
-            return "No recovery of this topic needs lost data. If its consumers stand at lost messages, diagnose prints how to move them on";
+            return "No recovery of this topic that matches has stopped at lost data. If its consumers stand at lost messages, diagnose prints how to move them on";
         }
         if (loadedBefore.stream().anyMatch(each -> !isIn("recovered", each))) {
             return "The recovery is still running, perhaps after an earlier skip; diagnose its topic. For a ledger that stays unavailable, add --unavailable";

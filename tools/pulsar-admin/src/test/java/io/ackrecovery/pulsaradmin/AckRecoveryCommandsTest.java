@@ -504,7 +504,7 @@ class AckRecoveryCommandsTest {
                 .on("GET diagnosis/cluster", 200, "{\"findings\": [{\"summary\": \"1 bookie is down.\"}]}");
 
         assertThat(run("diagnose", Map.of("--fail-on-findings", true)))
-                .contains("Found nothing wrong.", "Examined 2 brokers.");
+                .contains("Found nothing wrong in what was examined:", "Examined 2 brokers.");
         assertThat(run("diagnose", Map.of())).contains("1 bookie is down.").doesNotContain("Found nothing");
         assertFails("Findings: 1", "diagnose", Map.of("--fail-on-findings", true));
         assertFails("Specify the topic", "diagnose", Map.of("--subscription", "s"));

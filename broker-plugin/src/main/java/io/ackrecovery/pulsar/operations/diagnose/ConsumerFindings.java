@@ -11,7 +11,8 @@ record ConsumerFindings(Observations seen) {
     Optional<Draft> delivery(TopicFacts partition, Subscription subscription, List<String> omitted) {
         String subject = "Subscription " + subscription.name();
         if (!subscription.recovered()) {
-            return Optional.of(new Draft(Cause.LOADING, subject + " is not ready, and has no supervised recovery.")
+            return Optional.of(new Draft(
+                            Cause.LOADING, subject + " is not ready, and no supervised recovery of it is running.")
                     .step(TopicAdvice.forUnreadySubscription(partition.owner().broker())));
         }
         if (subscription.consumers().connected() == 0) {

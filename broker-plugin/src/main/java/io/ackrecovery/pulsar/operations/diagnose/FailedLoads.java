@@ -66,7 +66,7 @@ record FailedLoads(LoadEvents events, InstantSource clock) {
             events.setOver(load);
             return completedFuture(false);
         }
-        return load.times() < REPEATED
+        return load.times() < REPEATED && !LoadEvents.isRefusal(load.error())
                 ? completedFuture(false)
                 : broker.getBrokerService().isTopicNsOwnedByBrokerAsync(TopicName.get(load.topic()));
     }

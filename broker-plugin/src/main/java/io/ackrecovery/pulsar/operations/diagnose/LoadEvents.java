@@ -6,6 +6,7 @@ import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.bookkeeper.client.api.BKException;
 import org.apache.bookkeeper.mledger.ManagedLedgerException.ManagedLedgerNotFoundException;
 import org.apache.pulsar.broker.service.BrokerServiceException.PersistenceException;
 import org.apache.pulsar.broker.service.BrokerServiceException.ServiceUnitNotReadyException;
@@ -21,6 +22,11 @@ final class LoadEvents implements TopicEventsListener {
 
     /** @param isOver whether a check has found no reason why it would happen again */
     record Failed(String topic, String error, boolean inStorage, int times, long at, boolean isOver) {}
+
+    /** Pulsar keeps only the text of BookKeeper's error. Unlike an outage, a refusal shows in no check of the bookies. */
+    static boolean isRefusal(String error) {
+        return error.contains(BKException.getMessage(BKException.Code.UnauthorizedAccessException));
+    }
 
     private final InstantSource clock;
 
@@ -53,7 +59,7 @@ final class LoadEvents implements TopicEventsListener {
                 new Failed(
                         topic,
                         Causes.text(cause),
-                        cause instanceof PersistenceException,
+                        cause instanceof PersistenceException && !isRefusal(Causes.text(cause)),
                         earlier == null ? 1 : earlier.times() + 1,
                         clock.millis(),
                         false));

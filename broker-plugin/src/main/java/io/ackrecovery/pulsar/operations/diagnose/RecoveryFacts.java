@@ -2,6 +2,7 @@ package io.ackrecovery.pulsar.operations.diagnose;
 
 import io.ackrecovery.log.internal.loss.CopyFacts;
 import io.ackrecovery.log.internal.offload.TieredStorage;
+import io.ackrecovery.pulsar.logs.LastSteps;
 import io.ackrecovery.store.internal.BookieAdvice.Disks;
 import io.ackrecovery.store.internal.Problem;
 import io.ackrecovery.supervisor.status.RecoveryPhase;
@@ -51,6 +52,10 @@ record RecoveryFacts(
         Disks disks() {
             return copies == null && !bookies.isEmpty() ? Disks.KNOWN : Disks.of(copies);
         }
+    }
+
+    boolean isInLastStep() {
+        return LastSteps.OWNER.equals(waitingFor);
     }
 
     boolean waitsForTieredStorage() {

@@ -61,6 +61,9 @@ record RecoveryFindings(Observations seen, long now) {
                     .step(Advice.forMissingPermit());
         }
         Draft draft = new Draft(Cause.RECOVERING, subject + " " + progress(recovery)).step(whileReplaying(recovery));
+        if (recovery.isInLastStep()) {
+            return draft;
+        }
         Long left = recovery.timeLeftInMillis();
         return draft.ends(
                 (left == null ? "when the log is replayed" : "in about " + Draft.span(left))
@@ -72,6 +75,9 @@ record RecoveryFindings(Observations seen, long now) {
     static String progress(RecoveryFacts recovery) {
         if (recovery.phase() == RecoveryPhase.AWAITING_PERMIT) {
             return "waits for a permit, because the broker limits how many run at once.";
+        }
+        if (recovery.isInLastStep()) {
+            return "has read its log, and waits for " + recovery.waitingFor() + ".";
         }
         // The length of a log is reported with its first entries.
         String replayed = recovery.applied() == 0
@@ -85,6 +91,9 @@ record RecoveryFindings(Observations seen, long now) {
     }
 
     static Advice.Step whileReplaying(RecoveryFacts recovery) {
+        if (recovery.isInLastStep()) {
+            return Advice.forBlockedThread();
+        }
         return recovery.waitsForTieredStorage() ? TieredStorageAdvice.whileWaiting() : Advice.whileReplaying();
     }
 

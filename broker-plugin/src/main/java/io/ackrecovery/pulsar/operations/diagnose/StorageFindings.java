@@ -11,6 +11,7 @@ import io.ackrecovery.store.internal.BookieAdvice;
 import io.ackrecovery.store.internal.BookieAdvice.Disks;
 import io.ackrecovery.store.internal.CursorAdvice;
 import io.ackrecovery.store.internal.SnapshotAdvice;
+import io.ackrecovery.store.internal.TopicAdvice;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -81,6 +82,9 @@ record StorageFindings(ClusterFacts seen) {
                 .forEach(each -> draft.in(each.topic(), null)
                         .detail(each.topic() + ": " + each.text())
                         .copies(each.copies()));
+        if (LoadEvents.isRefusal(symptoms.get(0).text())) {
+            return Optional.of(draft.lasts().step(TopicAdvice.forRefusedLoad()));
+        }
         Disks disks = Disks.of(symptoms.get(0).copies());
         return Optional.of(draft.steps(
                 disks == Disks.UNKNOWN

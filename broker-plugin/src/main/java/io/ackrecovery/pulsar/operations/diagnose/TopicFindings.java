@@ -52,6 +52,11 @@ record TopicFindings(Observations seen) {
                     .copies(obstacle)
                     .steps(BookieAdvice.forUnreadable(Disks.of(obstacle)));
         }
+        if (failed.filter(load -> LoadEvents.isRefusal(load.error())).isPresent()) {
+            return withError(Cause.LOAD_FAILING, "The last load of the topic has failed.", failed)
+                    .lasts()
+                    .step(TopicAdvice.forRefusedLoad());
+        }
         String broker = "Broker " + partition.owner().broker();
         return switch (partition.state()) {
             case LOADING ->

@@ -6,6 +6,7 @@ import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.internal.offload.TieredStorage;
+import io.ackrecovery.pulsar.logs.LastSteps;
 import io.ackrecovery.store.internal.Problem;
 import io.ackrecovery.supervisor.policy.Causes;
 import io.ackrecovery.supervisor.policy.Verdict;
@@ -29,9 +30,11 @@ public final class UnfinishedRecoveries implements RecoveryObserver {
     private record Begun(long at, @Nullable Throwable failure) {}
 
     private final InstantSource clock;
+    private final LastSteps lastSteps;
     private final Map<String, Begun> unfinished = new ConcurrentHashMap<>();
 
-    public UnfinishedRecoveries(InstantSource clock) {
+    public UnfinishedRecoveries(InstantSource clock, LastSteps lastSteps) {
+        this.lastSteps = lastSteps;
         this.clock = clock;
     }
 
@@ -70,15 +73,20 @@ public final class UnfinishedRecoveries implements RecoveryObserver {
     }
 
     public Stream<String> logs() {
-        return unfinished.keySet().stream();
+        return Stream.concat(unfinished.keySet().stream(), lastSteps.stuck().keySet().stream())
+                .distinct();
+    }
+
+    private Optional<Begun> find(String log) {
+        return Optional.ofNullable(unfinished.get(log))
+                .or(() -> Optional.ofNullable(lastSteps.stuck().get(log)).map(since -> new Begun(since, null)));
     }
 
     /** The time is in milliseconds since 1970. */
     Stream<String> failedOrBegunBefore(long time) {
-        return unfinished.entrySet().stream()
-                .filter(each ->
-                        each.getValue().failure() != null || each.getValue().at() < time)
-                .map(Map.Entry::getKey);
+        return logs().filter(log -> find(log)
+                .filter(begun -> begun.failure() != null || begun.at() < time)
+                .isPresent());
     }
 
     Optional<Throwable> failure(String log) {
@@ -87,7 +95,7 @@ public final class UnfinishedRecoveries implements RecoveryObserver {
 
     /** Empty if the recovery has ended meanwhile. */
     Optional<RecoveryFacts> describe(RecoveryStatus status, SubscriptionNames.Name name, @Nullable Long entries) {
-        return Optional.ofNullable(unfinished.get(status.id()))
+        return find(status.id())
                 .filter(begun -> !hasEnded(status.phase()))
                 .map(begun -> new RecoveryFacts(
                         status.id(),

@@ -273,7 +273,7 @@ final class AuditTable {
             return paint.waiting("NOT every log could be read: " + whyUnknown(report) + ".");
         }
         String every = report.scope().coversAllTopics() && report.shard().equals(Shard.ALL)
-                ? "Every log"
+                ? "Every transaction log"
                 : "Every examined log";
         long lacking = report.logs().stream()
                 .filter(log -> log.kind() == Kind.topic && !log.goneLedgers().isEmpty())

@@ -43,7 +43,7 @@ public record HangingTable(PrintWriter out, Colors paint, boolean all) {
         } else if (!report.notKnown().isEmpty()) {
             out.println(paint.waiting("Whether transactions are hanging is not known."));
         } else {
-            out.println("No hanging transaction was found.");
+            out.println("No hanging transaction was found in the examined logs.");
         }
     }
 

@@ -230,7 +230,7 @@ class AuditReportTest {
         assertThat(table(
                         report(log("well", LogVerdict.LOADS, 10L, 1L), log("gap", LogVerdict.PARTIAL, 5L, null)),
                         false))
-                .contains("Every log would load, but 1 with gaps.");
+                .contains("Every transaction log would load, but 1 with gaps.");
     }
 
     @Test
