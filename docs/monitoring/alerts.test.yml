@@ -265,3 +265,18 @@ tests:
             exp_annotations:
               summary: "b has clustering enabled, but is in no cluster"
               runbook: docs/operations.md#ackrecoveryoutsidecluster
+
+  - interval: 1m
+    input_series:
+      - series: 'ack_recovery_cluster_certificate_left_seconds{instance="a"}'
+        values: '2592060 2592000 2591940 31536000'
+    alert_rule_test:
+      - {alertname: AckRecoveryCertificateExpires, eval_time: 1m, exp_alerts: []}
+      - alertname: AckRecoveryCertificateExpires
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {instance: a, severity: warning}
+            exp_annotations:
+              summary: "The cluster certificate of a expires within 30 days, or has expired"
+              runbook: docs/operations.md#ackrecoverycertificateexpires
+      - {alertname: AckRecoveryCertificateExpires, eval_time: 3m, exp_alerts: []}

@@ -132,3 +132,11 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has clustering enabled, but is in no cluster"
           runbook: docs/operations.md#ackrecoveryoutsidecluster
+
+      - alert: AckRecoveryCertificateExpires
+        expr: min by (instance) (ack_recovery_cluster_certificate_left_seconds) < 30 * 86400
+        labels:
+          severity: warning
+        annotations:
+          summary: "The cluster certificate of {{ $labels.instance }} expires within 30 days, or has expired"
+          runbook: docs/operations.md#ackrecoverycertificateexpires

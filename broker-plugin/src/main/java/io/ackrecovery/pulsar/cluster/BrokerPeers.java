@@ -30,17 +30,19 @@ public final class BrokerPeers implements ClusterPeers {
     private final ClusterPeers peers;
     private final ClusterRegistry registry;
     private final Duration answerTimeout;
+    private final CertificateWatch certificate;
     private final Optional<ActorRef<Discovery.Command>> discovery;
 
     private BrokerPeers(
             ClusterNode node,
             ClusterRegistry registry,
-            Duration answerTimeout,
+            ClusterSettings settings,
             Optional<ActorRef<Discovery.Command>> discovery) {
         this.node = node;
         this.peers = ClusterPeers.of(node);
         this.registry = registry;
-        this.answerTimeout = answerTimeout;
+        this.answerTimeout = settings.answerTimeout();
+        this.certificate = new CertificateWatch(settings.tls());
         this.discovery = discovery;
     }
 
@@ -65,7 +67,7 @@ public final class BrokerPeers implements ClusterPeers {
         ClusterRegistry registry =
                 new MetadataRegistry(broker.getLocalMetadataStore(), broker.getBrokerId(), random.nextInt());
         if (!settings.seedNodes().isEmpty()) {
-            return new BrokerPeers(node, registry, settings.answerTimeout(), Optional.empty());
+            return new BrokerPeers(node, registry, settings, Optional.empty());
         }
         Discovery.Setup setup = new Discovery.Setup(
                 registry,
@@ -77,8 +79,12 @@ public final class BrokerPeers implements ClusterPeers {
         return new BrokerPeers(
                 node,
                 registry,
-                settings.answerTimeout(),
+                settings,
                 Optional.of(system.systemActorOf(Discovery.create(setup), "discovery", Props.empty())));
+    }
+
+    public CertificateWatch certificate() {
+        return certificate;
     }
 
     @Override

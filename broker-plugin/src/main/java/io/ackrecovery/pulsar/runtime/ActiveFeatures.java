@@ -7,6 +7,8 @@ import io.ackrecovery.pulsar.guard.Guard;
 import io.ackrecovery.supervisor.cluster.ClusterPreflight;
 import io.ackrecovery.supervisor.cluster.ClusterSettings;
 import io.ackrecovery.supervisor.settings.SettingsBinder;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.BiFunction;
@@ -21,6 +23,9 @@ public final class ActiveFeatures implements BiFunction<ServiceConfiguration, Co
     private static final Pattern LOOPBACK = Pattern.compile("localhost|127\\.[\\d.]+|\\[?::1]?");
     private static final Pattern CLUSTER_KEY = Pattern.compile("(?<!\\S)ack-recovery\\.cluster(\\.[a-z-]+)+");
 
+    /** {@code check} has no broker whose clock it could use. */
+    private final InstantSource clock = InstantSource.system();
+
     /** Throws {@link IllegalArgumentException} with the key if a setting is invalid. */
     @Override
     public String apply(ServiceConfiguration conf, Consumer<String> warnings) {
@@ -30,15 +35,15 @@ public final class ActiveFeatures implements BiFunction<ServiceConfiguration, Co
                     + " commits, and the check for hanging transactions: remove it, unless you are ruling out a guard");
         }
         if (settings.cluster().enabled()) {
-            checkCluster(settings.cluster(), warnings);
+            checkCluster(settings.cluster(), clock.instant(), warnings);
             warnAboutAddress(settings.cluster().bindAddress(), conf, warnings);
         }
         return describe(settings, conf);
     }
 
-    private static void checkCluster(ClusterSettings cluster, Consumer<String> warnings) {
+    private static void checkCluster(ClusterSettings cluster, Instant now, Consumer<String> warnings) {
         try {
-            ClusterPreflight.checkBeforeRestart(cluster, warning -> warnings.accept(withBrokerNames(warning)));
+            ClusterPreflight.checkBeforeRestart(cluster, now, warning -> warnings.accept(withBrokerNames(warning)));
         } catch (IllegalArgumentException wrong) {
             throw new IllegalArgumentException(
                     withBrokerNames("the broker would stay outside its cluster: " + wrong.getMessage()), wrong);

@@ -3,6 +3,7 @@ package io.ackrecovery.pulsar.runtime;
 import io.ackrecovery.admin.BuildInfo;
 import io.ackrecovery.admin.PrometheusText;
 import io.ackrecovery.admin.RecoveryMetrics;
+import io.ackrecovery.admin.internal.CertificateMetric;
 import io.ackrecovery.admin.internal.JoinedMetric;
 import io.ackrecovery.log.bookkeeper.BatchReads;
 import io.ackrecovery.pulsar.checkpoint.CheckpointSchedule;
@@ -125,8 +126,14 @@ public final class BrokerSupervision {
         for (Meter meter : meters) {
             ObservableDoubleGauge joined =
                     JoinedMetric.register(meter, () -> cluster.place().isPresent());
-            system.getWhenTerminated().thenRun(joined::close);
+            ObservableDoubleGauge left = CertificateMetric.register(
+                    meter,
+                    () -> cluster.certificate()
+                            .expiry()
+                            .map(expiry -> Duration.between(services.clock.instant(), expiry.at())));
+            system.getWhenTerminated().thenRun(joined::close).thenRun(left::close);
         }
+        watch(settings.watchInterval(), () -> cluster.certificate().check(services.clock.instant(), services.threads));
     }
 
     public Servlet api() {

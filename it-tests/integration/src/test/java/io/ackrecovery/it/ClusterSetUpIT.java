@@ -5,13 +5,16 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ackrecovery.it.support.ClusterBrokers;
 import io.ackrecovery.it.support.ClusterCertificates;
+import io.ackrecovery.it.support.Metrics;
 import io.ackrecovery.it.support.Pause;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -51,6 +54,41 @@ class ClusterSetUpIT {
         start(IPV4, renewed);
         awaitCluster(1, 2, 3);
         assertThat(brokers.lines().all()).noneMatch(line -> line.contains("Cluster system is down"));
+    }
+
+    @Test
+    void anExpiryIsAnnouncedAndNotBlamedOnTheRenewedBroker() throws Exception {
+        certificates.createAuthority();
+        start(IPV4, certificates.expiringIn(Duration.ofMinutes(-1), "node1"));
+        awaitCluster(0);
+        start(IPV4, certificates.expiringIn(Duration.ofHours(12), "node2"));
+        String expired = brokers.broker(0).broker().getBrokerId();
+        String valid = brokers.broker(1).broker().getBrokerId();
+
+        Awaitility.await().atMost(Pause.TIMEOUT).untilAsserted(() -> {
+            assertThat(brokers.get(1, "/api/v1/diagnosis/cluster").get("findings"))
+                    .extracting(Object::toString)
+                    .satisfiesExactly(
+                            first -> assertThat(first)
+                                    .contains(
+                                            "certificate_expired", expired + ": the certificate CN=node1 expired at 2")
+                                    .doesNotContain(valid),
+                            second -> assertThat(second)
+                                    .contains("outside_cluster", "renew the expired certificate of " + expired),
+                            third -> assertThat(third)
+                                    .contains(
+                                            "certificate_expiring", valid + ": the certificate CN=node2 expires at 2"));
+            assertThat(brokers.lines().all())
+                    .filteredOn(line -> line.contains("Cluster certificate"))
+                    .satisfiesExactly(
+                            first -> assertThat(first).contains("has expired", "CN=node1"),
+                            second -> assertThat(second).contains("expires soon", "CN=node2"));
+        });
+        assertThat(Metrics.ofPlugin(brokers.broker(0).broker().getWebServiceAddress()))
+                .anySatisfy((name, seconds) -> {
+                    assertThat(name).contains("cluster_certificate_left_seconds");
+                    assertThat(seconds).isNegative();
+                });
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.ackrecovery.admin.RecoveryMetrics;
 import io.ackrecovery.admin.diagnose.HeldBackMetric;
 import io.ackrecovery.admin.hanging.HangingMetrics;
 import io.ackrecovery.admin.hanging.HangingReport;
+import io.ackrecovery.admin.internal.CertificateMetric;
 import io.ackrecovery.admin.internal.JoinedMetric;
 import io.ackrecovery.admin.internal.ReadMetrics;
 import io.ackrecovery.supervisor.policy.Verdict;
@@ -27,6 +28,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -107,7 +109,7 @@ class MonitoringTest {
                 .map(found -> found.group(1).replaceFirst("_(bucket|sum|count)$", ""))
                 .collect(Collectors.toCollection(TreeSet::new));
         assertThat(families)
-                .hasSize(21)
+                .hasSize(22)
                 .allSatisfy(family -> assertThat(dashboard).contains(family));
     }
 
@@ -145,6 +147,7 @@ class MonitoringTest {
             RecoveryMetrics metrics = RecoveryMetrics.create(text.meter());
             ActiveMetric.register(text.meter(), () -> true);
             JoinedMetric.register(text.meter(), () -> true);
+            CertificateMetric.register(text.meter(), () -> Optional.of(Duration.ZERO));
             BuildInfo.CURRENT.register(text.meter());
             HangingMetrics.register(text.meter(), () -> HangingReport.EMPTY);
             HangingMetrics.registerDelay(text.meter(), () -> Duration.ZERO);

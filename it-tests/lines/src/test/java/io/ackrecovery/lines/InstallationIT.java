@@ -16,6 +16,7 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -131,6 +132,12 @@ class InstallationIT {
                     .contains("would stay outside its cluster", "ackRecoveryCluster" + wrong.split("=", -1)[0])
                     .doesNotContain("hush-hush", ClusterCertificates.PASSWORD);
         }
+
+        Files.writeString(conf, intact);
+        certificates.expiringIn(Duration.ofHours(12), "node1");
+        assertThat(check(0)).containsPattern("warning .*CN=node1 expires at 2");
+        certificates.expiringIn(Duration.ofMinutes(-1), "node1");
+        assertThat(check(2)).contains("CN=node1 expired at 2");
     }
 
     @Test

@@ -273,6 +273,15 @@ public record Advice(List<Step> steps) {
                 "Unless the broker has just started, check its certificate, address and port: docs/cluster.md#a-broker-is-outside");
     }
 
+    public static Step toRenew(String brokers) {
+        return Step.of("Renew the certificate of " + brokers + ". Each needs a restart, which moves its topics.");
+    }
+
+    public static Step toRenewFirst(String brokers) {
+        return Step.of(
+                "First renew the expired certificate of " + brokers + ": it can keep out brokers with valid ones.");
+    }
+
     /** For a role that may not read all the facts. */
     public static Step toAskAnOperator() {
         return Step.of(

@@ -1,5 +1,6 @@
 package io.ackrecovery.supervisor.cluster;
 
+import io.ackrecovery.supervisor.internal.CertificateExpiry;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -8,6 +9,7 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Optional;
@@ -52,9 +54,18 @@ public final class ClusterPreflight {
      * @param warnings receives what is wrong only in some installations
      */
     public static void checkBeforeRestart(ClusterSettings settings, Consumer<String> warnings) {
+        checkBeforeRestart(settings, Optional.empty(), warnings);
+    }
+
+    /** Also fails if a certificate has expired at this time, and warns if one expires within 30 days of it. */
+    public static void checkBeforeRestart(ClusterSettings settings, Instant now, Consumer<String> warnings) {
+        checkBeforeRestart(settings, Optional.of(now), warnings);
+    }
+
+    private static void checkBeforeRestart(ClusterSettings settings, Optional<Instant> now, Consumer<String> warnings) {
         ClusterLibraries.require(ClusterPreflight.class.getClassLoader());
         if (settings.tls().isOn()) {
-            checkCertificates(settings.tls(), warnings);
+            checkCertificates(settings.tls(), now, warnings);
         }
         String address = "ack-recovery.cluster.bind-address = " + settings.bindAddress();
         if (!HOST.matcher(settings.bindAddress()).matches() || isWildcard(settings.bindAddress())) {
@@ -73,7 +84,7 @@ public final class ClusterPreflight {
     }
 
     /** A node need not trust itself, but usually all nodes have the same trust store. */
-    private static void checkCertificates(ClusterTls tls, Consumer<String> warnings) {
+    private static void checkCertificates(ClusterTls tls, Optional<Instant> now, Consumer<String> warnings) {
         KeyStore keys = open(KEY_STORE, tls.keyStore(), tls.password());
         KeyStore trusted = open(TRUST_STORE, tls.trustStore(), tls.password());
         String keyStore = KEY_STORE + " = " + tls.keyStore();
@@ -81,6 +92,9 @@ public final class ClusterPreflight {
             X509Certificate[] chain = firstChain(keys)
                     .orElseThrow(() ->
                             new IllegalArgumentException(keyStore + " has no private key: see docs/cluster.md#tls"));
+            if (now.isPresent()) {
+                checkExpiry(keyStore, CertificateExpiry.of(keys).orElseThrow(), now.get(), warnings);
+            }
             TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
             trust.init(trusted);
             ((X509TrustManager) trust.getTrustManagers()[0])
@@ -88,6 +102,16 @@ public final class ClusterPreflight {
         } catch (GeneralSecurityException refused) {
             warnings.accept("%s has a certificate that %s does not accept (%s): see docs/cluster.md#tls"
                     .formatted(keyStore, TRUST_STORE, refused.getMessage()));
+        }
+    }
+
+    private static void checkExpiry(String keyStore, CertificateExpiry expiry, Instant now, Consumer<String> warnings) {
+        String message = keyStore + ": " + expiry.describe(now) + ". Renew it: docs/cluster.md#renew-a-certificate";
+        if (expiry.hasPassed(now)) {
+            throw new IllegalArgumentException(message);
+        }
+        if (expiry.isNear(now)) {
+            warnings.accept(message);
         }
     }
 

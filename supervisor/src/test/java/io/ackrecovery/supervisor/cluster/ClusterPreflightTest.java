@@ -10,6 +10,10 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -84,6 +88,28 @@ class ClusterPreflightTest {
                 .asString()
                 .contains("does not accept");
         assertThatThrownBy(() -> warnings(KeyStores.settings(trust, key))).hasMessageContaining("has no private key");
+    }
+
+    @Test
+    void aCertificateGetsAWarningThirtyDaysBeforeItFails() throws Exception {
+        Path key = KeyStores.key(folder, "node");
+        ClusterSettings settings = ClusterSettings.create(ConfigFactory.parseString("ack-recovery.cluster.port = 0\n"
+                        + KeyStores.settings(key, KeyStores.trust(folder, "all", "node")))
+                .withFallback(ConfigFactory.defaultReference()));
+        Instant end = ((X509Certificate) KeyStore.getInstance(key.toFile(), KeyStores.PASSWORD.toCharArray())
+                        .getCertificate("node"))
+                .getNotAfter()
+                .toInstant();
+        Instant notice = end.minus(Duration.ofDays(30));
+        List<String> warnings = new ArrayList<>();
+
+        ClusterPreflight.checkBeforeRestart(settings, notice, warnings::add);
+        assertThat(warnings).isEmpty();
+        ClusterPreflight.checkBeforeRestart(settings, notice.plusSeconds(1), warnings::add);
+        assertThat(warnings).singleElement().asString().contains("CN=node expires at " + end);
+        assertThatThrownBy(() -> ClusterPreflight.checkBeforeRestart(settings, end.plusSeconds(1), warnings::add))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("CN=node expired at " + end);
     }
 
     private static List<String> warnings(String settings) {

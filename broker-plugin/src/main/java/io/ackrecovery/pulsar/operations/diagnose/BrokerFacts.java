@@ -1,6 +1,8 @@
 package io.ackrecovery.pulsar.operations.diagnose;
 
 import io.ackrecovery.admin.hanging.HangingReport;
+import io.ackrecovery.supervisor.internal.CertificateExpiry;
+import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param storage null from such a broker too, and if only the coordinators were requested
  * @param full null from a broker of release 1.2.0 or earlier
  * @param outsideCluster the id of this broker if it has clustering enabled and is in no cluster; otherwise null
+ * @param certificate null without TLS in the cluster, and from a broker of release 1.5.0 or earlier
  */
 record BrokerFacts(
         List<RecoveryFacts> coordinators,
@@ -23,7 +26,8 @@ record BrokerFacts(
         @Nullable List<String> bypassedGuards,
         @Nullable StorageFacts storage,
         @Nullable List<Full> full,
-        @Nullable String outsideCluster) {
+        @Nullable String outsideCluster,
+        @Nullable Certificate certificate) {
 
     BrokerFacts(
             List<RecoveryFacts> coordinators,
@@ -32,17 +36,41 @@ record BrokerFacts(
             Transactions transactions,
             @Nullable List<String> bypassedGuards,
             @Nullable List<Full> full) {
-        this(coordinators, groups, recoveries, transactions, bypassedGuards, null, full, null);
+        this(coordinators, groups, recoveries, transactions, bypassedGuards, null, full, null, null);
     }
 
     BrokerFacts with(StorageFacts found) {
         return new BrokerFacts(
-                coordinators, groups, recoveries, transactions, bypassedGuards, found, full, outsideCluster);
+                coordinators,
+                groups,
+                recoveries,
+                transactions,
+                bypassedGuards,
+                found,
+                full,
+                outsideCluster,
+                certificate);
     }
 
     BrokerFacts with(List<RecoveryFacts> ofCoordinators, List<RecoveryGroup> others) {
         return new BrokerFacts(
-                ofCoordinators, others, recoveries, transactions, bypassedGuards, storage, full, outsideCluster);
+                ofCoordinators,
+                others,
+                recoveries,
+                transactions,
+                bypassedGuards,
+                storage,
+                full,
+                outsideCluster,
+                certificate);
+    }
+
+    /** The cluster certificate of a broker. The time is in milliseconds since 1970. */
+    record Certificate(String broker, String subject, long expiresAt) {
+
+        CertificateExpiry expiry() {
+            return new CertificateExpiry(subject, Instant.ofEpochMilli(expiresAt));
+        }
     }
 
     /** A coordinator that has reached {@code maxActiveTransactionsPerCoordinator}. */

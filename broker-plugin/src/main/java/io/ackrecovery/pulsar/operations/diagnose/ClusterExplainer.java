@@ -23,7 +23,7 @@ record ClusterExplainer(ClusterFacts seen, long now) {
         Set<Diagnosis.Step> printed = new HashSet<>();
         List<Diagnosis.Finding> findings = new ArrayList<>();
         Advice.Step repair = BookieAdvice.toRepair(seen.suspects());
-        new ClusterFindings(seen).all().forEach(draft -> findings.add(draft.finish("", now, printed, repair)));
+        new ClusterFindings(seen).all(now).forEach(draft -> findings.add(draft.finish("", now, printed, repair)));
         List<String> omitted = new ArrayList<>(seen.omitted());
         if (!seen.missing().isEmpty()) {
             omitted.add("the recoveries and transactions of the brokers that are missing");

@@ -13,6 +13,7 @@ import io.ackrecovery.store.internal.Advice;
 import io.ackrecovery.store.internal.BookieAdvice;
 import io.ackrecovery.store.internal.EmptiedBookieAdvice;
 import io.ackrecovery.store.internal.Problem;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -57,7 +58,7 @@ record ClusterFindings(ClusterFacts seen) {
         return found;
     }
 
-    List<Draft> all() {
+    List<Draft> all(long now) {
         List<Draft> found = shared(any -> true);
         RecoveryGroup.merge(seen.brokers().stream().flatMap(broker -> broker.groups().stream()))
                 .forEach(group -> found.add(recoveries(group)));
@@ -73,7 +74,7 @@ record ClusterFindings(ClusterFacts seen) {
                 .ifPresent(draft -> found.add(draft.step(
                         Advice.toDiagnose(oldest(Transactions::old).get(0).topic()))));
         bypassedGuards().ifPresent(found::add);
-        outsideCluster().ifPresent(found::add);
+        found.addAll(new MembershipFindings(seen, Instant.ofEpochMilli(now)).all());
         return found;
     }
 
@@ -129,22 +130,6 @@ record ClusterFindings(ClusterFacts seen) {
                         + String.join(", ", guards) + ".")
                 .lasts()
                 .step(Advice.forBypassedGuards()));
-    }
-
-    private Optional<Draft> outsideCluster() {
-        List<String> brokers = seen.brokers().stream()
-                .flatMap(broker -> Stream.ofNullable(broker.outsideCluster()))
-                .toList();
-        if (brokers.isEmpty()) {
-            return Optional.empty();
-        }
-        return Optional.of(new Draft(
-                        Cause.OUTSIDE_CLUSTER,
-                        count(brokers.size(), "broker has", "brokers have")
-                                + " not joined the cluster of Ack Recovery.")
-                .inCluster(brokers.size())
-                .detail("Recovering without a lease: " + Draft.list(brokers) + ".")
-                .step(Advice.toJoinCluster()));
     }
 
     private Draft missingBrokers() {

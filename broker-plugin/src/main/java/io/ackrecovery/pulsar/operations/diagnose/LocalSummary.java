@@ -5,6 +5,7 @@ import io.ackrecovery.admin.SubscriptionNames.Name;
 import io.ackrecovery.admin.hanging.HangingReport;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.pulsar.cluster.BrokerPeers;
 import io.ackrecovery.pulsar.guard.BypassedGuards;
 import io.ackrecovery.pulsar.logs.TxnIds;
 import io.ackrecovery.pulsar.operations.diagnose.BrokerFacts.Held;
@@ -69,8 +70,17 @@ record LocalSummary(
                                 node.peers()
                                         .filter(peers -> peers.place().isEmpty())
                                         .map(peers -> node.name())
-                                        .orElse(null)),
+                                        .orElse(null),
+                                certificate().orElse(null)),
                         thread);
+    }
+
+    private Optional<BrokerFacts.Certificate> certificate() {
+        return node.peers()
+                .flatMap(peers ->
+                        peers instanceof BrokerPeers own ? own.certificate().expiry() : Optional.empty())
+                .map(expiry -> new BrokerFacts.Certificate(
+                        node.name(), expiry.subject(), expiry.at().toEpochMilli()));
     }
 
     private List<BrokerFacts.Full> full() {

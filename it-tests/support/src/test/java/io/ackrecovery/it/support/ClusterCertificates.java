@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -30,6 +31,13 @@ public record ClusterCertificates(Path folder) {
     /** Returns the key store. A second call renews it. */
     public Path signed(String node) throws Exception {
         run(blocks().get(1), node);
+        return folder.resolve(node + ".p12");
+    }
+
+    /** Like {@link #signed}, but the certificate expires after this time, which may be negative. */
+    public Path expiringIn(Duration time, String node) throws Exception {
+        long age = Duration.ofDays(1).minus(time).toSeconds();
+        run(blocks().get(1).replace("-validity 365", "-validity 1 -startdate -" + age + "S"), node);
         return folder.resolve(node + ".p12");
     }
 
