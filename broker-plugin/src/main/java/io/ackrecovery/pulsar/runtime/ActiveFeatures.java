@@ -79,6 +79,11 @@ public final class ActiveFeatures implements BiFunction<ServiceConfiguration, Co
         boolean hasStores = providers.contains(Provider.SUBSCRIPTIONS);
         return "maxPermits=" + settings.recovery().supervisor().maxPermits()
                 + " skipLostData=" + settings.recovery().skipLostData()
+                + " cluster="
+                + (settings.cluster().enabled()
+                        ? settings.cluster().bindAddress() + ":"
+                                + settings.cluster().port()
+                        : "off")
                 + " recovers="
                 + list(providers.stream().map(provider -> provider.name().toLowerCase(Locale.ROOT)))
                 + " replayOnly=" + settings.replayOnly()

@@ -93,7 +93,12 @@ final class BrokerProperties {
         if (!looksLikeOurs(letters(name))) {
             return;
         }
-        String similar = Collections.min(names, Comparator.comparingInt(other -> distance(letters(name), other)));
+        // A name that lacks its section is many edits away from the right one.
+        String rest = StringUtils.substring(letters(name), PREFIX.length());
+        String similar = Collections.min(
+                names,
+                Comparator.comparing((String other) -> !letters(other).contains(rest))
+                        .thenComparingInt(other -> distance(letters(name), other)));
         String message = name + " is not a setting of Ack Recovery; the most similar one is " + similar;
         if (name.startsWith(PREFIX)) {
             throw new IllegalArgumentException("broker.conf: " + message);

@@ -30,7 +30,7 @@ class ActiveFeaturesTest {
     void namesTheGuardsOfTheConfiguredProvidersExceptDisabledOnes() {
         assertThat(with("ackRecoveryBrokerDisabledGuards", "Late-Ack , ended-holder,"))
                 .contains(
-                        " recovers=subscriptions ",
+                        " cluster=off recovers=subscriptions ",
                         " guards=abort-deadlock,repeated-end,logged-refusal,commit-behind-cursor ",
                         " checkpoints=after-seek ");
     }

@@ -46,6 +46,7 @@ final class ConfigurationPage {
             | `True`, `30S`, `"30s"` | `true`, `30s`. Texts such as passwords keep their case and quotes |
             | `256KB`; `256K`, `256KiB` | 256,000 bytes; 262,144 bytes |
             | `30` for a duration | 30 ms, with a warning |
+            | `64` for a size | 64 bytes. Invalid if that is too small to work; a warning if it only makes replays slow |
             | an empty value | the default |
             | in a broker, a name in another case or with punctuation | applied, with a warning; the documented name wins |
             | in a broker, an unknown name | invalid if it begins with `ackRecovery`; a warning if it only looks similar |

@@ -32,12 +32,25 @@ public record GivenSettings(Config reference, UnaryOperator<String> naming, Cons
     private static final Pattern SIZE = Pattern.compile("([\\d.]+) *([kmg])(i?)b");
     private static final Pattern QUOTED = Pattern.compile("^([\"'])(.*)\\1$");
 
+    private static final int KIB = 1024;
+
+    /** A replay holds this much in any case, so a smaller budget cannot be kept. */
+    private static final Map<String, Integer> SMALLEST = Map.of("ack-recovery.log.replay-bytes", 32 * KIB);
+
+    /** With a few bytes, these only make replays slow. */
+    private static final Set<String> WORK_AT_ANY_SIZE =
+            Set.of("ack-recovery.log.pipeline-bytes", "ack-recovery.store.max-batch-bytes");
+
     /** The keys that an earlier version had. {@link #clean} accepts them. */
     public static Set<String> formerKeys() {
         return LegacySettings.keys();
     }
 
-    /** Unknown keys and invalid values are kept, for the caller to reject. */
+    /**
+     * Unknown keys and invalid values are kept, for the caller to reject.
+     *
+     * @throws IllegalArgumentException for a size without a unit that is too small to work
+     */
     public Config clean(Map<String, ConfigValue> given) {
         LegacySettings legacy = new LegacySettings(reference, naming, warnings);
         Config clean = ConfigFactory.empty();
@@ -71,7 +84,23 @@ public record GivenSettings(Config reference, UnaryOperator<String> naming, Cons
             warnings.accept("%1$s=%2$s has no unit and is read as %2$s milliseconds; write %2$sms or %2$ss"
                     .formatted(naming.apply(key), plain));
         }
+        if (isSize && plain.matches("\\+?\\d{1,9}")) {
+            checkBytes(key, Integer.parseInt(plain), standard);
+        }
         return Optional.of(with(value, isSize ? size(plain) : plain));
+    }
+
+    private void checkBytes(String key, int bytes, String standard) {
+        if (bytes == 0 || bytes >= SMALLEST.getOrDefault(key, KIB)) {
+            return;
+        }
+        String unit = standard.endsWith("KiB") || bytes > KIB ? "KiB" : "MiB";
+        String message = "%1$s=%2$d has no unit and means %2$d bytes, which is too small; you probably mean %2$d%3$s"
+                .formatted(naming.apply(key), bytes, unit);
+        if (!WORK_AT_ANY_SIZE.contains(key)) {
+            throw new IllegalArgumentException(message);
+        }
+        warnings.accept(message);
     }
 
     private static String text(ConfigValue value) {

@@ -9,6 +9,7 @@ import io.ackrecovery.supervisor.cluster.ClusterPreflight;
 import io.ackrecovery.supervisor.cluster.ClusterSettings;
 import io.ackrecovery.supervisor.settings.GivenSettings;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -68,7 +69,7 @@ public final class Settings {
                     .withFallback(raw.withoutPath(SECTION));
             rejectUnknownKeys(all, known);
             return all;
-        } catch (ConfigException e) {
+        } catch (ConfigException | IllegalArgumentException e) {
             throw CommandFailed.usage(e.getMessage());
         }
     }
@@ -170,8 +171,13 @@ public final class Settings {
                 .filter(setting -> !known.contains(setting.getKey()))
                 .min(Map.Entry.comparingByKey())
                 .ifPresent(setting -> {
-                    throw CommandFailed.usage("%s: unknown setting %s%s; see docs/configuration.md"
-                            .formatted(setting.getValue().origin().description(), ROOT, setting.getKey()));
+                    String hint = known.stream()
+                            .filter(key -> key.contains(setting.getKey()))
+                            .min(Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder()))
+                            .map(key -> "; the most similar one is " + ROOT + key)
+                            .orElse("");
+                    throw CommandFailed.usage("%s: unknown setting %s%s%s; see docs/configuration.md"
+                            .formatted(setting.getValue().origin().description(), ROOT, setting.getKey(), hint));
                 });
     }
 }
