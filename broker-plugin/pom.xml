@@ -129,6 +129,21 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- Prints diagnoses. -->
+      <groupId>io.ackrecovery</groupId>
+      <artifactId>ack-recovery-pulsar-admin</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <!-- Compares findings with their files. -->
+      <groupId>io.ackrecovery</groupId>
+      <artifactId>ack-recovery-pulsar-admin</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>

@@ -34,8 +34,8 @@ public record TransactionDoubts(
     private static final String UNCOUNTED =
             "The open transactions are not known: they could not be counted. After the skip, status lists those in doubt.";
 
-    private static final String KEPT = "The transactions listed here were open before the gap."
-            + " Those that do not end after it stay open, and hold back consumers of what they have written, until you commit or abort"
+    private static final String KEPT = "Transactions that were open before the gap"
+            + " and do not end after it stay open, and hold back consumers of what they have written, until you commit or abort"
             + " them.";
 
     private static final String COORDINATOR =

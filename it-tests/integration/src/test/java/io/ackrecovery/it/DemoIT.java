@@ -105,7 +105,7 @@ class DemoIT {
             assertThat(demo.out())
                     .anyMatch(line -> line.matches("log-0004 +none +stopped .* NO"))
                     .anyMatch(line -> line.contains("ERROR:  outcome is stopped, expected complete"))
-                    .endsWith("NOT every log has the expected outcome and state.");
+                    .endsWith("Not every log has the expected outcome and state.");
         }
     }
 

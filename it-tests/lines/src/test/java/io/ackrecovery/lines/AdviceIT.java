@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 class AdviceIT {
 
     private static final String PREFIX = "persistent://public/default/";
-    private static final String STOP_CLIENTS = "STOP TRANSACTIONAL CLIENTS";
+    private static final String STOP_CLIENTS = "Stop transactional clients";
     private static final Duration HOUR = Duration.ofHours(1);
 
     @TempDir
@@ -171,7 +171,34 @@ class AdviceIT {
         assertThat(recovery.preview().get("notes").toString()).contains(STOP_CLIENTS);
         assertThat(diagnosed).contains(first.getTxnID().toString()).containsOnlyOnce(skip);
         assertThat(diagnosed.replaceAll("\\s+", " ")).containsSubsequence(STOP_CLIENTS, skip);
-        assertThat(shell.paste(skip)).contains(STOP_CLIENTS);
+        assertThat(shell.paste(skip.replace(" --yes", ""))).contains(STOP_CLIENTS);
+        assertThat(shell.paste(skip)).contains("Keep transactional clients stopped");
+    }
+
+    @Test
+    void aBlockedSubscriptionFitsATerminalAndItsStepsUnblockIt() throws Exception {
+        String topic = PREFIX + "orders";
+        broker.writeDamagedLog(topic);
+        broker.unload(topic);
+        broker.broker().getAdminClient().topics().getSubscriptions(topic);
+        RecoveryResource recovery = new RecoveryResource(broker, SubscriptionLogs.name(topic));
+        recovery.await("stopped");
+
+        String diagnosed = shell.paste("COLUMNS=100 pulsar-admin ack-recovery diagnose");
+        String skip = "COLUMNS=100 " + printedSkip(diagnosed);
+        assertThat(List.of(diagnosed, shell.paste(skip.replace(" --yes", "")))).allSatisfy(output -> {
+            assertThat(output)
+                    .containsSubsequence(
+                            "Consumers of sub on public/default/orders are blocked.",
+                            "Cause: ",
+                            "twice",
+                            "--yes",
+                            "#restore-or-skip-lost-data");
+            assertThat(OperatorShell.rowsOf100(output)).isLessThanOrEqualTo(30);
+        });
+        assertThat(shell.paste(skip)).contains("Skipped ledger").doesNotContain("Cause: ");
+        recovery.awaitRecovered();
+        assertThat(delivered(topic)).contains(20, 29, 39).doesNotContain(19, 30);
     }
 
     @Test

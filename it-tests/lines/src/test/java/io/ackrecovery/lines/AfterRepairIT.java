@@ -165,7 +165,7 @@ class AfterRepairIT {
                         .repair()
                         .at("/next/0/text")
                         .asText())
-                .contains(topic, "NOT CHECKED", reason);
+                .contains(topic, "not checked", reason);
     }
 
     @Test

@@ -168,7 +168,9 @@ class ClaimsIT {
         brokers.coordinators().update(id, TxnStatus.ABORTING, TxnStatus.ABORTED);
         loseLaterEntries(topic);
 
-        assertThat(shell.paste(command(findHanging(id), "abort"))).contains("lost entries may have recorded one");
+        String abort = command(findHanging(id), "abort");
+        assertThat(shell.paste(abort.replace(" --yes", ""))).contains("lost entries may have recorded one");
+        shell.paste(abort);
         assertThat(brokers.delivered(topic)).containsExactly(1, 3);
     }
 

@@ -328,7 +328,7 @@ class DiagnoseIT {
         reload(snapshots);
         long lost = second.ledgersOf(snapshots).get(0);
         second.broker().getBookKeeperClient().deleteLedger(lost);
-        assertThat(await(topic, "snapshot_damaged").get("summary").asText()).contains(snapshots, "ledger " + lost);
+        assertThat(await(topic, "snapshot_damaged").at("/details/0").asText()).contains(snapshots, "ledger " + lost);
         admin().topics().delete(snapshots, true);
     }
 

@@ -82,7 +82,7 @@ class EndingIT {
         String output = shell.paste(command(farApi, transaction, 0));
 
         assertThat(brokers.delivered(FAR + "late")).containsExactly(1);
-        assertThat(output).contains("acknowledged after its end", "has forgotten its participants");
+        assertThat(output).contains("acknowledged after its end", "may still hold it");
     }
 
     @Test

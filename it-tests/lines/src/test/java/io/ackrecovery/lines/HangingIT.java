@@ -103,7 +103,7 @@ class HangingIT {
         assertThat(found.get("kind").asText()).isEqualTo("unknown_to_coordinator");
         assertThat(found.get("commands")).hasSize(2);
         assertThat(shell.paste("pulsar-admin ack-recovery find-hanging"))
-                .contains(command(found), "erased-commit, subscription sub: holds back", "No decision was found");
+                .contains(command(found), "erased-commit, subscription sub: holds back", "Decision: undecided");
 
         assertThat(shell.paste(command(found))).contains("is committed");
         assertThat(delivered(oddName)).containsExactly(0, 1);

@@ -233,7 +233,7 @@ class HealthIT {
 
         JsonNode stopped = awaitFinding("coordinator_stopped", 1);
         assertThat(shell.paste(DIAGNOSE + " " + HEALTHY_TOPIC))
-                .contains("NOT healthy", "1 transaction coordinator has stopped", "STOP TRANSACTIONAL CLIENTS")
+                .contains("not healthy", "1 transaction coordinator has stopped", "Stop transactional clients")
                 .doesNotContain("Found nothing");
 
         shell.paste(command(stopped, " skip "));

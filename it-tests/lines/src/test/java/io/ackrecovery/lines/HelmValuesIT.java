@@ -78,9 +78,10 @@ class HelmValuesIT {
         try (TransactionClient client = new TransactionClient("pulsar://127.0.0.1:" + port, Pause.TIMEOUT)) {
             assertThatThrownBy(() -> client.subscribe(TOPIC)).hasMessageContaining("ledger");
 
-            String skip = "bin/pulsar-admin ack-recovery skip --yes --topic %s --subscription %s";
-            assertThat(toolset.exec(skip.formatted(TOPIC, TransactionClient.SUBSCRIPTION), 0))
-                    .contains("still open");
+            String skip = "bin/pulsar-admin ack-recovery skip --topic %s --subscription %s"
+                    .formatted(TOPIC, TransactionClient.SUBSCRIPTION);
+            assertThat(toolset.exec(skip, 0)).contains("still open");
+            toolset.exec(skip + " --yes", 0);
 
             assertThat(client.deliveredBeforeNext(client.subscribe(TOPIC)))
                     .as("an open transaction acknowledged 0 to 34, and still holds those outside the gap")

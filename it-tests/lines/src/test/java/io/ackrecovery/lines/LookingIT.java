@@ -95,7 +95,7 @@ class LookingIT {
             recovery.awaitRecovered();
 
             assertThat(shell(broker).paste("pulsar-admin ack-recovery find-hanging"))
-                    .contains("Transaction " + transaction, "not loaded were not examined");
+                    .contains("Transaction " + transaction, "Not examined: scalable topics, and what is not loaded");
         }
     }
 

@@ -56,7 +56,8 @@ class MigrationIT {
             }
             new HangingResource(green).awaitHanging(confirmed.getTxnID());
 
-            String found = shell.paste(FIND);
+            String found = shell.paste("COLUMNS=100 " + FIND);
+            assertThat(OperatorShell.rowsOf100(found)).isLessThanOrEqualTo(30);
             List<String> commits =
                     found.lines().filter(line -> line.contains(" --commit ")).toList();
             assertThat(commits).hasSize(2);

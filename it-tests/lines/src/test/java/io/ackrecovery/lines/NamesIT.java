@@ -134,8 +134,9 @@ class NamesIT {
         OperatorShell shell = new OperatorShell(folder, broker.broker().getWebServiceAddress());
         for (String name : NAMES) {
             broker.unload(TOPIC);
-            assertThat(shell.paste(logs.get(name).get("skipCommand").asText()))
-                    .contains(TOPIC + " " + name, "Looked at", "others unknown", "continues without this data");
+            String skip = logs.get(name).get("skipCommand").asText();
+            assertThat(shell.paste(skip.replace(" --yes", ""))).contains("Looked at", "others unknown");
+            assertThat(shell.paste(skip)).contains(TOPIC + " " + name, "continues without this data");
             try (Consumer<Integer> consumer = broker.client().subscribe(TOPIC, name)) {
                 assertThat(TransactionClient.delivered(consumer))
                         .as(name)

@@ -128,11 +128,11 @@ class RepairIT {
         bookies.stop(DOOMED);
 
         assertThat(bookies.repairOf("public/held").repair().at("/next/0/text").asText())
-                .contains(topic, "NOT CHECKED");
+                .contains(topic, "not checked");
 
         TransactionClient.commit(open);
         assertThat(bookies.repairOf("public/held").repair().get("next").toString())
-                .doesNotContain("NOT CHECKED");
+                .doesNotContain("not checked");
         assertThat(bookies.delivered(topic, SUBSCRIPTION)).containsExactly(0);
     }
 

@@ -84,10 +84,10 @@ class StatedLossIT {
 
         assertThat(topic.tableView()).isEqualTo(range(0, adopts ? 30 : 0, 40, 41));
         assertThat(preview)
-                .doesNotContain("damaged", "Copy what", "COME AGAIN", "Check the keys")
+                .doesNotContain("damaged", "Copy what", "come again", "Check the keys")
                 .contains(
                         "ledger " + ledger + " (30 readable entries)",
-                        adopts ? "were deleted" : "ALL these keys are LOST")
+                        adopts ? "were deleted" : "All these keys are lost")
                 .containsPattern(
                         "LEDGER CREATED .* " + ledger + " \\S+ 30 0 \\S+ \\S+ no " + (adopts ? "use" : "give up"));
         assertThat(result.get("consequences"))
@@ -166,7 +166,7 @@ class StatedLossIT {
             assertThatThrownBy(() -> SnapshotNamespace.load(broker, topic)).hasMessageContaining("No such ledger");
 
             assertThat(audit(topic))
-                    .contains("1 topic lacks a ledger, and MAY NOT LOAD")
+                    .contains("1 topic lacks a ledger, and may not load")
                     .doesNotContain("would load");
             new DiagnosisResource(broker).ofTopic(topic, "load_failing", "deduplication must read ledger " + lost);
         } finally {

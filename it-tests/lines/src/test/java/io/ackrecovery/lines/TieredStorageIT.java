@@ -196,10 +196,12 @@ class TieredStorageIT {
                 DiagnosisResource.commands(new DiagnosisResource(broker).ofTopic(topic, "storage_unavailable"));
 
         assertThat(printed).singleElement().asString().contains("skip --unavailable");
-        assertThat(shell.paste(printed.get(0).replace("skip --unavailable", verb)))
+        String skip = printed.get(0).replace("skip --unavailable", verb);
+        assertThat(shell.paste(skip.replace(" --yes", "")))
                 .contains(STORAGE)
                 .doesNotContain("could not be counted")
                 .doesNotContain(WRONG_ADVICE);
+        shell.paste(skip);
         assertThat(loaded).succeedsWithin(Pause.TIMEOUT);
         assertThat(buffer(topic).awaitRecovered().get("gaps")).hasSize(1);
         broker.unload(topic);

@@ -99,9 +99,9 @@ public final class Ruling {
     private static final String RESTORE =
             "; the search could not read all logs: restore those that it names or skip their losses, or"
                     + " check them in the application and add --accept-loss";
-    private static final String LOST = " A terminated topic never delivers its messages, or any later one."
+    private static final String LOST = " But a terminated topic never delivers its messages, or any later one."
             + " After a migration, the other Pulsar cluster may have them: run find-hanging there first."
-            + " Send those that it lacks again, because Pulsar may already have acknowledged their inputs.";
+            + " Send all others again, because Pulsar may already have acknowledged their inputs.";
     private static final String STAYS_BLOCKED = " A terminated topic still delivers no later message: send those again,"
             + " unless a migration has taken them to another Pulsar cluster.";
     private static final String PASSES_OTHERS =

@@ -28,7 +28,7 @@ public record Advice(List<Step> steps) {
 
     public static final String BEFORE_ABORT =
             "Abort it only if its application will not commit it. A restarted job, for"
-                    + " example in Flink, may still do so, and would LOSE these results. An abort hides its messages, and releases"
+                    + " example in Flink, may still do so, and would lose these results. An abort hides its messages, and releases"
                     + " those that it has acknowledged.";
 
     public static final String BEFORE_DELETE =
@@ -127,6 +127,29 @@ public record Advice(List<Step> steps) {
         }
     }
 
+    /** A subscription or topic in the first line of a finding. */
+    public static String nameOf(String topic, @Nullable String subscription) {
+        return (subscription == null ? "" : subscription + " on ") + topic.replaceFirst("^persistent://", "");
+    }
+
+    /** The end of a finding. The tools recognize it by its beginning, and print it after the steps. */
+    public static String more(String section) {
+        return "More: " + section;
+    }
+
+    /** The section of the manual for a recovery that has failed. */
+    public static String sectionOf(Problem problem, boolean isRetrying) {
+        return switch (problem) {
+            case LOST, DAMAGED, MALFORMED -> "docs/operations.md#restore-or-skip-lost-data";
+            case UNAVAILABLE -> "docs/operations.md#a-ledger-stays-unavailable";
+            case SNAPSHOT_UNAVAILABLE -> "docs/operations.md#a-snapshot-stays-unavailable";
+            case REFUSED, MOVED, OTHER ->
+                isRetrying
+                        ? "docs/operations.md#ackrecoverystuck"
+                        : "docs/operations.md#a-recovery-stops-without-lost-data";
+        };
+    }
+
     static Advice inOrder(Step... steps) {
         return new Advice(List.of(steps));
     }
@@ -153,7 +176,9 @@ public record Advice(List<Step> steps) {
 
     private static String beforeRetry(Problem problem, String ledger) {
         return switch (problem) {
-            case LOST -> "If you can restore " + ledger + ", do that and retry.";
+            case LOST ->
+                "If you can restore " + ledger
+                        + " from its bookies' disks or a backup, do that and retry. Until then, a retry fails.";
             case DAMAGED -> "Restore an intact copy of " + ledger + " on its bookies, then retry.";
             case MALFORMED ->
                 "Save the entry with inspect --entry. If a newer broker has written it, upgrade and retry.";
@@ -206,17 +231,17 @@ public record Advice(List<Step> steps) {
                                         + " processed twice, and others can stay pending.");
                     case TRANSACTION_BUFFER ->
                         List.of(
-                                "After a skip, the messages in the gap are LOST. A transaction whose end was among them is in doubt, and you must end it.");
+                                "After a skip, the messages in the gap are lost. A transaction whose end was among them is in doubt, and you must end it.");
                     case COORDINATOR ->
                         List.of(
-                                "STOP TRANSACTIONAL CLIENTS before a skip. The coordinator can lose the outcome of transactions, or forget them."
+                                "Stop transactional clients before a skip. The coordinator can lose the outcome of transactions, or forget them."
                                         + " Pulsar can abort a forgotten one when a later one ends.",
                                 "Every broker must have the plug-in, because a stock broker lets transactions in doubt time out.",
                                 "New transaction ids are then at least 2^32 higher. With geo-replication, no client may fail over to another Pulsar cluster within a transaction.");
                 });
         if (mayReturn && kind == LogKind.TRANSACTION_BUFFER) {
             warnings.add(
-                    "The transactional messages in the gap stay hidden, also COMMITTED ones, even if the storage returns.");
+                    "The transactional messages in the gap stay hidden, also committed ones, even if the storage returns.");
         }
         return List.copyOf(warnings);
     }
@@ -251,8 +276,8 @@ public record Advice(List<Step> steps) {
     }
 
     public static Step forSilentCoordinators() {
-        return Step.of("Their topics may be held back. Resolve the findings above first. If this remains, see"
-                + " docs/operations.md#ackrecoveryhangingnotknown");
+        return Step.of(
+                "Their topics may be held back. Resolve the findings above first. If this remains, find-hanging gives the reason.");
     }
 
     public static Advice forFullCoordinator(long coordinator) {
@@ -265,12 +290,11 @@ public record Advice(List<Step> steps) {
     }
 
     public static Step forBypassedGuards() {
-        return Step.of("Upgrade Ack Recovery, or return to a tested release of Pulsar: docs/install.md#upgrade-pulsar");
+        return Step.of("Upgrade Ack Recovery, or return to a tested release of Pulsar.");
     }
 
     public static Step toJoinCluster() {
-        return Step.of(
-                "Unless the broker has just started, check its certificate, address and port: docs/cluster.md#a-broker-is-outside");
+        return Step.of("Unless the broker has just started, check its certificate, address and port.");
     }
 
     public static Step toRenew(String brokers) {
@@ -340,7 +364,9 @@ public record Advice(List<Step> steps) {
                             : "If the application has " + (end == Decision.COMMIT ? "" : "not ") + "committed it, "
                                     + end + " it.";
                     return new Step(
-                            action, List.of(ruling.end(end).effect(), "This cannot be undone."), commands.get(index));
+                            action,
+                            List.of(ruling.end(end).effect(), "The " + end + " cannot be undone."),
+                            commands.get(index));
                 })
                 .toList());
     }

@@ -24,7 +24,7 @@ public final class BookieAdvice {
      */
     static final String NEW_ID_OR_RESTART =
             "Give it a new bookieId. If it must keep its id, restart all brokers while it"
-                    + " is down, or confirmed messages can be LOST later.";
+                    + " is down, or confirmed messages can be lost later.";
 
     /** No tool of ours examines every ledger of a bookie, so none of their results permits this. */
     public static final String KEEP_DISKS =
@@ -109,14 +109,10 @@ public final class BookieAdvice {
                 Step.of("Start them. Recoveries and consumers then continue by themselves. " + EMPTY_DISK),
                 // No command to paste, because a bookie that still has its disks cannot start without its cookie.
                 Step.of(
-                        "If only one bookie has lost a disk, wait until it is listed here. " + NEW_ID_OR_RESTART
-                                + " Add a bookie if too few remain for an ensemble. With autorecovery running, run '"
-                                + DECOMMISSION
-                                + "ID' for the old id. Start the bookie with empty directories after that has succeeded,"
-                                + " and keep its old disks until then. If it does not end: docs/lost-disk.md#if-the-decommissioning-does-not-end"),
-                REPAIR,
-                Step.of("A retired bookie counts as down until its decommissioning has deleted its cookie."
-                        + " After a repair, see docs/repair.md#bring-the-bookies-back instead."));
+                        "To replace or retire one bookie, follow docs/lost-disk.md#after-a-loss in its order, or confirmed messages can be lost. "
+                                + KEEP_DISKS
+                                + " It counts as down until then. If that command keeps waiting: docs/lost-disk.md#if-the-decommissioning-does-not-end"),
+                REPAIR);
     }
 
     public static Step forTooFewBookies() {

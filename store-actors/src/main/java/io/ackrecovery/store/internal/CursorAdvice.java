@@ -95,7 +95,7 @@ public record CursorAdvice(String topic, String cursor, Role role, boolean isTop
 
     private static Step toConsumeElsewhere() {
         return Step.of(
-                "Another Pulsar cluster may have these messages: consume them there. DO NOT move this cursor while the"
+                "Another Pulsar cluster may have these messages: consume them there. Do not move this cursor while the"
                         + " subscription is replicated, because Pulsar would acknowledge them there too."
                         + " See docs/repair.md#geo-replication");
     }
@@ -111,7 +111,7 @@ public record CursorAdvice(String topic, String cursor, Role role, boolean isTop
     private List<Step> toMoveReplicator(Gap gap) {
         return List.of(
                 Step.of(
-                        "Move the replicator past the unreadable entries. The other Pulsar cluster NEVER gets these messages,"
+                        "Move the replicator past the unreadable entries. The other Pulsar cluster never gets these messages,"
                                 + " but it gets all later ones.",
                         AdminCommands.onCursor("topics expire-messages", topic, cursor, "--position " + gap.last())),
                 TopicAdvice.toUnload("Then unload the topic, which restarts the replicator.", topic));

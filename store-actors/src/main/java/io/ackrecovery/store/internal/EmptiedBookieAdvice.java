@@ -53,7 +53,7 @@ public record EmptiedBookieAdvice(EmptiedBookies found) {
         List<Step> steps = new ArrayList<>();
         if (mayHaveLost) {
             steps.add(Step.of("Check the mounts first: a bookie that has started without its disk looks empty too."
-                    + " If a mount is missing, stop that bookie now, and do NOT repair."
+                    + " If a mount is missing, stop that bookie now, and do not repair."
                     + " Follow docs/lost-disk.md#if-a-mount-was-missing instead of the next steps."));
         }
         if (toStop.size() > found.unprotected().size()) {

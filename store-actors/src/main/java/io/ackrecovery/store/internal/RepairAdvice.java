@@ -10,16 +10,16 @@ import java.util.stream.Collectors;
 public final class RepairAdvice {
 
     public static final String LOST_MESSAGES =
-            "The lost messages stay LOST, even if the bookies return. A compacted ledger keeps its copies of them."
+            "The lost messages stay lost, even if the bookies return. A compacted ledger keeps its copies of them."
                     + " Seeks by time, expiry, peeks and offloads can fail until retention removes the lost messages."
                     + " Deduplication can drop a lost message that is sent again with its old sequence id.";
 
     public static final String LOST_KEYS =
-            "Keys that only the lost entries of a compacted ledger had are LOST. Its readable entries are kept."
+            "Keys that only the lost entries of a compacted ledger had are lost. Its readable entries are kept."
                     + " An older value or a deleted key can come back.";
 
     public static final String LOST_ACKNOWLEDGEMENTS =
-            "Acknowledged messages can COME AGAIN, because some acknowledgements are lost.";
+            "Acknowledged messages can come again, because some acknowledgements are lost.";
 
     public static final String LOST_TRANSACTIONS =
             "Transactions can be in doubt. They stay open until you end them. New ids are at least 2^32 higher."
@@ -33,12 +33,12 @@ public final class RepairAdvice {
             "All segments of snapshots in a namespace are deleted if one is lost. Snapshots without segments are kept.";
 
     public static final String LOST_SCHEMAS =
-            "Lost versions of schemas are dropped. Do not read a schema before the repair: Pulsar can then DELETE"
+            "Lost versions of schemas are dropped. Do not read a schema before the repair: Pulsar can then delete"
                     + " all its versions. Afterwards, restore them before you start a producer: docs/repair.md#schemas.";
 
     public static final String LOST_POLICIES =
             "Topic policies may be lost. A topic then gets its older policies, or those of the namespace."
-                    + " An older retention or TTL of the topic can DELETE messages.";
+                    + " An older retention or TTL of the topic can delete messages.";
 
     public static final String STOP_FUNCTIONS_WORKER =
             "Restart the brokers with functionsWorkerEnabled=false, because the worker uses a damaged namespace."
@@ -54,7 +54,7 @@ public final class RepairAdvice {
     public static String mayBeCut(Collection<?> runningBookies) {
         return "These named bookies are running: "
                 + listed(runningBookies.stream().map(Object::toString).sorted().toList())
-                + ". If one has come back with an empty disk, MORE TOPICS than these may have lost messages,"
+                + ". If one has come back with an empty disk, more topics than these may have lost messages,"
                 + " because ledgers that were open may have been cut.";
     }
 
@@ -94,7 +94,7 @@ public final class RepairAdvice {
     }
 
     public static Step forHeldBack(String topic) {
-        return Step.of("The readers of " + topic + " are NOT CHECKED beyond an open transaction."
+        return Step.of("The readers of " + topic + " are not checked beyond an open transaction."
                 + " End that transaction. Then repeat the repair to check them.");
     }
 
@@ -102,7 +102,7 @@ public final class RepairAdvice {
         return Step.of("Check the keys of " + topic + ". It uses " + (usesOne ? "a newer" : "no")
                 + " compacted ledger, but these have its name: " + listed(ledgers) + "."
                 + " That is normal after a crash or a truncation, or with a second Pulsar cluster."
-                + " After a load on emptied bookies, keys can be MISSING: " + COMPACTED + ".");
+                + " After a load on emptied bookies, keys can be missing: " + COMPACTED + ".");
     }
 
     public static Step toChooseCompacted(String topic, List<?> ledgers) {
@@ -111,7 +111,7 @@ public final class RepairAdvice {
                 + listed(ledgers) + "."
                 + " Take the one with the highest last message, unless it is from before a truncation or deletion,"
                 + " or from another Pulsar cluster. If it has lost entries, another one may keep more keys."
-                + " With TOPIC=none, keys whose messages the topic no longer has are LOST."
+                + " With TOPIC=none, keys whose messages the topic no longer has are lost."
                 + " Keep its clients stopped: on emptied bookies, a load goes on without the compacted keys."
                 + " See " + COMPACTED + ".");
     }
@@ -123,7 +123,7 @@ public final class RepairAdvice {
 
     public static Step forDamagedCompaction(String topic) {
         return new Step(
-                "This step LOSES the keys of " + topic + " whose messages are lost or no longer retained."
+                "This step loses the keys of " + topic + " whose messages are lost or no longer retained."
                         + " After the repair, delete its compaction, so that compacted readers read the topic itself.",
                 List.of(
                         REPEAT,
@@ -136,7 +136,7 @@ public final class RepairAdvice {
     }
 
     public static Step forUnchecked(String topic, String reason) {
-        return Step.of("The readers of " + topic + " are NOT CHECKED: " + reason + ". Watch its consumers.");
+        return Step.of("The readers of " + topic + " are not checked: " + reason + ". Watch its consumers.");
     }
 
     public static Step forSchema(String topic) {

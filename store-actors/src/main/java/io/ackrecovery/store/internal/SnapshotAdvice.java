@@ -29,7 +29,7 @@ public final class SnapshotAdvice {
     /** Prints no deletion: only an audit knows whether all topics of the namespace can do without their snapshots. */
     public static Step toAudit(String namespace) {
         return Step.of(
-                "DO NOT just delete the snapshot topic: that can deliver aborted messages. Stop the producers and"
+                "Do not just delete the snapshot topic: that can deliver aborted messages. Stop the producers and"
                         + " consumers of the namespace. This audit changes nothing, and prints the next steps: save its"
                         + " output. Adapt the path of broker.conf.",
                 "bin/ack-recovery audit --broker-conf /opt/pulsar/conf/broker.conf --namespace " + namespace);
@@ -88,7 +88,7 @@ public final class SnapshotAdvice {
 
     private static String adviceOnTerminated(Part part) {
         return part == Part.LAST_LEDGER
-                ? "DO NOT consume these terminated topics, which cannot be marked and would deliver aborted messages"
+                ? "do not consume these terminated topics, which cannot be marked and would deliver aborted messages"
                 : "consume and delete these terminated topics, which cannot be marked (with"
                         + " autoSkipNonRecoverableData=true, they can deliver aborted messages)";
     }

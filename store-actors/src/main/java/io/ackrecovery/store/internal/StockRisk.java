@@ -7,10 +7,10 @@ public enum StockRisk {
             "lets two subscriptions replay and trim this log, and can block a replay thread for good",
             "Rename one of them, see docs/operations.md#subscriptions-with-the-same-log-name"),
     WIDENED_ACK(
-            "widens a cumulative acknowledgement to its whole batch, and LOSES the rest of that batch",
+            "widens a cumulative acknowledgement to its whole batch, and loses the rest of that batch",
             "Let the consumers acknowledge the rest of the batch, then stop them"),
     REFUSED_ACK(
-            "can commit a cumulative acknowledgement that was refused, and LOSE the messages before it, or drop the"
+            "can commit a cumulative acknowledgement that was refused, and lose the messages before it, or drop the"
                     + " accepted one",
             "Let the consumers acknowledge their backlog, then stop them"),
     PART_OF_HELD_BATCH(

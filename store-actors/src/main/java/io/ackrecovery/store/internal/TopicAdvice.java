@@ -77,7 +77,7 @@ public record TopicAdvice(String topic, boolean hasPartitions) {
         return Advice.inOrder(
                 Step.of(
                         "Restore the ledger if you can. Otherwise turn off deduplication for this topic."
-                                + " A message that a producer sends again can then be stored TWICE.",
+                                + " A message that a producer sends again can then be stored twice.",
                         AdminCommands.onTopic("topicPolicies set-deduplication --disable", topic)),
                 Step.of(
                         "Load the topic. If this fails, repeat it after a few seconds.",
@@ -89,12 +89,12 @@ public record TopicAdvice(String topic, boolean hasPartitions) {
 
     public static Step forUnreadableSchema() {
         return Step.of(
-                "DO NOT read this schema or connect further clients. If a bookie denies the entry, Pulsar deletes all versions.");
+                "Do not read this schema or connect further clients. If a bookie denies the entry, Pulsar deletes all versions.");
     }
 
     public static Step toDeleteSchema(String topic) {
         return Step.of(
-                "Get all versions of the schema from the application. Then delete ALL stored versions, also those that are intact.",
+                "Get all versions of the schema from the application. Then delete all stored versions, also those that are intact.",
                 AdminCommands.onTopic("schemas delete --force", topic));
     }
 
@@ -110,7 +110,7 @@ public record TopicAdvice(String topic, boolean hasPartitions) {
         return Advice.inOrder(
                 Step.of(
                         "Restore the ledger if you can. Otherwise delete the compaction, so that consumers read the topic itself."
-                                + " Keys whose messages the topic no longer retains are LOST.",
+                                + " Keys whose messages the topic no longer retains are lost.",
                         AdminCommands.onTopic("topics unsubscribe --subscription __compaction", topic)),
                 toUnload("Then unload the topic.", topic));
     }

@@ -25,14 +25,8 @@ import java.util.stream.Stream;
 /** Previews what a skip would lose, by reading the rest of the log. Limits the number of concurrent previews. Thread-safe. */
 public final class GapPreviews implements LossPreviews {
 
-    private static final String EFFECT_ON_MESSAGES =
-            "The gap holds acknowledgements, commits and aborts. Messages that a committed transaction acknowledged there are"
-                    + " delivered again, unless the subscription's cursor has stored that. Messages that an abort"
-                    + " in the gap released stay pending for a while.";
-
     private static final String EFFECT_ON_OPEN_TRANSACTIONS =
-            "If a transaction is still open, the messages that it acknowledged in the gap are delivered again."
-                    + " The transaction can still commit, and these messages are then processed twice.";
+            "If a transaction is still open, the messages that it acknowledged in the gap are delivered again, although it can still commit.";
 
     private final LossBook losses;
     private final PendingAckLogs logs;
@@ -118,7 +112,7 @@ public final class GapPreviews implements LossPreviews {
 
     private List<String> notes(LogGap gap, boolean mayHeal) {
         List<String> notes = new ArrayList<>(Advice.beforeSkip(LogKind.PENDING_ACKS, mayHeal));
-        notes.addAll(List.of(LossPreview.UNKNOWN_TRANSACTIONS, EFFECT_ON_MESSAGES, EFFECT_ON_OPEN_TRANSACTIONS));
+        notes.addAll(List.of(LossPreview.UNKNOWN_TRANSACTIONS, EFFECT_ON_OPEN_TRANSACTIONS));
         if (gap.entries() == LogGap.UNKNOWN) {
             notes.add("The number of lost entries is unknown: the ledger was never closed.");
         }

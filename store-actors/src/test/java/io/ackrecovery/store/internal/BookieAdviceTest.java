@@ -16,13 +16,8 @@ class BookieAdviceTest {
 
         assertThat(text(advice))
                 .containsSubsequence(
-                        "mounts",
-                        "listed here",
-                        "new bookieId",
-                        "restart all brokers",
-                        "decommissionbookie -bookieid ID",
-                        "Start the bookie")
-                .doesNotContain("dataIntegrity", "shell recover");
+                        "mounts", "#after-a-loss in its order", "Keep a bookie's disks until", "decommissionbookie")
+                .doesNotContain("dataIntegrity", "shell recover", "cookie_delete");
         assertThat(advice.steps())
                 .as("nothing to paste while its disk may be intact")
                 .allMatch(step -> step.command() == null);

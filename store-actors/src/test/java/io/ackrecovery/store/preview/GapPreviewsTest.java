@@ -75,8 +75,8 @@ class GapPreviewsTest {
                 .filteredOn(note -> note.matches("(?i).*are not in this log.*"))
                 .hasSize(1);
         assertThat(preview.notes())
-                .anyMatch(note -> note.contains("The gap holds acknowledgements"))
-                .anyMatch(note -> note.contains("still open") && note.contains("processed twice"))
+                .anyMatch(note -> note.contains("processed twice"))
+                .anyMatch(note -> note.contains("still open") && note.contains("delivered again"))
                 .contains("A skip does this.", "Looked at 1 entries before the gap and 1 after it.");
     }
 

@@ -144,7 +144,7 @@ class HangingCommandsTest {
     void theTableNamesWhatIsHeldAndWhichParticipantFails() throws Exception {
         assertThat(merge(List.of(whole.out())).out())
                 .contains(
-                        "HANGING (0,4): stuck committing, open for ",
+                        "Transaction (0,4): stuck committing, open for ",
                         "gone:       topic persistent://t/n/deleted: the topic does not exist",
                         "unreadable: subscription s of persistent://broken/n/damaged: MalformedEntry",
                         END + "'(0,4)' --commit --give-up --yes",
@@ -173,7 +173,7 @@ class HangingCommandsTest {
                         "Not known: transactions of coordinator 1: MalformedEntry",
                         "__transaction_log_2 does not exist",
                         "hanging is not known")
-                .doesNotContain("HANGING");
+                .doesNotContain("end-transaction");
         assertThat(ran.code()).isZero();
     }
 

@@ -87,7 +87,7 @@ class SimulateTest {
         assertThat(ran.code()).isEqualTo(2);
         assertThat(ran.out())
                 .containsPattern("\nseconds to recover after the outage +never\n")
-                .contains("NOT every log was recovered");
+                .contains("Not every log was recovered");
     }
 
     private static Ran simulate(String... more) {

@@ -5,7 +5,6 @@ import static io.ackrecovery.pulsaradmin.RecoveryFilter.SUBSCRIPTION;
 import static io.ackrecovery.pulsaradmin.RecoveryFilter.TOPIC;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -50,27 +49,37 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
     }
 
     private record Command(
-            String name, String description, List<ParameterDescriptor> parameters, PrintStream out, Action action)
+            String name, String description, List<ParameterDescriptor> parameters, Output text, Action action)
             implements CustomCommand {
 
         /** Only an exception changes the exit code. */
         @Override
         public boolean execute(Map<String, Object> options, CommandExecutionContext context) throws Exception {
-            Output output = new Output(out, isSet(options, JSON));
+            Output output = new Output(text.out(), isSet(options, JSON), text.width());
             boolean wide = !CHANGES.contains(name) || options.get(TOPIC) != null;
-            action.run(options, new Recoveries(context.getPulsarAdmin(), Scope.Wanted.of(options, wide)), output);
+            try {
+                action.run(options, new Recoveries(context.getPulsarAdmin(), Scope.Wanted.of(options, wide)), output);
+            } catch (PulsarAdminException failed) {
+                // Only our own refusals have no status.
+                throw failed.getStatusCode() != 0
+                        ? failed
+                        : refusal(String.valueOf(failed.getMessage())
+                                .lines()
+                                .flatMap(line -> Wrapping.lines("", 2, line, output.width()).stream())
+                                .toArray(String[]::new));
+            }
             return true;
         }
     }
 
-    private final PrintStream out;
+    private final Output out;
 
     /** Called by {@code pulsar-admin}. */
     public AckRecoveryCommands() {
-        this(System.out);
+        this(new Output(System.out, false));
     }
 
-    AckRecoveryCommands(PrintStream out) {
+    AckRecoveryCommands(Output out) {
         this.out = out;
     }
 
@@ -169,7 +178,7 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
                                         SEARCH),
                                 flag("End it although messages can be lost", ACCEPT_LOSS),
                                 flag(
-                                        "End it; otherwise only show what it holds. A transaction in doubt ends AT ONCE, without"
+                                        "End it; otherwise only show what it holds. A transaction in doubt ends at once, without"
                                                 + " --yes, unless --topics, --search, --give-up or --accept-loss is given",
                                         YES)),
                         out,
@@ -378,7 +387,8 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
                 isSet(options, YES)
                         ? "These topics are read from their first message."
                         : "Nothing was skipped. Repeat the command with " + recoveries.confirmation()
-                                + " to read these topics from their first message.");
+                                + " to read these topics from their first message. Their consumers wait until that is done.");
+        out.note("More: docs/operations.md#a-snapshot-stays-unavailable");
         recoveries.requireComplete();
     }
 
@@ -410,13 +420,13 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
             return;
         }
         JsonNode preview = recoveries.preview(recovery);
-        out.preview(recovery, preview);
+        out.document(preview);
+        SkipText text = new SkipText(out, recovery, preview);
         if (isSet(options, YES)) {
             recoveries.skip(recovery, preview);
-            out.note("The recovery continues without this data.");
+            text.printResult();
         } else {
-            out.note("Nothing was skipped. Repeat the command with " + recoveries.confirmation()
-                    + " to continue without this data.");
+            text.printPreview(recoveries.confirmation());
         }
     }
 }

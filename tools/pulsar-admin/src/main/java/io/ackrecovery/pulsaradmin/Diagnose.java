@@ -2,7 +2,6 @@ package io.ackrecovery.pulsaradmin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -15,9 +14,6 @@ record Diagnose(BrokerApi api, Output out) {
     static final String FAIL_ON_FINDINGS = "--fail-on-findings";
 
     private static final String TOPIC = "TOPIC";
-
-    /** Brokers send this in place of a command that must not run twice. */
-    private static final String REFERENCE = "The steps above for the same cause also apply here.";
 
     static ParameterDescriptor topic() {
         return ParameterDescriptor.builder()
@@ -41,17 +37,8 @@ record Diagnose(BrokerApi api, Output out) {
                         : "diagnosis?topic=" + Recoveries.encode(topic.toString()) + "&subscription="
                                 + Recoveries.encode(subscription));
         out.document(diagnosis);
-        out.note(diagnosis.path("topic").asText("Pulsar cluster") + " at "
-                + diagnosis.path("checkedAt").asText());
+        new DiagnosisText(out).print(diagnosis, topic != null);
         JsonNode findings = diagnosis.path("findings");
-        if (findings.isEmpty()) {
-            out.paragraph(
-                    topic == null
-                            ? "Found nothing wrong in what was examined:"
-                            : "Found nothing that holds back its consumers in what was examined:");
-            diagnosis.path("checked").forEach(line -> out.wrap("  ", line.asText()));
-        }
-        print(findings, topic != null);
         List<String> failures = new ArrayList<>();
         diagnosis.path("incomplete").forEach(line -> failures.add(line.asText()));
         if (Boolean.TRUE.equals(options.get(FAIL_ON_FINDINGS)) && !findings.isEmpty()) {
@@ -59,32 +46,6 @@ record Diagnose(BrokerApi api, Output out) {
         }
         if (!failures.isEmpty()) {
             throw AckRecoveryCommands.refusal(failures.toArray(String[]::new));
-        }
-    }
-
-    /** A step that findings share gets a number. Later findings refer to it in its place, because the order matters. */
-    private void print(JsonNode findings, boolean isOfTopic) {
-        List<JsonNode> steps = findings.findParents("text");
-        List<JsonNode> numbered = new ArrayList<>();
-        boolean needsHeading = isOfTopic;
-        for (JsonNode finding : findings) {
-            if (needsHeading && finding.path("scope").asText().equals("cluster")) {
-                needsHeading = false;
-                out.paragraph("The Pulsar cluster is NOT healthy, which can affect this topic and its clients:");
-            }
-            out.paragraph(finding.path("summary").asText());
-            finding.path("details").forEach(line -> out.wrap("  ", line.asText()));
-            for (JsonNode step : finding.path("steps")) {
-                if (numbered.contains(step)) {
-                    out.note("  - Step [" + (numbered.indexOf(step) + 1) + "] above.");
-                } else if (Collections.frequency(steps, step) > 1
-                        && !step.path("text").asText().equals(REFERENCE)) {
-                    numbered.add(step);
-                    out.step("[" + numbered.size() + "] ", step);
-                } else {
-                    out.step(step);
-                }
-            }
         }
     }
 }

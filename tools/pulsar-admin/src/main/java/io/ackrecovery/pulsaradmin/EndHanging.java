@@ -39,9 +39,6 @@ record EndHanging(
     static final String NO_SAFE_END =
             "No end is safe now. Without --yes, end-transaction shows what --commit or --abort needs.";
 
-    static final String CHECK_SENDER =
-            "Both ends may be wrong. Check in the application which client has sent the open messages.";
-
     /** Half of what a broker accepts by default. */
     private static final int MAX_TOPIC_BYTES = 4096;
 
@@ -65,11 +62,13 @@ record EndHanging(
         Set<String> facts = new TreeSet<>(acceptLoss ? Set.of("loss_accepted") : Set.of());
         EndPreviews previews = previewsOfAllParticipants(names);
         boolean searchFailed = false;
+        List<JsonNode> found = new ArrayList<>();
         if (search) {
-            JsonNode searched = new LogSearch(api(), out, transaction).run();
+            JsonNode searched = new LogSearch(api(), transaction).run();
             searchFailed = !searched.path("unreadable").isEmpty();
             searched.path("facts").forEach(fact -> facts.add(fact.asText()));
-            searched.path("found").forEach(each -> names.add(Name.of(each).topic()));
+            searched.path("found").forEach(found::add);
+            found.forEach(each -> names.add(Name.of(each).topic()));
             previews = previewsOfAllParticipants(names);
         }
         if (confirmed && previews.isCoordinatorUnloaded()) {
@@ -77,21 +76,53 @@ record EndHanging(
             previews = previewsOfAllParticipants(names);
         }
         facts.addAll(previews.texts("facts"));
-        print(previews);
+        out.document(previews.all().stream().map(Preview::answer).toList());
         if (!confirmed && previews.isCoordinatorUnloaded()) {
+            print(previews, found);
             out.note(
                     "Nothing was ended. Its coordinator is not loaded, so its decision is not known. With --yes, the command"
                             + " loads the coordinator, and Pulsar then aborts all its transactions that have timed out.");
         } else {
-            decide(previews, facts, searchFailed, decision, confirmed);
+            decide(previews, found, facts, searchFailed, decision, confirmed);
         }
     }
 
+    /** Prints the evidence with a preview or a refusal. After an end, it prints only the result. */
     private void decide(
-            EndPreviews previews, Set<String> facts, boolean searchFailed, Optional<String> decision, boolean confirmed)
+            EndPreviews previews,
+            List<JsonNode> found,
+            Set<String> facts,
+            boolean searchFailed,
+            Optional<String> decision,
+            boolean confirmed)
             throws Exception {
         JsonNode ruling = ruling(facts, searchFailed);
-        out.ruling(ruling);
+        RulingText text = new RulingText(ruling);
+        boolean isOpen;
+        try {
+            isOpen = check(previews, ruling, decision, confirmed);
+        } catch (PulsarAdminException refused) {
+            print(previews, found);
+            text.printEvidence(out);
+            text.printLink(out);
+            throw refused;
+        }
+        if (isOpen && confirmed) {
+            end(previews, facts, searchFailed, decision.orElseThrow());
+            return;
+        }
+        print(previews, found);
+        text.printEvidence(out);
+        if (isOpen) {
+            printEnds(ruling, decision);
+        } else {
+            out.note("Transaction " + transaction + " is no longer open in a loaded topic or in its coordinator.");
+        }
+    }
+
+    /** Fails if the command is refused. Otherwise returns whether the transaction is still open. */
+    private boolean check(EndPreviews previews, JsonNode ruling, Optional<String> decision, boolean confirmed)
+            throws PulsarAdminException {
         if (previews.all().stream().noneMatch(each -> each.hasCoordinator() || each.says("coordinator", "forgotten"))) {
             throw refusal("It is not known whether the coordinator is still running transaction " + transaction);
         }
@@ -105,24 +136,31 @@ record EndHanging(
                 throw refusal("Transaction " + transaction
                         + " is not in doubt, and not open in a loaded topic; name its topics with --topics");
             }
-            out.note("Transaction " + transaction + " is no longer open in a loaded topic or in its coordinator.");
-        } else if (confirmed) {
-            refuseIfObstructed(previews);
-            end(previews, facts, searchFailed, decision.orElseThrow());
-        } else if (idMayBeReused(ruling)) {
-            printEffect(ruling.path(decision.orElse(COMMIT)), decision.orElse(COMMIT));
-            out.note("Nothing was ended. " + CHECK_SENDER);
-        } else {
-            List<String> ends = decision.map(List::of).orElseGet(() -> offered(ruling));
-            ends.forEach(end -> printEffect(ruling.path(end), end));
-            if (recorded.isEmpty() || isConflict(ruling)) {
-                out.note("Check in the application whether it was committed.");
-            }
-            out.note("Nothing was ended. "
-                    + (ends.isEmpty()
-                            ? NO_SAFE_END
-                            : "Repeat the command with --" + String.join(" or --", ends) + " and --yes."));
+            return false;
         }
+        if (confirmed) {
+            refuseIfObstructed(previews);
+        }
+        return true;
+    }
+
+    private void printEnds(JsonNode ruling, Optional<String> decision) {
+        RulingText text = new RulingText(ruling);
+        List<String> ends = decision.map(List::of).orElseGet(() -> offered(ruling));
+        for (String end : ends) {
+            JsonNode refusal = ruling.path(end).path("refusal");
+            out.step(
+                    text.step(end)
+                            + (refusal.isTextual()
+                                    ? " The " + end + " would be refused: " + refusal.asText() + "."
+                                    : ""),
+                    List.of());
+        }
+        String next = ends.isEmpty()
+                ? NO_SAFE_END
+                : "Repeat the command with --" + String.join(" or --", ends) + " and --yes. That cannot be undone.";
+        out.note("  Nothing was ended. " + (idMayBeReused(ruling) ? "Read the manual before you go on." : next));
+        text.printLink(out);
     }
 
     static boolean idMayBeReused(JsonNode ruling) {
@@ -154,14 +192,6 @@ record EndHanging(
         JsonNode reason = ruling.path(decision).path("refusal");
         if (reason.isTextual()) {
             throw refusal("Cannot " + decision + " transaction " + transaction + ": " + reason.asText());
-        }
-    }
-
-    private void printEffect(JsonNode end, String decision) {
-        out.note(end.path("effect").asText());
-        if (end.hasNonNull("refusal")) {
-            out.note("The " + decision + " would be refused: "
-                    + end.get("refusal").asText() + ".");
         }
     }
 
@@ -227,9 +257,15 @@ record EndHanging(
         return requests;
     }
 
-    private void print(EndPreviews previews) {
-        out.document(previews.all().stream().map(Preview::answer).toList());
-        out.note("Transaction " + transaction);
+    /** @param found the participants that a search has found */
+    private void print(EndPreviews previews, List<JsonNode> found) {
+        out.note(
+                previews.all().stream().anyMatch(Preview::hasWork)
+                        ? RulingText.effectOnUsers(previews.values("participants"), "transaction " + transaction)
+                        : "Transaction " + transaction);
+        found.stream()
+                .filter(each -> !previews.names("participants").contains(Name.of(each)))
+                .forEach(out::participant);
         previews.values("participants").forEach(out::participant);
         previews.values("notRecovered").forEach(out::participant);
         previews.names("abortedIn").forEach(name -> out.note("  It was aborted in " + name));
@@ -274,8 +310,8 @@ record EndHanging(
         EndPreviews answers = endOnEachBroker(previews, facts, decision, false);
         requireRecovered(notRecovered);
         JsonNode ruling = ruling(facts, searchFailed);
-        out.note(ruling.path(decision).path("effect").asText());
         if (isConflict(ruling)) {
+            out.note(new RulingText(ruling).cost(decision));
             List<Name> aborted = Stream.of(previews, answers)
                     .flatMap(each -> each.names("abortedIn").stream())
                     .distinct()
@@ -285,9 +321,25 @@ record EndHanging(
         }
         out.note("Transaction " + transaction + (decision.equals(COMMIT) ? " is committed" : " is aborted")
                 + (facts.contains("terminated") ? " without its terminated topics" : "")
-                + (ruling.hasNonNull("unexamined")
-                        ? " where it was found. " + ruling.get("unexamined").asText()
-                        : "."));
+                + (ruling.hasNonNull("unexamined") ? " where it was found." : "."));
+        printWhatIsLeft(ruling, facts, decision);
+    }
+
+    private void printWhatIsLeft(JsonNode ruling, Set<String> facts, String decision) {
+        boolean hasReleased = decision.equals(COMMIT)
+                && ruling.at("/commit/acknowledgements").asText().equals(ABORT)
+                && (facts.contains("acks_open") || facts.contains("acks_late"));
+        if (hasReleased || facts.contains("terminated")) {
+            // The result differs from what its name promises.
+            out.wrap("  ", new RulingText(ruling).cost(decision));
+        }
+        if (facts.contains("never_assigned")) {
+            out.wrap(
+                    "  ",
+                    "Keep transactional clients stopped until find-hanging and audit list no more such ids. After a migration, restart them with the service URL of this Pulsar cluster.");
+        } else if (ruling.hasNonNull("unexamined") && !facts.contains("searched_all")) {
+            out.wrap("  ", "Topics that are not loaded may still hold it: bin/ack-recovery audit reads them.");
+        }
     }
 
     /** Each broker examines the transaction again, and adds to the facts for the next one. */

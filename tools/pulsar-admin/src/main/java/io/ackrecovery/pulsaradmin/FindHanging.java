@@ -2,7 +2,6 @@ package io.ackrecovery.pulsaradmin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -46,14 +45,14 @@ record FindHanging(BrokerApi api, Output out) {
         if (hangs) {
             out.note("The commands below cannot be undone. Without --yes, they only show what they would do.");
         }
-        reports.forEach((broker, report) -> print(broker, report, rulings));
+        new HangingText(out).print(reports, rulings);
+        reports.forEach(this::printOmissions);
         if (!hangs && reports.values().stream().anyMatch(FindHanging::isInconclusive)) {
             missing.add("For some transactions, it is not known whether they hang");
         } else if (!hangs && missing.isEmpty()) {
             out.note("No hanging transaction was found in the loaded topics and coordinators.");
         }
-        out.note("Topics and coordinators that are not loaded were not examined; bin/ack-recovery audit reads them.");
-        out.note("Scalable topics are never examined.");
+        out.note("Not examined: scalable topics, and what is not loaded. bin/ack-recovery audit reads the latter.");
         if (!missing.isEmpty()) {
             throw AckRecoveryCommands.refusal(missing.toArray(String[]::new));
         }
@@ -132,49 +131,7 @@ record FindHanging(BrokerApi api, Output out) {
                 || report.path("incomplete").asBoolean();
     }
 
-    private static String instruction(JsonNode hanging, JsonNode ruling) {
-        if (EndHanging.idMayBeReused(ruling)) {
-            return EndHanging.CHECK_SENDER + " For a preview:";
-        }
-        if (EndHanging.isConflict(hanging)) {
-            return "Its records contradict each other, and only this end is allowed. Check in the application first:";
-        }
-        if (hanging.hasNonNull("decision")) {
-            return "To end it:";
-        }
-        return switch (hanging.path("commands").size()) {
-            case 0 -> EndHanging.NO_SAFE_END;
-            case 1 -> "Check in the application whether it was committed. Only if this end is right, run:";
-            default -> "No decision was found. Check in the application whether it was committed, then run one of:";
-        };
-    }
-
-    private void print(String broker, JsonNode report, Map<String, JsonNode> rulings) {
-        for (JsonNode hanging : report.path("transactions")) {
-            out.note("Transaction %s on broker %s: %s, open for at least %s s"
-                    .formatted(
-                            hanging.path("transaction").asText(),
-                            broker,
-                            hanging.path("kind").asText().replace('_', ' '),
-                            hanging.path("ageInMillis").asLong() / 1000));
-            hanging.path("participants").forEach(out::participant);
-            if (hanging.has("outcome")) {
-                out.ruling(hanging);
-            }
-            if (hanging.path("kind").asText().equals("in_doubt")) {
-                out.note("  If its client is still running it, let the client end it.");
-            }
-            JsonNode ruling = rulings.getOrDefault(hanging.path("transaction").asText(), MissingNode.getInstance());
-            out.note("  " + instruction(hanging, ruling));
-            for (JsonNode command : hanging.path("commands")) {
-                JsonNode effect =
-                        ruling.at(command.asText().contains(" --commit") ? "/commit/effect" : "/abort/effect");
-                if (effect.isTextual()) {
-                    out.note("  - " + effect.asText());
-                }
-                out.note("    " + command.asText());
-            }
-        }
+    private void printOmissions(String broker, JsonNode report) {
         int omitted = report.path("count").asInt() - report.path("transactions").size();
         if (omitted > 0) {
             out.note("Broker " + broker + " has " + omitted + " more.");

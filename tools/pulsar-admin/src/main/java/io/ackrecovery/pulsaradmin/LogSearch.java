@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** Lets one broker search all logs for a transaction. Blocking. The broker ends a search that makes no progress. */
-record LogSearch(BrokerApi api, Output out, String transaction) {
+record LogSearch(BrokerApi api, String transaction) {
 
     /** Half of what a broker accepts by default. */
     private static final int MAX_INCIDENT_BYTES = 4096;
@@ -25,7 +25,7 @@ record LogSearch(BrokerApi api, Output out, String transaction) {
                     "Searched %s of %s logs, %s entries%n",
                     progress.path("searchedLogs"), progress.path("logs"), progress.path("entries"));
         } while (!progress.path("done").asBoolean(true));
-        progress.path("found").forEach(out::participant);
+
         progress.path("unreadable").forEach(log -> System.err.println(Output.escaped("Not searched: " + log.asText())));
         progress.path("withGaps")
                 .forEach(log -> System.err.println(Output.escaped("Passed over lost entries: " + log.asText())));

@@ -11,11 +11,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
 
 /** Prints results as text, or as one JSON document with objects of the admin API. */
-record Output(PrintStream out, boolean json) {
+record Output(PrintStream out, boolean json, int width) {
 
-    private static final int WIDTH = 110;
+    private static final int WIDTH = 100;
     private static final List<String> COLUMNS =
             List.of("TOPIC", "SUBSCRIPTION", "PHASE", "ATTEMPTS", "ENTRIES", "LAST CAUSE");
 
@@ -29,6 +31,14 @@ record Output(PrintStream out, boolean json) {
                             .equals("UTF-8")
                     ? INVISIBLE
                     : UNUSUAL;
+
+    Output(PrintStream out, boolean json) {
+        this(out, json, widthOf(System.getenv("COLUMNS")));
+    }
+
+    private static int widthOf(@Nullable String columns) {
+        return columns != null && columns.matches("\\d{2,6}") ? Integer.parseInt(columns) : WIDTH;
+    }
 
     /** One line that a terminal shows as it is. Other characters are escaped as in JSON. */
     static String escaped(String text) {
@@ -81,7 +91,7 @@ record Output(PrintStream out, boolean json) {
                 line.append(row.get(column))
                         .append(" ".repeat(widths[column] - row.get(column).length() + 2));
             }
-            note(line.toString().stripTrailing());
+            line(line.toString().stripTrailing());
         }
     }
 
@@ -122,45 +132,21 @@ record Output(PrintStream out, boolean json) {
         println("Retried: " + retried);
     }
 
-    void preview(JsonNode recovery, JsonNode preview) {
-        if (json) {
-            print(preview);
-            return;
-        }
-        println(name(recovery));
-        println("Cause: " + preview.path("lastCause").asText());
-        JsonNode gap = preview.path("gap");
-        println("Lost: " + (gap.isObject() ? gap.path("where").asText() + entries(gap) : "unknown"));
-        println("Transactions that may be affected: " + preview.path("transactionCount") + " found, others unknown");
-        preview.path("transactions")
-                .forEach(transaction ->
-                        println("  " + transaction.path("transaction").asText() + " "
-                                + transaction.path("effect").asText().replace('_', ' ')));
-        preview.path("notes").forEach(note -> println(note.asText()));
-    }
-
     /** A step of advice, with its command if it has one. */
     void step(JsonNode step) {
-        step("", step);
+        step(
+                step.path("text").asText(),
+                Stream.ofNullable(step.path("command").textValue()).toList());
     }
 
-    void step(String label, JsonNode step) {
-        wrap("  - " + label, step.path("text").asText());
-        if (step.hasNonNull("command")) {
-            note("      " + step.path("command").asText());
-        }
+    /** The text has the cost of the commands, so nothing comes between them. */
+    void step(String text, List<String> commands) {
+        wrap("  - ", text);
+        commands.forEach(command -> line("      " + command));
     }
 
     void wrap(String lead, String text) {
-        StringBuilder line = new StringBuilder(lead);
-        for (String word : text.split(" ", -1)) {
-            if (line.length() > lead.length() && line.length() + word.length() > WIDTH) {
-                note(line.toString().stripTrailing());
-                line = new StringBuilder("    ");
-            }
-            line.append(word).append(' ');
-        }
-        note(line.toString().stripTrailing());
+        Wrapping.lines(lead, lead.isEmpty() ? 0 : 4, escaped(text), width).forEach(this::line);
     }
 
     /** Is only printed as JSON. */
@@ -171,25 +157,25 @@ record Output(PrintStream out, boolean json) {
     }
 
     void participant(JsonNode participant) {
+        wrap("  ", describe(participant));
+    }
+
+    static String describe(JsonNode participant) {
         String subscription = participant.hasNonNull("subscription")
                 ? ", subscription " + participant.get("subscription").asText()
                 : "";
-        note("  " + participant.path("topic").asText() + subscription + ": "
-                + participant.path("state").asText());
+        return participant.path("topic").asText() + subscription + ": "
+                + participant.path("state").asText();
     }
 
-    void ruling(JsonNode ruling) {
-        note("  Decision: " + ruling.path("outcome").asText() + ". The evidence, strongest first:");
-        // A broker of release 1.2.0 or earlier sends only the reason.
-        Iterable<JsonNode> evidence =
-                ruling.hasNonNull("evidence") ? ruling.get("evidence") : List.of(ruling.path("reason"));
-        int number = 0;
-        for (JsonNode fact : evidence) {
-            note("    " + ++number + ". " + fact.asText());
-        }
-        if (ruling.hasNonNull("unexamined")) {
-            note("  " + ruling.get("unexamined").asText());
-        }
+    /** The subscription or topic of a participant or recovery, for the first line of a finding. */
+    static String shortName(JsonNode named) {
+        return (named.hasNonNull("subscription") ? named.get("subscription").asText() + " on " : "")
+                + named.path("topic").asText(named.path("id").asText()).replaceFirst("^persistent://", "");
+    }
+
+    static List<JsonNode> elements(JsonNode array) {
+        return StreamSupport.stream(array.spliterator(), false).toList();
     }
 
     /** The same JSON, whatever encoding its reader assumes. */
@@ -199,6 +185,12 @@ record Output(PrintStream out, boolean json) {
 
     /** Is only printed as text. */
     void note(String text) {
+        String words = text.stripLeading();
+        wrap(text.substring(0, text.length() - words.length()), words);
+    }
+
+    /** Like {@link #note}, for a command or a row of a table, which must not be broken. */
+    void line(String text) {
         if (!json) {
             println(text);
         }
@@ -209,7 +201,7 @@ record Output(PrintStream out, boolean json) {
         note(firstLine);
     }
 
-    private static String entries(JsonNode gap) {
+    static String entries(JsonNode gap) {
         return gap.hasNonNull("entries") ? ", " + gap.get("entries") + " entries" : "";
     }
 

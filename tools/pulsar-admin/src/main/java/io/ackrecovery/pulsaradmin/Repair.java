@@ -25,7 +25,7 @@ record Repair(BrokerApi api, Output out) {
     private static final int MAX_LISTED = 10;
     private static final int TOPICS_PER_KIND = 3;
     private static final String TOOL = "pulsar-admin ack-recovery ";
-    private static final String INCOMPLETE = "The repair is NOT complete. It is safe to repeat it.";
+    private static final String INCOMPLETE = "The repair is not complete. It is safe to repeat it.";
     private static final String ROW = "%5s %9s %5s %8s %8s %10s  %s";
 
     /** Fails after its output if it has refused, or if something may not load after the repair. */
@@ -75,7 +75,7 @@ record Repair(BrokerApi api, Output out) {
         printLosses(report, true);
         new Candidates(out).print(report.path("candidates"));
         printList("Steps, in this order:", report.path("steps"));
-        printList("The repair will NOT be complete:", report.path("unrepaired"));
+        printList("The repair will not be complete:", report.path("unrepaired"));
         if (!report.path("next").isEmpty()) {
             out.paragraph("Left to you:");
             report.path("next").forEach(out::step);
@@ -131,7 +131,7 @@ record Repair(BrokerApi api, Output out) {
                     ? " Found without a copy, or given up by your choice:"
                     : " Found without a copy:";
             out.note(examined + (isPreview ? found : " Given up:"));
-            out.note(ROW.formatted("LOGS", "ENTRIES", "ENDS", "CURSORS", "SCHEMAS", "COMPACTED", "KIND AND TOPICS"));
+            out.line(ROW.formatted("LOGS", "ENTRIES", "ENDS", "CURSORS", "SCHEMAS", "COMPACTED", "KIND AND TOPICS"));
             totals.forEach(
                     total -> printKind(total, report.path("losses"), isPreview ? TOPICS_PER_KIND : Integer.MAX_VALUE));
             out.note(
@@ -217,7 +217,7 @@ record Repair(BrokerApi api, Output out) {
         List<String> others = new ArrayList<>();
         for (JsonNode finding : report.at("/diagnosis/findings")) {
             String cause = finding.path("cause").asText();
-            String summary = finding.path("summary").asText();
+            String summary = DiagnosisText.cause(finding);
             if (cause.equals("bookies_down")) {
                 left.addObject()
                         .put(
@@ -226,7 +226,7 @@ record Repair(BrokerApi api, Output out) {
                                         + " Leave the lost ones down, and start any other: docs/repair.md#4-decide-and-go-on.");
             } else if (cause.equals("bookies_emptied")) {
                 String warning =
-                        " An emptied bookie can CUT open ledgers. Run diagnose now, and restart none before that.";
+                        " An emptied bookie can cut open ledgers. Run diagnose now, and restart none before that.";
                 left.insertObject(0).put("text", summary + warning);
             } else if (!cause.equals("transaction_hanging")) {
                 others.add(summary);

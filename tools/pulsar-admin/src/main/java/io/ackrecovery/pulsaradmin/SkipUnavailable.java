@@ -38,12 +38,11 @@ record SkipUnavailable(Recoveries recoveries, Output out, RecoveryFilter filter,
                 JsonNode preview = recoveries.preview(recovery);
                 if (shown == null) {
                     requireLedger(preview);
-                    out.preview(recovery, preview);
+                    out.document(preview);
                     shown = preview;
                 }
                 if (!confirmed) {
-                    out.note("Nothing was skipped. Repeat the command with " + recoveries.confirmation()
-                            + " to continue without this data.");
+                    new SkipText(out, recovery, preview).printPreview(recoveries.confirmation());
                     return;
                 }
                 if (!preview.path("id").equals(shown.path("id"))
@@ -52,7 +51,7 @@ record SkipUnavailable(Recoveries recoveries, Output out, RecoveryFilter filter,
                             "Nothing was skipped, because the recovery now fails at other data; diagnose its topic");
                 }
                 recoveries.skip(recovery, preview);
-                out.note("The recovery continues without this data.");
+                new SkipText(out, recovery, preview).printResult();
                 return;
             } catch (PulsarAdminException failed) {
                 // A broker accepts a skip only between two attempts.

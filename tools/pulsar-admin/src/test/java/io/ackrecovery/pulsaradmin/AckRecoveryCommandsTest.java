@@ -31,6 +31,8 @@ class AckRecoveryCommandsTest {
     private static ScriptedBroker broker;
     private static PulsarAdmin admin;
 
+    private int width = Integer.MAX_VALUE;
+
     private record Context(PulsarAdmin getPulsarAdmin, Properties getConfiguration)
             implements CommandExecutionContext {}
 
@@ -57,7 +59,7 @@ class AckRecoveryCommandsTest {
 
     private String run(String name, Map<String, Object> options, ByteArrayOutputStream out) throws Exception {
         Context context = new Context(admin, new Properties());
-        new AckRecoveryCommands(new PrintStream(out, true))
+        new AckRecoveryCommands(new Output(new PrintStream(out, true), false, width))
                 .commands(context).stream()
                         .filter(command -> command.name().equals(name))
                         .findFirst()
@@ -83,11 +85,16 @@ class AckRecoveryCommandsTest {
                         """).on("POST " + LOG + "/skip", 202, "{}");
 
         assertThat(run("skip", Map.of("--topic", TOPIC, "--subscription", "billing")))
-                .contains("ledger 5 from entry 0, 1000 entries", "(1,7) may stay pending", "Nothing was skipped");
+                .contains(
+                        "ledger 5 from entry 0, 1000 entries",
+                        "(1,7) may stay pending",
+                        "No message is lost",
+                        "Nothing was skipped");
         assertThat(broker.commands()).isEmpty();
 
         assertThat(run("skip", Map.of("--topic", TOPIC, "--subscription", "billing", "--yes", true)))
-                .contains("No message is lost", "continues without this data");
+                .contains("Skipped ledger 5", "continues without this data")
+                .doesNotContain("No message is lost");
         assertThat(broker.commands()).containsExactly("POST " + LOG + "/skip {\"preview\":\"abc\"} null");
     }
 
@@ -178,7 +185,7 @@ class AckRecoveryCommandsTest {
         assertThat(run("skip", Map.of("--topic", TOPIC, "--unavailable", true)))
                 .contains("a warning", "Nothing was skipped");
         assertThat(broker.commands()).isEmpty();
-        assertThat(run("skip", options)).containsOnlyOnce("a warning").contains("continues without this data");
+        assertThat(run("skip", options)).doesNotContain("a warning").containsOnlyOnce("continues without this data");
         assertThat(broker.commands()).hasSize(2);
     }
 
@@ -355,13 +362,14 @@ class AckRecoveryCommandsTest {
 
     @Test
     void aDiagnosisWrapsSentencesButNoCommand() throws Exception {
+        width = 100;
         String words = "word ".repeat(40).strip();
         broker.on("GET diagnosis?topic=orders&subscription=a%26b", 200, """
                 {"findings": [{"summary": "two\\nlines", "steps": [{"text": "%1$s", "command": "run %1$s"}]}]}
                 """.formatted(words));
         String printed = run("diagnose", Map.of("TOPIC", "orders", "--subscription", "a&b"));
         assertThat(printed).doesNotContain("two\nlines");
-        assertThat(printed.lines().filter(line -> line.length() > 110)).containsExactly("      run " + words);
+        assertThat(printed.lines().filter(line -> line.length() > 100)).containsExactly("      run " + words);
     }
 
     @Test
@@ -526,9 +534,9 @@ class AckRecoveryCommandsTest {
                 .contains("stays damaged")
                 .doesNotContain("Found no");
         assertThatThrownBy(() -> run("repair", Map.of("--bookies", "b1", "--yes", true), out))
-                .hasMessageContaining("NOT complete");
+                .hasMessageContaining("not complete");
         assertThat(out.toString())
-                .startsWith("The repair is NOT complete")
+                .startsWith("The repair is not complete")
                 .containsSubsequence("stays damaged", "Examined 3 logs")
                 .doesNotContain("Found no");
         assertFails("stays damaged", "repair", Map.of("--bookies", "b1", "--yes", true, "--json", true));
@@ -572,7 +580,7 @@ class AckRecoveryCommandsTest {
 
         assertThat(run("repair", options))
                 .startsWith("The repair is complete")
-                .containsSubsequence("Left to you", "can CUT", "Copy.", "is not known", "find-hanging", "1 is down.")
+                .containsSubsequence("Left to you", "can cut", "Copy.", "is not known", "find-hanging", "1 is down.")
                 .containsSubsequence("1 has stopped.", "Not examined: cursors.", "recovery diagnose", "Examined 3 logs")
                 .doesNotContain("Start them");
         broker.on("GET hanging/now?broker=b", 200, quiet);

@@ -27,6 +27,9 @@ import java.util.stream.Stream;
 /** The findings about the Pulsar cluster: one for each cause, the worst first. A summary has numbers, but no names. */
 record ClusterFindings(ClusterFacts seen) {
 
+    /** Only the facts of a topic show whether a transaction has sent messages to it. */
+    private static final String MAY_BLOCK = "Consumers of {} can be blocked.";
+
     /**
      * The findings that can concern any topic.
      *
@@ -45,7 +48,6 @@ record ClusterFindings(ClusterFacts seen) {
             found.add(new Draft(
                             Cause.COORDINATORS_NOT_INITIALISED, "The transaction coordinators were never initialised.")
                     .inCluster(1)
-                    .detail("No client with transactions can start.")
                     .lasts()
                     .step(Advice.toInitialiseCoordinators()));
         }
@@ -165,8 +167,7 @@ record ClusterFindings(ClusterFacts seen) {
                             Cause.TOO_FEW_BOOKIES,
                             "A new ledger needs " + count(bookies.needed(), "writable bookie", "writable bookies")
                                     + ", but " + count(bookies.writable(), "is", "are") + " left.")
-                    .inCluster(bookies.needed() - bookies.writable())
-                    .detail("Sends and loads hang or fail, except in namespaces with a smaller ensemble.");
+                    .inCluster(bookies.needed() - bookies.writable());
             if (!bookies.readOnly().isEmpty()) {
                 draft.detail("Read-only: " + Draft.list(bookies.readOnly()) + ".");
             }
@@ -179,7 +180,7 @@ record ClusterFindings(ClusterFacts seen) {
         Draft draft = new Draft(
                 group.stopped() ? Cause.COORDINATOR_STOPPED : Cause.COORDINATOR_RECOVERING,
                 count(group.count(), "transaction coordinator", "transaction coordinators") + state(group));
-        return describe(group, draft.detail("No client with transactions can start, and running ones can fail."));
+        return describe(group, draft);
     }
 
     private Draft recoveries(RecoveryGroup group) {
@@ -204,8 +205,8 @@ record ClusterFindings(ClusterFacts seen) {
         String retrying = isOne ? " keeps retrying: " : " keep retrying: ";
         return (group.stopped() ? stopped : retrying)
                 + switch (problem) {
-                    case LOST -> "data is lost.";
-                    case DAMAGED -> "data is damaged.";
+                    case LOST -> "entries of the log are lost.";
+                    case DAMAGED -> "entries of the log are damaged.";
                     case MALFORMED -> "an entry is malformed.";
                     case REFUSED -> "access is refused.";
                     case UNAVAILABLE -> "the storage is unavailable.";
@@ -227,6 +228,11 @@ record ClusterFindings(ClusterFacts seen) {
         more(draft, group.count());
         RecoveryFacts first = group.examples().get(0);
         RecoveryFacts.Failure failure = first.failure();
+        draft.section(RecoveryFindings.section(first));
+        if (!first.topic().isEmpty()) {
+            draft.affects(Advice.nameOf(first.topic(), first.subscription())
+                    + (group.count() > 1 ? " and " + (group.count() - 1) + " more" : ""));
+        }
         if (failure != null && failure.copies() != null) {
             draft.copies(failure.copies());
         } else if (!group.bookies().isEmpty()) {
@@ -281,6 +287,7 @@ record ClusterFindings(ClusterFacts seen) {
         }
         String bound = transactions().map(kind).anyMatch(Sample::hasMore) ? "At least " : "";
         Draft draft = new Draft(cause, bound + count(oldest.size(), one, many))
+                .effect(MAY_BLOCK)
                 .inCluster(oldest.size())
                 .since(oldest.get(0).since());
         for (Held held : oldest.subList(0, Math.min(MAX_EXAMPLES, oldest.size()))) {
@@ -311,6 +318,6 @@ record ClusterFindings(ClusterFacts seen) {
                 .limit(MAX_EXAMPLES)
                 .forEach(each -> draft.detail("Coordinator " + each.coordinator() + ": " + each.reason()));
         more(draft, silent.size());
-        return Optional.of(draft.inCluster(silent.size()).step(Advice.forSilentCoordinators()));
+        return Optional.of(draft.effect(MAY_BLOCK).inCluster(silent.size()).step(Advice.forSilentCoordinators()));
     }
 }

@@ -21,6 +21,10 @@ record CursorFindings(StorageFacts.StuckCursor cursor) {
                 : Cause.MESSAGES_UNAVAILABLE;
     }
 
+    String effect() {
+        return cursor.entry().role() == Role.REPLICATOR ? "The replication of {} is blocked." : cause().effect;
+    }
+
     String summary() {
         TopicFacts.Unreadable entry = cursor.entry();
         String subject = switch (Objects.requireNonNullElse(entry.role(), Role.SUBSCRIPTION)) {
@@ -64,7 +68,10 @@ record CursorFindings(StorageFacts.StuckCursor cursor) {
 
     Draft inTopic(Observations seen) {
         TopicFacts.Unreadable entry = cursor.entry();
-        Draft draft = new Draft(cause(), summary()).detail(entry.error()).steps(advice());
+        Draft draft = new Draft(cause(), summary())
+                .effect(effect())
+                .detail(entry.error())
+                .steps(advice());
         if (entry.tieredStorage() != null) {
             return draft.ends("when the storage is back", null);
         }

@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** A finding while it is written. Times are milliseconds since 1970. Not thread-safe. */
+/** A finding while it is written: its effect on users, its cause, its steps and its link. Times are milliseconds since 1970. Not thread-safe. */
 final class Draft {
 
     private static final int MAX_NAMED = 10;
@@ -30,6 +30,9 @@ final class Draft {
     private final List<String> details = new ArrayList<>();
     private final Set<Diagnosis.Step> steps = new LinkedHashSet<>();
     private final Set<Diagnosis.Step> inherited = new HashSet<>();
+    private String effect;
+    private String section;
+    private @Nullable String affected;
     private @Nullable String subscription;
     private @Nullable String transaction;
     private @Nullable Long since;
@@ -40,9 +43,30 @@ final class Draft {
     private @Nullable Long unacknowledged;
     private String end = "It is not known whether this ends by itself.";
 
+    /** @param summary the cause, as a sentence */
     Draft(Cause cause, String summary) {
         this.cause = cause;
         this.summary = summary;
+        effect = cause.effect;
+        section = cause.section;
+    }
+
+    /** Replaces {@link Cause#effect}. */
+    Draft effect(String sentence) {
+        effect = sentence;
+        return this;
+    }
+
+    /** Names what the effect concerns, if the topic and the subscription do not. */
+    Draft affects(String name) {
+        affected = name;
+        return this;
+    }
+
+    /** Replaces {@link Cause#section}. */
+    Draft section(String link) {
+        section = link;
+        return this;
     }
 
     /** Adds a partition with the entries that wait there. */
@@ -130,6 +154,7 @@ final class Draft {
         details.addAll(deeper.details);
         steps.addAll(deeper.steps);
         inherited.addAll(deeper.steps);
+        section = deeper.section;
         if (!Boolean.FALSE.equals(endsByItself)) {
             endsByItself = deeper.endsByItself;
             end = deeper.end;
@@ -137,9 +162,13 @@ final class Draft {
         return this;
     }
 
-    /** Keeps only the summary, for a finding about what all tenants share. */
+    /** Keeps only the effect and the summary, for a finding about what all tenants share. */
     Draft forTenant() {
-        Draft reduced = new Draft(cause, summary).since(since).step(Advice.toAskAnOperator());
+        Draft reduced = new Draft(cause, summary)
+                .effect(effect)
+                .section(section)
+                .since(since)
+                .step(Advice.toAskAnOperator());
         reduced.inCluster = inCluster;
         reduced.endsByItself = endsByItself;
         reduced.end = end;
@@ -169,7 +198,7 @@ final class Draft {
      * @param repair replaces {@link BookieAdvice#REPAIR}. It is a preview, so each finding may repeat it
      */
     Diagnosis.Finding finish(String asked, long now, Set<Diagnosis.Step> printed, Advice.Step repair) {
-        List<String> lines = new ArrayList<>();
+        List<String> lines = new ArrayList<>(List.of("Cause: " + summary));
         String prefix = asked + "-partition-";
         List<String> partitions = topics.stream()
                 .filter(topic -> inCluster == null && topic.startsWith(prefix))
@@ -192,12 +221,13 @@ final class Draft {
         if (inCluster == null || endsByItself != null) {
             lines.add(end);
         }
+        lines.add(Advice.more(section));
         return new Diagnosis.Finding(
                 TermNames.of(cause),
                 List.copyOf(topics),
                 subscription,
                 transaction,
-                summary,
+                effect.replace("{}", affected(asked)),
                 lines,
                 since == null ? null : time(since),
                 entries,
@@ -208,6 +238,19 @@ final class Draft {
                         .toList(),
                 inCluster == null ? "topic" : "cluster",
                 inCluster == null ? topics.size() : inCluster);
+    }
+
+    private String affected(String asked) {
+        if (inCluster == null) {
+            return Advice.nameOf(topics.size() == 1 ? topics.iterator().next() : asked, subscription);
+        }
+        if (affected != null) {
+            return affected;
+        }
+        return topics.stream()
+                .findFirst()
+                .map(first -> Advice.nameOf(first, null) + (topics.size() > 1 ? " and other topics" : ""))
+                .orElse("some topics");
     }
 
     /** A command that is pasted a second time fails, or does harm. */

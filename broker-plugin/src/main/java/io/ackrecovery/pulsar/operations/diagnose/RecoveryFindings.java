@@ -20,7 +20,7 @@ record RecoveryFindings(Observations seen, long now) {
     List<Draft> otherCoordinators() {
         return seen.coordinators().stream()
                 .filter(each -> seen.transactions().stream().noneMatch(open -> isCoordinatorOf(open, each)))
-                .map(each -> recovery(each).detail("Until it is recovered, no client with transactions can start."))
+                .map(this::recovery)
                 .toList();
     }
 
@@ -46,12 +46,24 @@ record RecoveryFindings(Observations seen, long now) {
                 : recovery.phase() == RecoveryPhase.STOPPED
                         ? stopped(subject, recovery, failure)
                         : retrying(subject, recovery, failure);
+        draft.section(section(recovery));
+        if (LogKind.of(recovery.log()) == LogKind.COORDINATOR) {
+            draft.effect(Cause.COORDINATOR_STOPPED.effect);
+        }
         if (seen.isForTenant() && LogKind.of(recovery.log()) == LogKind.COORDINATOR) {
             return draft.since(recovery.since()).forTenant().in(seen.topic(), null);
         }
         return draft.in(recovery.topic(), recovery.entries())
                 .subscription(recovery.subscription())
                 .since(recovery.since());
+    }
+
+    static String section(RecoveryFacts recovery) {
+        Failure failure = recovery.failure();
+        if (failure == null) {
+            return Cause.RECOVERING.section;
+        }
+        return Advice.sectionOf(failure.problem(), recovery.phase() != RecoveryPhase.STOPPED);
     }
 
     private Draft replaying(String subject, RecoveryFacts recovery) {

@@ -10,6 +10,7 @@ import io.ackrecovery.store.internal.Advice;
 import io.ackrecovery.store.internal.BookieAdvice;
 import io.ackrecovery.store.internal.BookieAdvice.Disks;
 import io.ackrecovery.store.internal.CursorAdvice;
+import io.ackrecovery.store.internal.Problem;
 import io.ackrecovery.store.internal.SnapshotAdvice;
 import io.ackrecovery.store.internal.TopicAdvice;
 import java.util.ArrayList;
@@ -83,7 +84,9 @@ record StorageFindings(ClusterFacts seen) {
                         .detail(each.topic() + ": " + each.text())
                         .copies(each.copies()));
         if (LoadEvents.isRefusal(symptoms.get(0).text())) {
-            return Optional.of(draft.lasts().step(TopicAdvice.forRefusedLoad()));
+            return Optional.of(draft.lasts()
+                    .section(Advice.sectionOf(Problem.REFUSED, false))
+                    .step(TopicAdvice.forRefusedLoad()));
         }
         Disks disks = Disks.of(symptoms.get(0).copies());
         return Optional.of(draft.steps(
@@ -103,6 +106,7 @@ record StorageFindings(ClusterFacts seen) {
                                 + (cause == Cause.MESSAGES_LOST
                                         ? " at lost entries."
                                         : " at entries that cannot be read."))
+                .effect(new CursorFindings(cursors.get(0)).effect())
                 .inCluster(cursors.size());
         cursors.stream()
                 .limit(MAX_EXAMPLES)

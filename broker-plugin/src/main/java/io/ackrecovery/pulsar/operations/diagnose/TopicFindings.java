@@ -2,8 +2,10 @@ package io.ackrecovery.pulsar.operations.diagnose;
 
 import io.ackrecovery.log.TopicNames;
 import io.ackrecovery.log.internal.loss.CopyFacts;
+import io.ackrecovery.store.internal.Advice;
 import io.ackrecovery.store.internal.BookieAdvice;
 import io.ackrecovery.store.internal.BookieAdvice.Disks;
+import io.ackrecovery.store.internal.Problem;
 import io.ackrecovery.store.internal.TopicAdvice;
 import java.util.Comparator;
 import java.util.List;
@@ -55,6 +57,7 @@ record TopicFindings(Observations seen) {
         if (failed.filter(load -> LoadEvents.isRefusal(load.error())).isPresent()) {
             return withError(Cause.LOAD_FAILING, "The last load of the topic has failed.", failed)
                     .lasts()
+                    .section(Advice.sectionOf(Problem.REFUSED, false))
                     .step(TopicAdvice.forRefusedLoad());
         }
         String broker = "Broker " + partition.owner().broker();

@@ -66,6 +66,9 @@ record TransactionFindings(Observations seen, long now) {
         Draft draft = new Draft(
                         cause, "Transaction " + transaction.known().id() + " " + String.join(", and ", what) + ".")
                 .subscription(sent.isEmpty() && all.size() == 1 ? all.get(0) : null);
+        if (sent.isEmpty()) {
+            draft.effect("Acknowledgements of {} stay pending.");
+        }
         return cumulative.isEmpty()
                 ? draft
                 : draft.detail("Pulsar can deliver the cumulatively acknowledged messages again, as after an unload."
@@ -113,6 +116,7 @@ record TransactionFindings(Observations seen, long now) {
         return draft.detail("The topic is terminated, so it can never deliver these messages, or any later one.")
                 .detail("If it was migrated to a scalable topic, stream consumers also get no new message there.")
                 .lasts()
+                .section("docs/hanging.md#a-topic-is-terminated")
                 .step(TopicAdvice.forTerminated());
     }
 
@@ -197,6 +201,7 @@ record TransactionFindings(Observations seen, long now) {
 
     private static Draft withEnds(Draft draft, Transaction transaction) {
         Ruling ruling = ruling(transaction);
+        draft.section(ruling.section());
         if (ruling.isGivenUp()) {
             return undeliverable(draft.detail("An operator has ended it."));
         }
@@ -215,11 +220,7 @@ record TransactionFindings(Observations seen, long now) {
             draft.detail("It can end only without some of its topics: " + Draft.list(gone) + ".")
                     .lasts();
         }
-        draft.detail("Decision: " + ruling.outcome() + ". The evidence, strongest first:");
-        List<String> evidence = ruling.evidence();
-        for (int i = 0; i < evidence.size(); i++) {
-            draft.detail((i + 1) + ". " + evidence.get(i));
-        }
+        draft.detail("Decision: " + ruling.outcome() + ". Evidence: " + ruling.reason() + ".");
         ruling.unexamined().ifPresent(draft::detail);
         List<String> topics = Stream.concat(
                         transaction.holds().stream().map(Hold::topic),

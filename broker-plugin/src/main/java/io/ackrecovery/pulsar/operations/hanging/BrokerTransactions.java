@@ -37,6 +37,7 @@ import io.ackrecovery.pulsar.runtime.HangingSettings;
 import io.ackrecovery.store.hanging.Decision;
 import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.hanging.Ruling;
+import io.ackrecovery.store.internal.Advice;
 import io.ackrecovery.store.preview.LossBook;
 import io.ackrecovery.store.record.TxnId;
 import io.ackrecovery.supervisor.policy.Causes;
@@ -277,7 +278,10 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
     private static RulingView.End view(Ruling ruling, Decision decision) {
         Ruling.End end = ruling.end(decision);
         return new RulingView.End(
-                end.refusal().orElse(null), end.acknowledgements().toString(), end.effect(), !ruling.offers(decision));
+                end.refusal().orElse(null),
+                end.acknowledgements().toString(),
+                end.effect() + " " + Advice.more(ruling.section()),
+                !ruling.offers(decision));
     }
 
     @Override

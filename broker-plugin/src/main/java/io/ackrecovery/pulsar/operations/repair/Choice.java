@@ -26,11 +26,11 @@ record Choice(Damage topic) {
         if (chosen.lastMessage().filter(chosen.compactedTo()::isAfter).isPresent()) {
             sentences.add("That ledger ends before " + chosen.compactedTo() + ", which loses nothing if the last "
                     + contents() + " were deleted. If its compaction was interrupted, later " + contents()
-                    + " whose messages the topic no longer has are LOST.");
+                    + " whose messages the topic no longer has are lost.");
         }
         if (!others().isEmpty()) {
             sentences.add(
-                    "The repair gives up " + names(others()) + ": " + contents() + " that are only there are LOST.");
+                    "The repair gives up " + names(others()) + ": " + contents() + " that are only there are lost.");
         }
         if (others().stream().anyMatch(other -> other.id() > chosen.id())) {
             sentences.add("A newer ledger exists, so older values and deleted " + contents() + " can come back.");
@@ -48,8 +48,8 @@ record Choice(Damage topic) {
                 + " for good. The topic has only its messages from ledger "
                 + topic.horizon().ledgerId() + " on, so "
                 + (isAllTrimmed
-                        ? "ALL these " + contents() + " are LOST, unless they were written again."
-                        : contents() + " that were last written before that are LOST.");
+                        ? "All these " + contents() + " are lost, unless they were written again."
+                        : contents() + " that were last written before that are lost.");
     }
 
     private List<Candidate> others() {

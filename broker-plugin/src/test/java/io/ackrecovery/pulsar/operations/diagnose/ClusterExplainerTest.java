@@ -131,14 +131,15 @@ class ClusterExplainerTest {
 
         assertThat(explain().findings())
                 .allMatch(found -> !found.steps().isEmpty() && found.scope().equals("cluster"))
-                .extracting(found -> found.cause() + ": " + found.summary())
+                .extracting(
+                        found -> found.cause() + ": " + found.details().get(0).substring("Cause: ".length()))
                 .containsExactly(
                         "brokers_missing: 1 of 3 brokers cannot be examined.",
                         "bookies_down: 1 of 3 bookies is down.",
                         "too_few_bookies: A new ledger needs 2 writable bookies, but 1 is left.",
-                        "coordinator_stopped: 1 transaction coordinator has stopped: data is lost.",
+                        "coordinator_stopped: 1 transaction coordinator has stopped: entries of the log are lost.",
                         "coordinator_recovering: 1 transaction coordinator keeps retrying: the storage is unavailable.",
-                        "recovery_stopped: 1 recovery has stopped: data is lost.",
+                        "recovery_stopped: 1 recovery has stopped: entries of the log are lost.",
                         "storage_unavailable: 1 recovery keeps retrying: the storage is unavailable.",
                         "recovering: 1 recovery takes long to replay its log.",
                         "transaction_hanging: 1 transaction hangs.",

@@ -157,7 +157,7 @@ class ExplainerTest {
         assertThat(found.endsAt()).isEqualTo("2026-01-01T15:00:00Z");
         assertThat(found.entries()).isEqualTo(269);
         assertThat(found.endsByItself()).isTrue();
-        assertThat(found.steps().get(0).text()).contains("LOSE");
+        assertThat(found.steps().get(0).text()).contains("would lose");
         assertThat(commands(found))
                 .containsExactly("pulsar-admin transactions abort-transaction --most-sig-bits 0 --least-sig-bits 17");
         assertThat(cluster.requests).doesNotContain("logs");
@@ -208,12 +208,12 @@ class ExplainerTest {
         Hold cumulative = new Hold(ID, TOPIC, "s", "5:1", 2, null, false, false);
         open(Fact.RUNNING);
         loaded(TOPIC, IDLE, cumulative);
-        assertThat(only("transaction_running").summary())
-                .isEqualTo("Transaction (0,17) has an open cumulative acknowledgement in subscription s.");
+        assertThat(only("transaction_running").details().get(0))
+                .isEqualTo("Cause: Transaction (0,17) has an open cumulative acknowledgement in subscription s.");
         assertThat(only("transaction_running").subscription()).isEqualTo("s");
 
         loaded(TOPIC, IDLE, cumulative, new Hold(ID, TOPIC, "single", null, 1, null, false, false));
-        assertThat(only("transaction_running").summary())
+        assertThat(only("transaction_running").details().get(0))
                 .contains("holds back the messages that it has acknowledged in subscription single, and has an open");
     }
 
@@ -221,14 +221,14 @@ class ExplainerTest {
     void aTopicThatIsNotLoadedMayHaveWaitingClients() {
         cluster.put(TopicFacts.notLoaded(TOPIC, OWNER));
 
-        assertThat(only("not_loaded").summary()).isEqualTo("No broker has loaded the topic.");
-        assertThat(only("not_loaded").details().get(0)).contains("Not checked", "__change_events");
+        assertThat(only("not_loaded").details().get(0)).isEqualTo("Cause: No broker has loaded the topic.");
+        assertThat(only("not_loaded").details().get(1)).contains("Not checked", "__change_events");
     }
 
     @Test
     void anIdOfACoordinatorThatDoesNotExistHangs() {
         loaded(TOPIC, IDLE, hold(new TxnId(7, 1), TOPIC));
-        assertThat(only("transaction_hanging").details().get(0)).contains("No coordinator");
+        assertThat(only("transaction_hanging").details().get(1)).contains("No coordinator");
     }
 
     @Test
@@ -305,7 +305,7 @@ class ExplainerTest {
         loaded(TOPIC, waiting(NONE, ""));
         List<Finding> findings = cluster.diagnose().findings();
         assertThat(findings).extracting(Finding::cause).containsExactly("recovery_stopped", "no_consumer");
-        assertThat(findings.get(0).steps().get(1).text()).contains("STOP TRANSACTIONAL CLIENTS");
+        assertThat(findings.get(0).steps().get(1).text()).contains("Stop transactional clients");
     }
 
     @Test
@@ -470,7 +470,7 @@ class ExplainerTest {
         assertThat(diagnosis.findings())
                 .extracting(each -> each.cause() + " " + each.entries())
                 .containsExactly("owner_not_examined null", "transaction_running 13450", "no_permits 450");
-        assertThat(diagnosis.findings().get(2).details().get(0)).endsWith("8, 9 and 40 more.");
+        assertThat(diagnosis.findings().get(2).details().get(1)).endsWith("8, 9 and 40 more.");
         assertThat(diagnosis.incomplete()).containsExactly("Not examined: broker b:1.");
         assertThat(cluster.requests).containsExactly("a:1", "b:1", "tc:1", "a:1");
     }

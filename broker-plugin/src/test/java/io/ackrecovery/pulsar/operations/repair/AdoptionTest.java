@@ -96,8 +96,8 @@ class AdoptionTest {
     /** The topic's first ledger is 4 or, after a trim, 9. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            proven            | -1 | 9 | gives up ledger 1 (2 readable entries) for good; ALL these keys are LOST | lost entries
-            proven            | -1 | 7 | from ledger 7 on, so keys that were last written before that are LOST    | ALL
+            proven            | -1 | 9 | gives up ledger 1 (2 readable entries) for good; All these keys are lost | lost entries
+            proven            | -1 | 7 | from ledger 7 on, so keys that were last written before that are lost    | ALL
             allLost           | -1 | 9 | gives up its compacted ledger                                           | ALL
             proven            |  1 | 4 | ledger 1 (2 readable entries) for its messages up to 7:9                | LOST
             unlisted          |  3 | 9 | DELETES ledger 3, even if another Pulsar cluster uses it                | LOST

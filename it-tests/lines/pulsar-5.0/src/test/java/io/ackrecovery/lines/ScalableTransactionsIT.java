@@ -99,7 +99,7 @@ class ScalableTransactionsIT {
         assertThat(audited()).hasSameElementsAs(commands);
         String diagnosis = shell.paste(DIAGNOSE + TOPIC);
         assertThat(commands(diagnosis)).hasSameElementsAs(commands);
-        assertThat(unwrapped(diagnosis)).doesNotContain("no client has committed", "No coordinator of this");
+        assertThat(unwrapped(diagnosis)).doesNotContain("comes from another Pulsar cluster", "No coordinator of this");
 
         shell.paste(commands.get(0));
         for (String command : commands.subList(1, 4)) {
@@ -224,7 +224,9 @@ class ScalableTransactionsIT {
         api.awaitHanging(FIRST);
 
         String found = shell.paste(FIND_HANGING);
-        assertThat(found).contains("the decision is unknown", "expired").doesNotContain("no client has committed");
+        assertThat(found)
+                .contains("the decision is unknown", "expired")
+                .doesNotContain("comes from another Pulsar cluster");
         assertThat(commands(found)).hasSize(2);
 
         shell.paste(commands(found).get(0));

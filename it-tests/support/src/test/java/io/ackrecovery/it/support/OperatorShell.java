@@ -62,6 +62,14 @@ public final class OperatorShell {
         return result.output();
     }
 
+    /** The rows that an output takes in a terminal of 100 columns. Only this shell lacks a logger. */
+    public static int rowsOf100(String output) {
+        return output.lines()
+                .filter(line -> !line.startsWith("SLF4J"))
+                .mapToInt(line -> 1 + Math.max(0, line.length() - 1) / 100)
+                .sum();
+    }
+
     public record Result(boolean succeeded, String output) {}
 
     public Result run(String command) throws IOException, InterruptedException {
@@ -74,6 +82,8 @@ public final class OperatorShell {
         shell.environment().put("JAVA_HOME", System.getProperty("java.home"));
         shell.environment().put("CLASSPATH", Files.readString(BUILT.resolve("classpath")));
         shell.environment().put("LC_ALL", "C");
+        // Tests look for sentences, wherever a terminal would break them.
+        shell.environment().put("COLUMNS", "10000");
         Process process = shell.start();
         try {
             boolean succeeded = process.waitFor(3, TimeUnit.MINUTES) && process.exitValue() == 0;

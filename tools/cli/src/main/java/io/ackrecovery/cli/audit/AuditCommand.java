@@ -13,6 +13,7 @@ import io.ackrecovery.cli.Settings;
 import io.ackrecovery.cli.SettingsOptions;
 import io.ackrecovery.cli.hanging.HangingOptions;
 import io.ackrecovery.cli.hanging.LogAccess;
+import io.ackrecovery.cli.internal.ReportText;
 import io.ackrecovery.store.RecoverySettings;
 import io.ackrecovery.store.internal.BookieIds;
 import io.ackrecovery.supervisor.policy.Ticker;
@@ -144,7 +145,7 @@ public final class AuditCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         PrintWriter out = spec.commandLine().getOut();
         AuditReport report = merge == null ? audit(out) : merge();
-        output.write(out, report, paint -> new AuditTable(out, paint, all).print(report));
+        output.write(out, report, paint -> new AuditTable(ReportText.of(out), paint, all).print(report));
         if (forStock) {
             return report.exitCodeForStock().code();
         }

@@ -4,6 +4,7 @@ import io.ackrecovery.cli.Colors;
 import io.ackrecovery.cli.TerminalText;
 import io.ackrecovery.cli.audit.LogReport.Kind;
 import io.ackrecovery.cli.hanging.HangingTable;
+import io.ackrecovery.cli.internal.ReportText;
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.internal.loss.EmptiedBookies;
 import io.ackrecovery.log.survey.LogFilter;
@@ -13,28 +14,35 @@ import io.ackrecovery.store.internal.EmptiedBookieAdvice;
 import io.ackrecovery.store.internal.TieredStorageAdvice;
 import io.ackrecovery.supervisor.status.Gap;
 import java.io.PrintWriter;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Prints the report as a table: logs with problems first, then the totals. */
 final class AuditTable {
 
     private static final int MAX_LOADING = 20;
     private static final String ROW = "%-10s %10s %10s %9s %6s  %s%n";
-    private static final String DETAIL = "           %-9s %s%n";
+    private static final String DETAIL = "           %-9s ";
     private static final String[] UNITS = {"B", "KiB", "MiB", "GiB", "TiB"};
 
     private final PrintWriter out;
     private final Colors paint;
     private final boolean all;
-    private final Set<String> printed = new HashSet<>();
+    private final ReportText text;
+
+    /** The title of the first log that had each explanation. */
+    private final Map<String, String> explained = new HashMap<>();
 
     /** @param all whether to list every log */
-    AuditTable(PrintWriter out, Colors paint, boolean all) {
-        this.out = out;
+    AuditTable(ReportText text, Colors paint, boolean all) {
+        this.text = text;
+        this.out = text.out();
         this.paint = paint;
         this.all = all;
     }
@@ -45,25 +53,29 @@ final class AuditTable {
         List<LogReport> loading =
                 report.logs().stream().filter(log -> !hasProblem(log)).toList();
         out.printf(ROW, "VERDICT", "ENTRIES", "BYTES", "REPLAY", "OPEN", "LOG");
-        Set<String> hangingIds = report.hanging().ids();
-        problems.forEach(log -> print(log, hangingIds));
-        loading.stream().limit(all ? loading.size() : MAX_LOADING).forEach(log -> print(log, hangingIds));
+        List<LogReport> listed = Stream.concat(
+                        problems.stream(), loading.stream().limit(all ? loading.size() : MAX_LOADING))
+                .toList();
+        listed.forEach(this::print);
         if (!all && loading.size() > MAX_LOADING) {
             out.printf("... and %d more that load (use --all to list them)%n", loading.size() - MAX_LOADING);
         }
         out.println();
+        new AuditSteps(text, paint).print(listed, report.hanging().ids());
         report.damagedSnapshots().forEach(this::print);
         printEmptiedBookies(report);
         if (report.repairCommand() != null) {
-            out.println(paint.bad("Bookies are down, empty or faulty"));
+            bad("Clients that need the unreadable logs are blocked, now or at the next load.");
+            detail("cause:", "Bookies are down, empty or faulty.");
             detail(
                     "remedy:",
                     BookieAdvice.toRepair(LogReport.toRepair(report.logs())).text());
-            detail("repair:", report.repairCommand());
+            command("repair:", report.repairCommand());
+            detail("more:", "docs/repair.md");
             out.println();
         }
         HangingTable hanging = new HangingTable(out, paint, all);
-        hanging.print(report.hanging());
+        hanging.print(report.hanging(), text.width());
 
         summary(report);
         hanging.printConclusion(report.hanging());
@@ -72,29 +84,31 @@ final class AuditTable {
     private void printEmptiedBookies(AuditReport report) {
         EmptiedBookies emptied = report.emptiedBookies();
         if (emptied.notExamined() != null) {
-            out.println(
-                    TerminalText.of("Not examined: whether bookies have come back empty: " + emptied.notExamined()));
+            plain("Not examined: whether bookies have come back empty: " + emptied.notExamined());
         }
         if (emptied.ledgers() > 0) {
             EmptiedBookieAdvice advice = new EmptiedBookieAdvice(emptied);
             Set<String> toRepair = new HashSet<>(LogReport.toRepair(report.logs()));
             toRepair.addAll(emptied.bookies());
-            out.println(paint.bad(advice.summary()));
+            bad("Confirmed messages can be lost.");
+            detail("cause:", advice.summary());
             advice.details().forEach(line -> detail("", line));
             advice.advice(BookieAdvice.toRepair(toRepair)).steps().forEach(step -> {
                 detail("remedy:", step.text());
-                detail("run:", step.command());
+                command("run:", step.command());
             });
+            detail("more:", "docs/lost-disk.md#if-a-bookie-already-runs-empty");
             out.println();
         }
     }
 
     private void print(DamagedSnapshots damaged) {
-        out.println(paint.bad(
-                TerminalText.of("Damaged snapshot topic " + damaged.topic() + ": ledger " + damaged.ledger())));
+        bad("At their next load, topics can keep their consumers waiting, or deliver aborted messages.");
+        detail("cause:", "Damaged snapshot topic " + damaged.topic() + ": ledger " + damaged.ledger());
         detail("topics:", damaged.affectedTopics() + "; " + damaged.effect());
         detail("remedy:", damaged.remedy());
-        damaged.commands().forEach(command -> detail("run:", command));
+        damaged.commands().forEach(command -> command("run:", command));
+        detail("more:", "docs/snapshots.md#a-snapshot-topic-is-damaged");
         out.println();
     }
 
@@ -110,7 +124,7 @@ final class AuditTable {
         return log.dependentLedgers() != null && !log.dependentLedgers().isEmpty();
     }
 
-    private void print(LogReport log, Set<String> hangingIds) {
+    private void print(LogReport log) {
         out.printf(
                 ROW,
                 log.kind() == Kind.subscription || log.verdict() != LogVerdict.NOT_LOADED
@@ -122,21 +136,19 @@ final class AuditTable {
                 log.entries() == null ? "-" : log.openTransactions(),
                 TerminalText.of(log.title()));
         if (log.cause() != null) {
-            String message = TerminalText.of(log.cause().message());
-            out.printf(DETAIL, "cause:", log.verdict().needsAction() ? paint.bad(message) : message);
+            text.sentences(
+                    DETAIL.formatted("cause:"),
+                    log.cause().message(),
+                    line -> log.verdict().needsAction() ? paint.bad(line) : line);
             detail(
                     "bookies:",
                     log.cause().bookies().isEmpty()
                             ? null
                             : "of ledger " + log.cause().ledger() + ": "
                                     + String.join(", ", log.cause().bookies()));
-            log.advice()
-                    .ifPresentOrElse(
-                            advice -> advice.steps().forEach(step -> {
-                                detail("remedy:", step.text());
-                                detail(step.command().equals(log.skipCommand()) ? "skip:" : "retry:", step.command());
-                            }),
-                            () -> detail("remedy:", log.cause().remedy()));
+            if (log.advice().isEmpty()) {
+                explain(log, "remedy:", log.cause().remedy());
+            }
         }
         log.gaps().forEach(gap -> detail("gap:", describe(gap)));
         if (log.kind() == Kind.foreign) {
@@ -144,7 +156,7 @@ final class AuditTable {
         }
         if (!log.goneLedgers().isEmpty()) {
             detail("missing:", (log.goneLedgers().size() == 1 ? "ledger " : "ledgers ") + list(log.goneLedgers()));
-            detail("note:", log.goneNote());
+            explain(log, "note:", log.goneNote());
         }
         if (log.snapshot() != null) {
             detail(
@@ -154,12 +166,12 @@ final class AuditTable {
                             : "in a damaged snapshot topic, see below");
         }
         if (log.isWorseOnStock()) {
-            log.onStock().forEach(risk -> detail("stock:", risk));
+            explain(log, "stock:", String.join(" ", log.onStock()));
         }
         if (isAtRisk(log)) {
             detail("at risk:", "ledgers " + list(log.dependentLedgers()) + " would lose entries without these bookies");
         }
-        command(Advice.BEFORE_DELETE, "delete:", log.deleteCommand());
+
         if (log.oldestTransaction() != null) {
             detail("oldest:", age(log.oldestTransaction()));
         }
@@ -174,24 +186,39 @@ final class AuditTable {
                                             log.shrinking().endedRecords(),
                                             log.shrinking().entriesAfterCheckpoint(),
                                             log.entries()));
-            if (!hangingIds.contains(log.shrinking().heldBy())) {
-                command(Advice.BEFORE_ABORT, "abort:", log.shrinking().abortCommand());
-            }
         }
     }
 
-    /** Prints a command once, and its warning before the first command that needs it. */
-    private void command(String warning, String what, String command) {
-        if (command != null && printed.add(command)) {
-            detail("warning:", printed.add(warning) ? warning : null);
-            detail(what, command);
+    /** Prints an explanation once. Later logs refer to the first that had it. */
+    private void explain(LogReport log, String what, String explanation) {
+        if (explanation != null) {
+            String first = explained.putIfAbsent(explanation, log.title());
+            detail(what, first == null ? explanation : "as for " + first);
         }
     }
 
-    private void detail(String what, String text) {
-        if (text != null) {
-            out.printf(DETAIL, what, TerminalText.of(text));
+    private void command(String what, String command) {
+        if (command != null) {
+            text.command(DETAIL.formatted(what), command);
         }
+    }
+
+    private void detail(String what, String sentences) {
+        if (sentences != null) {
+            text.sentences(DETAIL.formatted(what), sentences);
+        }
+    }
+
+    private void plain(String sentences) {
+        text.sentences("", sentences);
+    }
+
+    private void bad(String sentences) {
+        text.sentences("", sentences, paint::bad);
+    }
+
+    private void waiting(String sentences) {
+        text.sentences("", sentences, paint::waiting);
     }
 
     private void summary(AuditReport report) {
@@ -218,10 +245,10 @@ final class AuditTable {
         scope(report);
         long worse = report.logs().stream().filter(LogReport::isWorseOnStock).count();
         if (worse > 0) {
-            out.println(paint.waiting(
-                    "Do not remove the plug-in yet. Logs with which a stock broker would do worse: " + worse));
+            waiting("Do not remove the plug-in yet. Logs with which a stock broker would do worse: " + worse);
+            plain(Advice.more("docs/operations.md#remove-the-plug-in"));
         }
-        out.println(conclusion(report));
+        conclude(report);
     }
 
     private void scope(AuditReport report) {
@@ -233,7 +260,7 @@ final class AuditTable {
                 report.scope().coversAllTopics()
                         ? "none"
                         : TerminalText.of(report.scope().topics()));
-        report.scope().notExamined().forEach(what -> out.println("Not examined: " + TerminalText.of(what)));
+        report.scope().notExamined().forEach(what -> plain("Not examined: " + what));
         if (!report.scope().bookies().isEmpty()) {
             long atRisk = report.logs().stream().filter(AuditTable::isAtRisk).count();
             long notKnown = report.logs().stream()
@@ -243,16 +270,17 @@ final class AuditTable {
                     + String.join(", ", report.scope().bookies()) + ": " + atRisk
                     + (notKnown == 0 ? "" : "; not known for " + notKnown + ", whose ledgers cannot be listed")
                     + " (counts only transaction logs, not other topics, cursors or schemas)");
-            out.println(atRisk + notKnown == 0 ? line : paint.bad(line));
-            out.println(BookieAdvice.KEEP_DISKS + " More: docs/lost-disk.md");
+            text.sentences("", line, part -> atRisk + notKnown == 0 ? part : paint.bad(part));
+            plain(BookieAdvice.KEEP_DISKS);
+            plain(Advice.more("docs/lost-disk.md"));
         }
         if (report.scope()
                         .equals(AuditScope.of(
                                 LogFilter.ALL, Set.copyOf(report.scope().bookies())))
                 && report.shard().equals(Shard.ALL)
                 && report.logs().stream().noneMatch(log -> log.kind() == Kind.coordinator)) {
-            out.println(paint.waiting("No coordinator has a log: no client has used transactions yet, or"
-                    + " initialize-transaction-coordinator-metadata was never run."));
+            waiting("No coordinator has a log: no client has used transactions yet, or"
+                    + " initialize-transaction-coordinator-metadata was never run.");
         }
     }
 
@@ -262,15 +290,18 @@ final class AuditTable {
                 .count();
     }
 
-    private String conclusion(AuditReport report) {
+    private void conclude(AuditReport report) {
         if (report.stops() > 0) {
-            return paint.bad("NOT every log would load.");
+            bad("Not every log would load.");
+            return;
         }
         if (!report.damagedSnapshots().isEmpty()) {
-            return paint.bad("A snapshot topic is DAMAGED.");
+            bad("A snapshot topic is damaged.");
+            return;
         }
         if (report.unknown() > 0) {
-            return paint.waiting("NOT every log could be read: " + whyUnknown(report) + ".");
+            waiting("Not every log could be read: " + whyUnknown(report) + ".");
+            return;
         }
         String every = report.scope().coversAllTopics() && report.shard().equals(Shard.ALL)
                 ? "Every transaction log"
@@ -279,23 +310,28 @@ final class AuditTable {
                 .filter(log -> log.kind() == Kind.topic && !log.goneLedgers().isEmpty())
                 .count();
         if (lacking > 0) {
-            return paint.waiting(
-                    every + " can be replayed" + (report.partial() > 0 ? ", " + report.partial() + " with gaps" : "")
-                            + ". But " + (lacking == 1 ? "1 topic lacks" : lacking + " topics lack")
-                            + " a ledger, and MAY NOT LOAD with deduplication. If a load fails, diagnose that topic.");
+            waiting(every + " can be replayed" + (report.partial() > 0 ? ", " + report.partial() + " with gaps" : "")
+                    + ". But " + (lacking == 1 ? "1 topic lacks" : lacking + " topics lack")
+                    + " a ledger, and may not load with deduplication. If a load fails, diagnose that topic.");
+            return;
         }
         if (report.partial() > 0) {
-            return paint.waiting(every + " would load, but " + report.partial() + " with gaps.");
+            waiting(every + " would load, but " + report.partial() + " with gaps.");
+            return;
         }
         if (report.loads() == 0) {
-            return paint.waiting("Nothing was examined: no log in use was found.");
+            waiting("Nothing was examined: no log in use was found.");
+            return;
         }
         if (report.logs().stream().anyMatch(AuditTable::isAtRisk)) {
-            return paint.waiting(every + " would load now, but some need these bookies.");
+            waiting(every + " would load now, but some need these bookies.");
+            return;
         }
-        return report.logs().stream().anyMatch(LogReport::isWorseOnStock)
-                ? paint.waiting(every + " would load with the plug-in.")
-                : paint.good(every + " would load.");
+        if (report.logs().stream().anyMatch(LogReport::isWorseOnStock)) {
+            waiting(every + " would load with the plug-in.");
+        } else {
+            text.sentences("", every + " would load.", paint::good);
+        }
     }
 
     private static String whyUnknown(AuditReport report) {

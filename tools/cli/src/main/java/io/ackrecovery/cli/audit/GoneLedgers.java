@@ -25,7 +25,7 @@ record GoneLedgers(LogKind kind, LogSurvey survey) {
 
     private String whyItLoads(LedgerFacts ledger) {
         if (kind == LogKind.TRANSACTION_BUFFER) {
-            return "the topic DOES NOT LOAD if deduplication needs the missing messages, which is not examined."
+            return "the topic does not load if deduplication needs the missing messages, which is not examined."
                     + " Consumers that have not read them need them too; the replay of transactions does not";
         }
         if (ledger.entries() <= 0) {

@@ -130,6 +130,11 @@ record LogReport(
 
     /** Empty unless the log would stop, and no repair applies. A skip is the second step. */
     Optional<Advice> advice() {
+        return advice(true);
+    }
+
+    /** @param namesLedger false for a text that several logs share */
+    Optional<Advice> advice(boolean namesLedger) {
         if (verdict != LogVerdict.STOPS
                 || cause == null
                 || !cause.toRepair().isEmpty()
@@ -142,7 +147,9 @@ record LogReport(
             case topic -> new Advice.Log(LogKind.TRANSACTION_BUFFER, topic, null);
             default -> new Advice.Log(LogKind.COORDINATOR, LogNaming.coordinatorTopic(log), null);
         };
-        return cause.loss().map(problem -> Advice.of(problem, failed, Advice.Known.offline(problem, cause.ledger())));
+        return cause.loss()
+                .map(problem ->
+                        Advice.of(problem, failed, Advice.Known.offline(problem, namesLedger ? cause.ledger() : null)));
     }
 
     /** Topic and subscription if known, otherwise the name of the log. */

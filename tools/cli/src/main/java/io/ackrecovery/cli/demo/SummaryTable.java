@@ -48,7 +48,7 @@ final class SummaryTable {
         out.println(
                 result.asWanted()
                         ? paint.good("Every log has the expected outcome and state.")
-                        : paint.bad("NOT every log has the expected outcome and state."));
+                        : paint.bad("Not every log has the expected outcome and state."));
     }
 
     private void print(LogResult log) {

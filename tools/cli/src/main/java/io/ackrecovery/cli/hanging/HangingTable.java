@@ -1,14 +1,16 @@
 package io.ackrecovery.cli.hanging;
 
 import io.ackrecovery.cli.Colors;
-import io.ackrecovery.cli.TerminalText;
+import io.ackrecovery.cli.internal.ReportText;
 import io.ackrecovery.store.hanging.Ruling;
 import io.ackrecovery.store.internal.Advice;
 import java.io.PrintWriter;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * Prints hanging transactions as text, the oldest first.
@@ -21,16 +23,25 @@ public record HangingTable(PrintWriter out, Colors paint, boolean all) {
 
     /** Prints nothing if nothing hangs and everything is known. */
     public void print(HangingReport report) {
-        list(
-                report.transactions().stream()
-                        .sorted(Comparator.comparingLong(HangingTransaction::atLeastSeconds)
-                                .reversed())
-                        .toList(),
-                this::print);
+        print(report, ReportText.of(out).width());
+    }
+
+    /** Wraps sentences at this width. */
+    public void print(HangingReport report, int width) {
+        ReportText text = new ReportText(out, width);
+        List<HangingTransaction> oldest = report.transactions().stream()
+                .sorted(Comparator.comparingLong(HangingTransaction::atLeastSeconds)
+                        .reversed())
+                .toList();
+        shown(oldest).stream()
+                .collect(Collectors.groupingBy(HangingTable::explanation, LinkedHashMap::new, Collectors.toList()))
+                .values()
+                .forEach(same -> printCause(text, same));
+        printOmitted(oldest);
         if (!report.transactions().isEmpty()) {
             out.println("These commands need the plug-in.");
         }
-        list(report.notKnown(), what -> out.println("Not known: " + TerminalText.of(what)));
+        list(report.notKnown(), what -> text.sentences("", "Not known: " + what));
         if (!report.equals(HangingReport.NONE)) {
             out.println();
         }
@@ -47,30 +58,87 @@ public record HangingTable(PrintWriter out, Colors paint, boolean all) {
         }
     }
 
-    private void print(HangingTransaction found) {
-        out.println(paint.bad("HANGING %s: %s, open for %s"
-                .formatted(found.transaction(), found.kind().toString().replace('_', ' '), age(found))));
-        detail("why", found.why());
+    /** Equal for transactions that share their explanation. */
+    private static List<Object> explanation(HangingTransaction found) {
+        return List.of(
+                found.kind(),
+                found.ruling().reason(),
+                found.ruling().unexamined(),
+                advice(found).text());
+    }
+
+    private static Advice advice(HangingTransaction found) {
+        return Advice.toEnd(found.ruling(), found.commands());
+    }
+
+    private void printCause(ReportText text, List<HangingTransaction> same) {
+        text.sentences("", effect(same), paint::bad);
+        HangingTransaction first = same.get(0);
+        boolean sharesWhy = same.stream().allMatch(found -> found.why().equals(first.why()));
+        for (HangingTransaction found : same) {
+            printTransaction(text, found);
+            if (!sharesWhy) {
+                text.sentences(label("why"), found.why());
+            }
+        }
+        if (same.size() > 1) {
+            out.println("  For each of these:");
+        }
+        if (sharesWhy) {
+            text.sentences(label("why"), first.why());
+        }
+        Ruling ruling = first.ruling();
+        text.sentences(label("decision"), ruling.outcome().toString());
+        text.sentences(label("evidence"), ruling.reason());
+        ruling.unexamined().ifPresent(caveat -> text.sentences(label("note"), caveat));
+        List<Advice.Step> steps = advice(first).steps();
+        for (int step = 0; step < steps.size(); step++) {
+            text.sentences(label("remedy"), steps.get(step).text());
+            for (HangingTransaction found : same) {
+                Optional.ofNullable(advice(found).steps().get(step).command())
+                        .ifPresent(command -> text.command(label("end"), command));
+            }
+        }
+        text.sentences(label("more"), ruling.section());
+    }
+
+    private static String effect(List<HangingTransaction> same) {
+        String transactions = same.size() + (same.size() == 1 ? " hanging transaction." : " hanging transactions.");
+        List<ParticipantReport> held = same.stream()
+                .flatMap(found -> found.participants().stream())
+                .filter(one -> one.state() == ParticipantReport.State.held)
+                .toList();
+        List<ParticipantReport> topics =
+                held.stream().filter(one -> one.subscription() == null).toList();
+        if (!topics.isEmpty()) {
+            return "Consumers of " + names(topics) + " are blocked by " + transactions;
+        }
+        return held.isEmpty()
+                ? "Clients can be waiting for the end of " + transactions
+                : "Acknowledgements of " + names(held) + " stay pending in " + transactions;
+    }
+
+    private static String names(List<ParticipantReport> participants) {
+        List<String> names = participants.stream()
+                .map(one -> Advice.nameOf(one.topic(), one.subscription()))
+                .distinct()
+                .toList();
+        return names.get(0) + (names.size() > 1 ? " and " + (names.size() - 1) + " more" : "");
+    }
+
+    private void printTransaction(ReportText text, HangingTransaction found) {
+        text.sentences(
+                "  ",
+                "Transaction %s: %s, open for %s"
+                        .formatted(found.transaction(), found.kind().toString().replace('_', ' '), age(found)));
         list(
                 found.participants().stream()
                         .sorted(Comparator.comparing(one -> !one.state().fails()))
                         .toList(),
-                one -> detail(one.state().name(), one.participant() + ": " + one.detail()));
+                one -> text.sentences(label(one.state().name()), one.participant() + ": " + one.detail()));
         if (found.coordinatorEntry() != null) {
-            detail("trimming", "the coordinator keeps its log from entry " + found.coordinatorEntry() + " on");
-        }
-        Ruling ruling = found.ruling();
-        detail(
-                "decision",
-                ruling.outcome()
-                        + (found.commands().size() > 1
-                                ? "; it may have been committed, so choose one of these commands"
-                                : ""));
-        ruling.evidence().forEach(fact -> detail("evidence", fact));
-        ruling.unexamined().ifPresent(text -> detail("search", text));
-        for (Advice.Step step : Advice.toEnd(ruling, found.commands()).steps()) {
-            detail("remedy", step.text());
-            Optional.ofNullable(step.command()).ifPresent(command -> detail("end", command));
+            text.sentences(
+                    label("trimming"), "the coordinator keeps its log from entry " + found.coordinatorEntry() + " on");
         }
     }
 
@@ -82,12 +150,20 @@ public record HangingTable(PrintWriter out, Colors paint, boolean all) {
         return (atMost == found.atLeastSeconds() ? "" : found.atLeastSeconds() + " to ") + atMost + " s";
     }
 
-    private void detail(String what, String text) {
-        out.printf("    %-11s %s%n", what + ":", TerminalText.of(text));
+    private static String label(String what) {
+        return "    %-11s ".formatted(what + ":");
     }
 
     private <T> void list(List<T> items, Consumer<T> print) {
-        items.stream().limit(all ? items.size() : SHORT_LIST).forEach(print);
+        shown(items).forEach(print);
+        printOmitted(items);
+    }
+
+    private <T> List<T> shown(List<T> items) {
+        return all ? items : items.subList(0, Math.min(items.size(), SHORT_LIST));
+    }
+
+    private void printOmitted(List<?> items) {
         if (!all && items.size() > SHORT_LIST) {
             out.printf("... and %d more (use --all to list them)%n", items.size() - SHORT_LIST);
         }

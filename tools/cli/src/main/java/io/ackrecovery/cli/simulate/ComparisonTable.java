@@ -40,7 +40,7 @@ final class ComparisonTable {
         out.println(
                 result.asWanted()
                         ? paint.good("Every log was recovered.")
-                        : paint.bad("NOT every log was recovered, or 'supervised' broke an invariant."));
+                        : paint.bad("Not every log was recovered, or 'supervised' broke an invariant."));
     }
 
     private void row(Comparison result, String label, Function<PolicyResult, Object> figure) {

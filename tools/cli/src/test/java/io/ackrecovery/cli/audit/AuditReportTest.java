@@ -7,6 +7,7 @@ import io.ackrecovery.cli.ExitCode;
 import io.ackrecovery.cli.ProgressLine;
 import io.ackrecovery.cli.audit.LogReport.Kind;
 import io.ackrecovery.cli.hanging.HangingReport;
+import io.ackrecovery.cli.internal.ReportText;
 import io.ackrecovery.log.EntryLost;
 import io.ackrecovery.log.LedgerLost;
 import io.ackrecovery.log.LogGap;
@@ -169,7 +170,7 @@ class AuditReportTest {
                         "LedgerLost: log x: cannot open ledger 7",
                         "pulsar-admin ack-recovery skip",
                         "1 load, 0 partial, 1 would stop")
-                .contains("NOT every log would load.");
+                .contains("Not every log would load.");
     }
 
     @ParameterizedTest
@@ -221,7 +222,7 @@ class AuditReportTest {
         assertThat(table(
                         report(log("a", LogVerdict.PARTIAL, 5L, null), log("b", LogVerdict.UNKNOWN, null, null)),
                         false))
-                .contains("Examined: 1 subscriptions", "NOT every log could be read")
+                .contains("Examined: 1 subscriptions", "Not every log could be read")
                 .doesNotContain("would load");
     }
 
@@ -249,7 +250,7 @@ class AuditReportTest {
     private static String table(AuditReport report, boolean all) {
         StringWriter text = new StringWriter();
         PrintWriter out = new PrintWriter(text);
-        new AuditTable(out, Colors.NONE, all).print(report);
+        new AuditTable(ReportText.of(out), Colors.NONE, all).print(report);
         out.flush();
         return text.toString();
     }

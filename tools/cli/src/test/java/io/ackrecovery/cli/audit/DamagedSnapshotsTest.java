@@ -55,7 +55,7 @@ class DamagedSnapshotsTest {
         LogReport[] logs = {affected(Part.LAST_LEDGER, true, false), affected(Part.LAST_LEDGER, true, true)};
 
         assertThat(commands(logs)).hasSize(2);
-        assertThat(remedy(logs)).contains("DO NOT consume", "persistent://t/n/a");
+        assertThat(remedy(logs)).contains("do not consume", "persistent://t/n/a");
     }
 
     @Test

@@ -18,7 +18,7 @@ class GoneLedgersTest {
                 1, 1, 1, LedgerFacts.State.GONE, new TreeMap<>(), 1, Optional.empty(), Optional.empty(), false);
 
         assertThat(new GoneLedgers(LogKind.TRANSACTION_BUFFER, new LogSurvey(List.of(gone), null, null)).whyItLoads())
-                .startsWith("the topic DOES NOT LOAD if deduplication")
+                .startsWith("the topic does not load if deduplication")
                 .contains("not examined", "the replay of transactions");
     }
 }

@@ -45,7 +45,7 @@ class SummaryTableTest {
         assertThat(lines)
                 .anyMatch(line -> line.startsWith("log-0004") && line.endsWith("NO"))
                 .contains("          ERROR:  outcome is stopped, expected complete")
-                .endsWith("NOT every log has the expected outcome and state.");
+                .endsWith("Not every log has the expected outcome and state.");
     }
 
     @Test

@@ -1,0 +1,250 @@
+package io.ackrecovery.pulsar.operations.diagnose;
+
+import static io.ackrecovery.pulsar.operations.diagnose.FakeSources.NOW;
+import static io.ackrecovery.pulsar.operations.diagnose.FakeSources.TOPIC;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ackrecovery.admin.TermNames;
+import io.ackrecovery.admin.recoveries.Json;
+import io.ackrecovery.log.LedgerLost;
+import io.ackrecovery.log.LogGap;
+import io.ackrecovery.log.LogKind;
+import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.bookkeeper.SnapshotDamage;
+import io.ackrecovery.log.internal.Reply;
+import io.ackrecovery.log.internal.loss.CopyFacts;
+import io.ackrecovery.log.internal.loss.EmptiedBookies;
+import io.ackrecovery.pulsar.operations.diagnose.TopicFacts.Consumers;
+import io.ackrecovery.pulsar.operations.diagnose.TopicFacts.Hold;
+import io.ackrecovery.pulsar.operations.diagnose.TopicFacts.State;
+import io.ackrecovery.pulsar.operations.diagnose.TopicFacts.Subscription;
+import io.ackrecovery.pulsar.operations.hanging.evidence.TransactionLookup;
+import io.ackrecovery.pulsaradmin.Printed;
+import io.ackrecovery.store.hanging.Fact;
+import io.ackrecovery.store.internal.CursorAdvice;
+import io.ackrecovery.store.internal.Problem;
+import io.ackrecovery.store.record.TxnId;
+import io.ackrecovery.supervisor.status.RecoveryPhase;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** What {@code diagnose} prints for each cause. A new cause needs its case here. */
+class DiagnosisOutputTest {
+
+    private static final Owner OWNER = Owner.answering("broker-1:8080");
+    private static final Consumers READY = new Consumers(1, 1, 0, false, 0, 0);
+    private static final Subscription IDLE = new Subscription("billing", true, READY, 0, 0, "", null, false);
+    private static final String ACKS = "t/n/persistent/orders-billing__transaction_pending_ack";
+    private static final String ERROR = "cannot read ledger 52";
+    private static final CopyFacts COPIES = new CopyFacts(52, new TreeMap<>(Map.of("bk1:3181", Reply.READ_ERROR)));
+    private static final long SINCE = NOW - 480_000;
+    private static final long DAY = 86_400_000;
+
+    private final FakeSources sources = new FakeSources();
+
+    @ParameterizedTest
+    @EnumSource
+    void eachCauseHasItsFile(Cause cause) throws IOException {
+        JsonNode diagnosis = Json.tree(diagnose(cause));
+        String output = Printed.diagnosis(diagnosis);
+
+        assertThat(diagnosis.findValuesAsText("cause")).contains(TermNames.of(cause));
+        Printed.assertIsAsInFile(TermNames.of(cause), output);
+        assertThat(output).containsSubsequence("\n  Cause: ", "\n  - ", "\n  More: docs/");
+        assertThat(Printed.rows(output)).isLessThanOrEqualTo(30);
+    }
+
+    @Test
+    void thePulsarClusterNamesTheBlockedSubscription() throws IOException {
+        RecoveryGroup stopped = RecoveryGroup.of(recovery(ACKS, RecoveryPhase.STOPPED, Problem.LOST));
+        Printed.assertIsAsInFile(
+                "recovery_stopped-in-cluster",
+                Printed.diagnosis(
+                        Json.tree(cluster(broker(null, null, null, null).with(List.of(), List.of(stopped))))));
+    }
+
+    private Record diagnose(Cause cause) {
+        BrokerFacts quiet = broker(null, null, null, null);
+        List<StorageFacts.Symptom> symptom = List.of(new StorageFacts.Symptom(TOPIC, ERROR, 1, COPIES));
+        return switch (cause) {
+            case OWNER_NOT_EXAMINED -> {
+                sources.silent.add(OWNER.broker());
+                yield topic(State.LOADED, List.of(IDLE));
+            }
+            case RECOVERY_STOPPED -> recovering(ACKS, RecoveryPhase.STOPPED, Problem.LOST);
+            case LOAD_FAILING -> topic(State.NOT_LOADED, List.of(), damage(TopicDamage.Kind.LOAD, COPIES));
+            case SNAPSHOT_UNAVAILABLE ->
+                recovering(
+                        LogKind.bufferOf("t/n/persistent/orders"),
+                        RecoveryPhase.BACKING_OFF,
+                        Problem.SNAPSHOT_UNAVAILABLE);
+            case SNAPSHOT_UNREADABLE -> snapshots(null, COPIES);
+            case STORAGE_UNAVAILABLE -> recovering(ACKS, RecoveryPhase.BACKING_OFF, Problem.UNAVAILABLE);
+            case RECOVERING -> recovering(ACKS, RecoveryPhase.RECOVERING, null);
+            case MESSAGES_LOST -> unreadable(new CursorAdvice.Gap("52:9", "53:0", false, false), null);
+            case MESSAGES_UNAVAILABLE -> unreadable(null, COPIES);
+            case COMPACTED_UNREADABLE -> topic(State.LOADED, List.of(IDLE), damage(TopicDamage.Kind.COMPACTED, COPIES));
+            case SCHEMA_UNREADABLE -> topic(State.LOADED, List.of(IDLE), damage(TopicDamage.Kind.SCHEMA, COPIES));
+            case SCHEMA_LOST ->
+                topic(State.LOADED, List.of(IDLE), damage(TopicDamage.Kind.SCHEMA, new CopyFacts(52, new TreeMap<>())));
+            case TRANSACTION_IN_DOUBT -> twoTransactions(Fact.IN_DOUBT);
+            case TRANSACTION_HANGING -> twoTransactions(Fact.NEVER_ASSIGNED);
+            case TRANSACTION_ENDING -> twoTransactions(Fact.COMMITTING);
+            case COORDINATOR_UNAVAILABLE -> twoTransactions();
+            case TRANSACTION_RUNNING -> twoTransactions(Fact.RUNNING);
+            case LOADING -> topic(State.LOADING, List.of());
+            case CLOSING -> topic(State.CLOSING, List.of());
+            case NOT_LOADED -> topic(State.NOT_LOADED, List.of());
+            case NO_SUBSCRIPTION -> topic(State.LOADED, List.of());
+            case UNACKED_LIMIT -> waiting(new Consumers(1, 0, 1, false, 500, SINCE), null);
+            case NO_PERMITS -> waiting(new Consumers(1, 0, 0, false, 0, SINCE), null);
+            case NOT_DISPATCHED -> waiting(READY, null);
+            case NO_CONSUMER -> waiting(new Consumers(0, 0, 0, false, 0, 0), null);
+            case SNAPSHOT_DAMAGED ->
+                snapshots(
+                        new SnapshotDamage(
+                                "t/n/persistent/__transaction_buffer_snapshot",
+                                SnapshotDamage.Part.LAST_LEDGER,
+                                new LedgerLost(
+                                        ERROR, new LogGap(new LogPosition(52, 0), new LogPosition(53, 0), 4), null)),
+                        null);
+            case BROKERS_MISSING ->
+                explain(new ClusterFacts(
+                        List.of(quiet),
+                        new TreeMap<>(Map.of("b:1", "broker b:1 did not answer")),
+                        sources.around.bookies(),
+                        Optional.of(2)));
+            case BOOKIES_DOWN -> metadata(new BookieFacts(2, List.of(), List.of("bk1:3181"), 2), 2);
+            case BOOKIES_EMPTIED ->
+                explain(sources.around.with(new EmptiedBookies(
+                        List.of("bk1:3181"), List.of("bk1:3181"), 3, 0, List.of(), List.of(), null)));
+            case TOO_FEW_BOOKIES -> metadata(new BookieFacts(1, List.of("bk1:3181"), List.of(), 2), 2);
+            case COORDINATORS_NOT_INITIALISED -> metadata(new BookieFacts(2, List.of(), List.of(), 2), 0);
+            case COORDINATOR_STOPPED ->
+                cluster(quiet.with(
+                        List.of(recovery(LogKind.logOfCoordinator(0), RecoveryPhase.STOPPED, Problem.LOST)),
+                        List.of()));
+            case COORDINATOR_RECOVERING ->
+                cluster(quiet.with(
+                        List.of(recovery(LogKind.logOfCoordinator(0), RecoveryPhase.RECOVERING, null)), List.of()));
+            case COORDINATOR_FULL -> cluster(broker(null, List.of(new BrokerFacts.Full(0, 100, 100)), null, null));
+            case SNAPSHOT_SKIPPED ->
+                cluster(quiet.with(new StorageFacts(List.of(), symptom, List.of(), List.of(), List.of(), List.of())));
+            case LEDGERS_UNREADABLE ->
+                cluster(quiet.with(new StorageFacts(List.of(), List.of(), symptom, List.of(), List.of(), List.of())));
+            case GUARDS_BYPASSED -> cluster(broker(List.of("late-ack"), null, null, null));
+            case CERTIFICATE_EXPIRED ->
+                cluster(broker(null, null, null, NOW - DAY), broker(null, null, "broker-2:8080", null));
+            case OUTSIDE_CLUSTER -> cluster(broker(null, null, OWNER.broker(), NOW + 31 * DAY));
+            case CERTIFICATE_EXPIRING -> cluster(broker(null, null, null, NOW + 29 * DAY));
+        };
+    }
+
+    private Record topic(State state, List<Subscription> subscriptions, TopicDamage... damage) {
+        sources.put(new TopicFacts(
+                TOPIC, OWNER, state, List.of(), List.of(), subscriptions, List.of(), List.of(), List.of(damage)));
+        return sources.diagnose();
+    }
+
+    private Record loaded(List<RecoveryFacts> recoveries, List<Hold> holds) {
+        sources.put(new TopicFacts(
+                TOPIC, OWNER, State.LOADED, recoveries, holds, List.of(IDLE), List.of(), List.of(), null));
+        return sources.diagnose();
+    }
+
+    private static TopicDamage damage(TopicDamage.Kind kind, CopyFacts copies) {
+        return new TopicDamage(kind, ERROR, copies, NOW);
+    }
+
+    private Record snapshots(SnapshotDamage damage, CopyFacts copies) {
+        sources.snapshots =
+                CompletableFuture.completedFuture(Optional.of(new LedgerChecks.Snapshots(ERROR, damage, copies)));
+        return topic(State.LOADED, List.of(IDLE));
+    }
+
+    private Record waiting(Consumers consumers, TopicFacts.Unreadable entry) {
+        return topic(State.LOADED, List.of(new Subscription("billing", true, consumers, 9, 9, "", entry, false)));
+    }
+
+    private Record unreadable(CursorAdvice.Gap gap, CopyFacts copies) {
+        return waiting(
+                READY,
+                new TopicFacts.Unreadable(
+                        52,
+                        0,
+                        gap != null,
+                        ERROR,
+                        List.of(),
+                        null,
+                        0,
+                        CursorAdvice.Role.SUBSCRIPTION,
+                        false,
+                        gap,
+                        copies,
+                        null));
+    }
+
+    private Record twoTransactions(Fact... coordinator) {
+        List<Hold> holds = List.of(
+                new Hold(new TxnId(0, 900), TOPIC, null, "52:0", 100, SINCE, false, false),
+                new Hold(new TxnId(0, 901), TOPIC, null, "52:1", 99, SINCE + 1000, false, false));
+        holds.forEach(hold -> sources.known.add(
+                new TransactionLookup.Known(hold.transaction(), Set.of(coordinator), null, null, List.of())));
+        return loaded(List.of(), holds);
+    }
+
+    private Record recovering(String log, RecoveryPhase phase, Problem problem) {
+        return loaded(List.of(recovery(log, phase, problem)), List.of());
+    }
+
+    private static RecoveryFacts recovery(String log, RecoveryPhase phase, Problem problem) {
+        return new RecoveryFacts(
+                log,
+                TOPIC,
+                log.equals(ACKS) ? "billing" : null,
+                phase,
+                SINCE,
+                9L,
+                20,
+                35,
+                null,
+                null,
+                problem == null
+                        ? null
+                        : new RecoveryFacts.Failure(problem, ERROR, 52L, List.of(), problem == Problem.LOST));
+    }
+
+    private static BrokerFacts broker(List<String> bypassed, List<BrokerFacts.Full> full, String outside, Long expiry) {
+        return new BrokerFacts(
+                List.of(),
+                List.of(),
+                1,
+                BrokerFacts.Transactions.NONE,
+                bypassed,
+                null,
+                full,
+                outside,
+                expiry == null ? null : new BrokerFacts.Certificate(OWNER.broker(), "CN=node1", expiry));
+    }
+
+    private Record cluster(BrokerFacts... brokers) {
+        return explain(new ClusterFacts(List.of(brokers), new TreeMap<>(), sources.around.bookies(), Optional.of(2)));
+    }
+
+    private static Record metadata(BookieFacts bookies, int coordinators) {
+        return explain(new ClusterFacts(List.of(), new TreeMap<>(), Optional.of(bookies), Optional.of(coordinators)));
+    }
+
+    private static Record explain(ClusterFacts facts) {
+        return new ClusterExplainer(facts, NOW).explain();
+    }
+}

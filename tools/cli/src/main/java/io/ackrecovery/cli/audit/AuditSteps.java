@@ -1,0 +1,87 @@
+package io.ackrecovery.cli.audit;
+
+import io.ackrecovery.cli.Colors;
+import io.ackrecovery.cli.audit.LogReport.Kind;
+import io.ackrecovery.cli.internal.ReportText;
+import io.ackrecovery.store.internal.Advice;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Prints the commands for the logs of the table. Logs with one cause share each step, which stands above its commands. */
+record AuditSteps(ReportText text, Colors paint) {
+
+    private static final String LABEL = "    %-9s ";
+
+    /** @param hangingIds the transactions that have their own commands */
+    void print(List<LogReport> logs, Set<String> hangingIds) {
+        logs.stream()
+                .filter(log -> log.advice().isPresent())
+                .collect(Collectors.groupingBy(
+                        log -> List.of(log.kind(), log.cause().loss()), LinkedHashMap::new, Collectors.toList()))
+                .values()
+                .forEach(this::printStopped);
+        printCommands(
+                "Logs without a subscription take up storage.",
+                Advice.BEFORE_DELETE,
+                "delete:",
+                logs.stream().map(LogReport::deleteCommand));
+        printCommands(
+                "Open transactions keep logs from being trimmed, so their loads take longer.",
+                Advice.BEFORE_ABORT,
+                "abort:",
+                logs.stream()
+                        .map(LogReport::shrinking)
+                        .filter(held -> held != null && !hangingIds.contains(held.heldBy()))
+                        .map(Shrinking::abortCommand));
+    }
+
+    private void printStopped(List<LogReport> logs) {
+        LogReport first = logs.get(0);
+        text.sentences("", effect(first, logs.size() - 1), paint::bad);
+        detail("cause:", "The replay stops at data that it cannot read; see 'stops' above.");
+        List<Advice> advice = logs.stream()
+                .flatMap(log -> log.advice(logs.size() == 1).stream())
+                .toList();
+        for (int step = 0; step < advice.get(0).steps().size(); step++) {
+            detail("remedy:", advice.get(0).steps().get(step).text());
+            for (Advice each : advice) {
+                text.command(
+                        LABEL.formatted(step == 0 ? "retry:" : "skip:"),
+                        Objects.requireNonNull(each.steps().get(step).command()));
+            }
+        }
+        end(Advice.sectionOf(first.cause().loss().orElseThrow(), false));
+    }
+
+    private static String effect(LogReport first, int others) {
+        String users = first.kind() == Kind.coordinator
+                ? "Clients with transactions"
+                : "Consumers of " + Advice.nameOf(first.topic(), first.subscription())
+                        + (others == 0 ? "" : " and " + others + " more");
+        return users + " are blocked, now or at the next load.";
+    }
+
+    private void printCommands(String effect, String warning, String label, Stream<@Nullable String> commands) {
+        List<String> distinct = commands.filter(Objects::nonNull).distinct().toList();
+        if (!distinct.isEmpty()) {
+            text.sentences("", effect);
+            detail("warning:", warning);
+            distinct.forEach(command -> text.command(LABEL.formatted(label), command));
+            end("docs/audit.md#printed-commands");
+        }
+    }
+
+    private void end(String section) {
+        detail("more:", section);
+        text.out().println();
+    }
+
+    private void detail(String label, String sentences) {
+        text.sentences(LABEL.formatted(label), sentences);
+    }
+}

@@ -1,0 +1,157 @@
+package io.ackrecovery.cli.audit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ackrecovery.cli.Colors;
+import io.ackrecovery.cli.audit.LogReport.Kind;
+import io.ackrecovery.cli.hanging.HangingReport;
+import io.ackrecovery.cli.hanging.HangingTransaction;
+import io.ackrecovery.cli.hanging.ParticipantReport;
+import io.ackrecovery.cli.internal.ReportText;
+import io.ackrecovery.log.bookkeeper.SnapshotDamage;
+import io.ackrecovery.log.internal.loss.EmptiedBookies;
+import io.ackrecovery.log.survey.LogFilter;
+import io.ackrecovery.store.hanging.Fact;
+import io.ackrecovery.store.hanging.HangingKind;
+import io.ackrecovery.store.hanging.Ruling;
+import io.ackrecovery.store.internal.StockRisk;
+import io.ackrecovery.store.record.TxnId;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** What {@code audit} prints in a terminal for each kind of finding. */
+class AuditOutputTest {
+
+    private static final String TOPIC = "persistent://shop/live/orders";
+    private static final LogReport HEALTHY = log(Kind.subscription, "billing", null, null);
+
+    @Test
+    void logsWithOneCauseShareTheirSteps() throws IOException {
+        compare(
+                "stops",
+                log(Kind.subscription, "billing", lost(52), null),
+                log(Kind.subscription, "shipping", lost(53), null));
+        compare("orphans", log(Kind.orphan, "old", null, null), log(Kind.orphan, "older", null, null));
+        String risk = StockRisk.WIDENED_ACK.text();
+        compare(
+                "stock",
+                log(Kind.subscription, "billing", null, null, risk),
+                log(Kind.subscription, "shipping", null, null, risk));
+    }
+
+    @Test
+    void damagedStorage() throws IOException {
+        compare("repair", log(Kind.subscription, "billing", lost(52, "bk1:3181"), null));
+        SnapshotReport.Loss loss = new SnapshotReport.Loss(
+                "persistent://shop/live/__transaction_buffer_snapshot", 7, SnapshotDamage.Part.LAST_LEDGER);
+        compare("snapshots", log(Kind.topic, null, null, new SnapshotReport(List.of(loss), true, false, List.of())));
+        List<String> one = List.of("bk1:3181");
+        compare(
+                "emptied",
+                Set.of(),
+                HangingReport.NONE,
+                new EmptiedBookies(one, one, 3, 0, List.of(), List.of(), null),
+                HEALTHY);
+    }
+
+    @Test
+    void aBookieIsNotCleared() throws IOException {
+        compare("bookie", Set.of("bk1:3181"), HangingReport.NONE, EmptiedBookies.NONE, HEALTHY);
+    }
+
+    @Test
+    void transactionsWithOneCauseShareTheirExplanation() throws IOException {
+        Set<Fact> facts = Set.of(Fact.NEVER_ASSIGNED, Fact.MESSAGES_OPEN);
+        List<HangingTransaction> both = Stream.of(new TxnId(0, 900), new TxnId(0, 901))
+                .map(id -> new HangingTransaction(
+                        id.toString(),
+                        HangingKind.UNKNOWN_TO_COORDINATOR,
+                        480,
+                        null,
+                        "its coordinator does not have it",
+                        null,
+                        List.of(new ParticipantReport(
+                                TOPIC, null, ParticipantReport.State.held, null, "holds entry 52:" + id.leastBits())),
+                        null,
+                        Ruling.of(facts).commands(id, List.of(TOPIC), false),
+                        Fact.names(facts)))
+                .toList();
+        compare("hanging", Set.of(), new HangingReport(both, List.of()), EmptiedBookies.NONE, HEALTHY);
+    }
+
+    private static CauseReport lost(long ledger, String... toRepair) {
+        return new CauseReport(
+                "LedgerLost",
+                "LedgerLost: cannot open ledger " + ledger,
+                ledger,
+                null,
+                null,
+                List.of(),
+                List.of(toRepair));
+    }
+
+    private static LogReport log(
+            Kind kind, String subscription, CauseReport cause, SnapshotReport snapshot, String... onStock) {
+        LogVerdict verdict = cause == null ? LogVerdict.LOADS : LogVerdict.STOPS;
+        return new LogReport(
+                "shop/live/persistent/orders-" + subscription + "__transaction_pending_ack",
+                kind,
+                TOPIC,
+                subscription,
+                kind == Kind.orphan ? LogVerdict.NOT_LOADED : verdict,
+                cause,
+                List.of(),
+                35L,
+                400,
+                400,
+                4,
+                10L,
+                null,
+                0,
+                null,
+                null,
+                List.of(),
+                null,
+                List.of(),
+                null,
+                null,
+                snapshot,
+                List.of(onStock),
+                false);
+    }
+
+    private static void compare(String name, LogReport... logs) throws IOException {
+        compare(name, Set.of(), HangingReport.NONE, EmptiedBookies.NONE, logs);
+    }
+
+    private static void compare(
+            String name, Set<String> bookies, HangingReport hanging, EmptiedBookies emptied, LogReport... logs)
+            throws IOException {
+        StringWriter text = new StringWriter();
+        new AuditTable(new ReportText(new PrintWriter(text), 100), Colors.NONE, false)
+                .print(AuditReport.of(
+                        "zk:x",
+                        Shard.ALL,
+                        AuditScope.of(LogFilter.ALL, bookies),
+                        false,
+                        Instant.EPOCH,
+                        Duration.ofSeconds(1),
+                        List.of(logs),
+                        hanging,
+                        emptied));
+        Path file = Path.of("src/test/resources/findings/audit-" + name + ".txt");
+        if (Boolean.getBoolean("findings.update")) {
+            Files.writeString(file, text.toString());
+        }
+        assertThat(file).hasContent(text.toString());
+    }
+}

@@ -1,0 +1,122 @@
+package io.ackrecovery.pulsaradmin;
+
+import static io.ackrecovery.pulsaradmin.Output.elements;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Prints a diagnosis. Findings with the same cause and steps are one block, which says once what they have in common. */
+record DiagnosisText(Output out) {
+
+    private static final String CAUSE = "Cause: ";
+    private static final String MORE = "More: docs/";
+
+    /** Brokers send this in place of a command that must not run twice. */
+    private static final String REFERENCE = "The steps above for the same cause also apply here.";
+
+    private record Step(String text, List<String> commands) {}
+
+    /** Up to release 1.5.0, the summary is the cause. */
+    static String cause(JsonNode finding) {
+        String first = finding.at("/details/0").asText();
+        return first.startsWith(CAUSE)
+                ? first.substring(CAUSE.length())
+                : finding.path("summary").asText();
+    }
+
+    void print(JsonNode diagnosis, boolean isOfTopic) {
+        out.note(diagnosis.path("topic").asText("Pulsar cluster") + " at "
+                + diagnosis.path("checkedAt").asText());
+        List<List<JsonNode>> blocks = blocks(diagnosis.path("findings"));
+        if (blocks.isEmpty()) {
+            out.paragraph("Found nothing " + (isOfTopic ? "that holds back its consumers" : "wrong")
+                    + " in what was examined:");
+            diagnosis.path("checked").forEach(line -> out.wrap("  ", line.asText()));
+        }
+        List<Step> all = blocks.stream().flatMap(block -> steps(block).stream()).toList();
+        List<Step> numbered = new ArrayList<>();
+        boolean needsHeading = isOfTopic;
+        for (List<JsonNode> block : blocks) {
+            if (needsHeading && block.get(0).path("scope").asText().equals("cluster")) {
+                needsHeading = false;
+                out.paragraph("The Pulsar cluster is not healthy, which can affect this topic and its clients:");
+            }
+            explain(block);
+            steps(block).forEach(step -> printStep(step, Collections.frequency(all, step) > 1, numbered));
+            block.stream()
+                    .flatMap(DiagnosisText::details)
+                    .filter(line -> line.startsWith(MORE))
+                    .distinct()
+                    .forEach(link -> out.wrap("  ", link));
+        }
+    }
+
+    private static List<List<JsonNode>> blocks(JsonNode findings) {
+        return List.copyOf(elements(findings).stream()
+                .collect(Collectors.groupingBy(
+                        finding -> List.of(finding.path("scope"), finding.path("cause"), finding.findValues("text")),
+                        LinkedHashMap::new,
+                        Collectors.toList()))
+                .values());
+    }
+
+    private static Stream<String> details(JsonNode finding) {
+        return elements(finding.path("details")).stream().map(JsonNode::asText);
+    }
+
+    private void explain(List<JsonNode> block) {
+        List<String> shared = details(block.get(0))
+                .filter(line -> block.stream().allMatch(other -> details(other).anyMatch(line::equals)))
+                .toList();
+        out.note("");
+        String effect = "";
+        for (JsonNode finding : block) {
+            if (!effect.equals(finding.path("summary").asText())) {
+                effect = finding.path("summary").asText();
+                out.note(effect);
+            }
+            details(finding)
+                    .filter(line -> !shared.contains(line) && !line.startsWith(MORE))
+                    .forEach(line -> out.wrap("  ", line));
+        }
+        List<String> common =
+                shared.stream().filter(line -> !line.startsWith(MORE)).toList();
+        if (block.size() > 1) {
+            out.note("For each of these:");
+        }
+        common.forEach(line -> out.wrap("  ", line));
+    }
+
+    private static List<Step> steps(List<JsonNode> block) {
+        List<Step> steps = new ArrayList<>();
+        for (JsonNode step : block.get(0).path("steps")) {
+            String command = "/steps/" + steps.size() + "/command";
+            steps.add(new Step(
+                    step.path("text").asText(),
+                    block.stream()
+                            .map(finding -> finding.at(command).textValue())
+                            .filter(Objects::nonNull)
+                            .distinct()
+                            .toList()));
+        }
+        return steps;
+    }
+
+    /** A step that blocks share gets a number. Later blocks refer to it in its place, because the order matters. */
+    private void printStep(Step step, boolean isShared, List<Step> numbered) {
+        if (numbered.contains(step)) {
+            out.note("  - Step [" + (numbered.indexOf(step) + 1) + "] above.");
+        } else if (isShared && !step.text().equals(REFERENCE)) {
+            numbered.add(step);
+            out.step("[" + numbered.size() + "] " + step.text(), step.commands());
+        } else {
+            out.step(step.text(), step.commands());
+        }
+    }
+}

@@ -1,0 +1,50 @@
+package io.ackrecovery.pulsaradmin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+/** Prints what a skip would lose, or what it has skipped. */
+record SkipText(Output out, JsonNode recovery, JsonNode preview) {
+
+    /** @param confirmation the options that carry out the skip */
+    void printPreview(String confirmation) {
+        out.note(
+                isCoordinator()
+                        ? "No client with transactions can start, and running ones can fail."
+                        : "Consumers of " + Output.shortName(recovery) + " are blocked.");
+        out.wrap("  ", "Cause: " + preview.path("lastCause").asText());
+        out.wrap("  ", "A skip leaves out " + gap() + ", in the log of " + Output.name(recovery) + ".");
+        out.wrap(
+                "  ",
+                "Transactions that may be affected: " + preview.path("transactionCount") + " found, others unknown");
+        preview.path("transactions")
+                .forEach(each -> out.wrap(
+                        "    ",
+                        each.path("transaction").asText() + " "
+                                + each.path("effect").asText().replace('_', ' ')));
+        preview.path("notes").forEach(note -> out.wrap("  ", note.asText()));
+        out.wrap(
+                "  ",
+                "Nothing was skipped. Repeat the command with " + confirmation
+                        + " to continue without this data. That cannot be undone.");
+        out.wrap("  ", "More: docs/operations.md#restore-or-skip-lost-data");
+    }
+
+    void printResult() {
+        out.note("The recovery continues without this data.");
+        out.wrap("  ", "Skipped " + gap() + ", in the log of " + Output.name(recovery) + ".");
+        if (isCoordinator()) {
+            out.wrap("  ", "Keep transactional clients stopped until you have ended what find-hanging and audit list.");
+        }
+        out.wrap("  ", "Diagnose again: a second loss stops the recovery once more.");
+        out.wrap("  ", "More: docs/operations.md#3-confirm");
+    }
+
+    private boolean isCoordinator() {
+        return recovery.path("kind").asText().equals("transaction_coordinator");
+    }
+
+    private String gap() {
+        JsonNode gap = preview.path("gap");
+        return gap.isObject() ? gap.path("where").asText() + Output.entries(gap) : "an unknown part";
+    }
+}

@@ -1,0 +1,50 @@
+package io.ackrecovery.pulsaradmin;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** What an operator reads. {@code -Dfindings.update=true} rewrites the files in {@code src/test/resources/findings}. */
+public final class Printed {
+
+    public static final int COLUMNS = 100;
+
+    private Printed() {}
+
+    public static String diagnosis(JsonNode diagnosis) {
+        ByteArrayOutputStream text = new ByteArrayOutputStream();
+        new DiagnosisText(new Output(new PrintStream(text, true, UTF_8), false, COLUMNS))
+                .print(diagnosis, diagnosis.has("topic"));
+        return text.toString(UTF_8);
+    }
+
+    public static void assertIsAsInFile(String name, String output) throws IOException {
+        Path file = Path.of("src/test/resources/findings", name + ".txt");
+        if (Boolean.getBoolean("findings.update")) {
+            Files.createDirectories(file.getParent());
+            Files.writeString(file, output);
+        }
+        assertThat(output)
+                .as("%s; if the change is intended, run with -Dfindings.update=true", file)
+                .isEqualTo(Files.readString(file));
+        assertThat(output.lines().filter(line -> line.length() > COLUMNS))
+                .as("only commands are wider")
+                .allMatch(line -> line.matches(" +(\\w+: +)?(pulsar-admin|bin/|bookkeeper).*"));
+        assertThat(output.replaceAll("VERDICT .*|\\b(FILE|TOPIC|URL)\\b", ""))
+                .as("capitals")
+                .doesNotContainPattern("\\b[A-Z]{3,}\\b");
+    }
+
+    /** The rows of a terminal, in which a long command takes several. */
+    public static int rows(String output) {
+        return output.lines()
+                .mapToInt(line -> 1 + Math.max(0, line.length() - 1) / COLUMNS)
+                .sum();
+    }
+}
