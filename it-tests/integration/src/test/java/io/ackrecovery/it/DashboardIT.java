@@ -211,6 +211,11 @@ class DashboardIT {
     }
 
     private static void checksOtherScreenSizes(Browser browser) throws Exception {
+        browser.click("#explain");
+        assertThat(browser.text("main")).contains("Failed, and waits for you.", "Losses that were skipped.");
+        assertAccessible(browser);
+        browser.screenshot(PICTURES.resolve("dashboard-explained.png"));
+        browser.click("#explain");
         browser.show(1920, 1080, true);
         browser.screenshot(PICTURES.resolve("dashboard-dark.png"));
         browser.show(390, 844, true);

@@ -49,8 +49,9 @@ class HangingDashboardIT {
                             "Both ends may be wrong.",
                             "uncommitted",
                             "This command is only a preview.",
-                            "The evidence, strongest first:",
-                            "1. ");
+                            "Consumers of public/default/<i>orders are blocked.",
+                            "Evidence: ",
+                            "docs/hanging.md#one-id-for-two-transactions");
             for (boolean dark : List.of(true, false)) {
                 browser.show(dark ? 390 : 1280, 800, dark);
                 browser.screenshot(Path.of("target/screenshots/hanging" + (dark ? "-phone" : "") + ".png"));
@@ -84,14 +85,16 @@ class HangingDashboardIT {
         browser.open(broker.api() + "/");
         Pause.until(() -> browser.text("#hanging-title").startsWith("10 ")
                 && browser.text("#health").contains("hang."));
-        browser.click("#health summary");
+        Pause.until(() -> !browser.text("#hanging code").isEmpty());
         browser.screenshot(Path.of("target/screenshots/hanging-incident.png"));
 
         assertThat(pixels(browser, "nodes", "clientHeight"))
                 .isPositive()
                 .isEqualTo(pixels(browser, "nodes", "scrollHeight"));
         assertThat(pixels(browser, "scroll", "clientHeight")).isGreaterThan(100);
-        assertThat(browser.text("#hanging li")).containsSubsequence("counter jumps", "end-transaction --transaction");
+        assertThat(browser.text("#hanging"))
+                .containsOnlyOnce("counter jumps")
+                .containsSubsequence("counter jumps", "end-transaction --transaction");
         assertThat(Accessibility.violations(browser)).isEmpty();
     }
 

@@ -130,10 +130,16 @@ class HealthIT {
 
             stopRecovery(second, SECOND + "payments");
             Pause.until(() -> browser.text("#health").contains("1 recovery has stopped"));
-            browser.click("#health [data-key=recovery_stopped] summary");
+            assertThat(browser.text("#health summary"))
+                    .isEqualTo("Consumers of sub on public/second/payments are blocked.");
             Pause.until(() -> browser.text("#scroll").contains("coordinator 0"));
             browser.screenshot(Path.of("target/screenshots/health.png"));
-            shell.paste(browser.text("#health li:nth-child(2) code"));
+            String skip = browser.text("#health li:nth-child(2) code");
+            Pause.until(() -> browser.text("#retry-all").startsWith("Retry 1"));
+            browser.script("document.querySelector('#health button').click()");
+            Pause.until(() -> browser.text("#preview-gap").contains("ledger"));
+            assertThat(browser.text("#details")).contains("payments are blocked", "processed twice");
+            shell.paste(skip);
 
             Pause.until(() -> browser.text("#health").contains("Found nothing wrong"));
             assertThat(browser.consoleMessages()).noneMatch(message -> message.contains("Uncaught"));

@@ -60,6 +60,8 @@ final class Routes {
             entry("assets/scope.js", Content.SCRIPT),
             entry("assets/table.js", Content.SCRIPT),
             entry("assets/details.js", Content.SCRIPT),
+            entry("assets/finding.js", Content.SCRIPT),
+            entry("assets/legend.js", Content.SCRIPT),
             entry("assets/sparkline.js", Content.SCRIPT));
 
     private Routes() {}

@@ -6,6 +6,7 @@ import {fullName, number, PHASES, plural, span} from "./format.js";
 import {offerDiagnosis, watchHealth} from "./diagnose.js";
 import {watchHanging} from "./hanging.js";
 import {showHistoryOnClick} from "./history.js";
+import {offerLegends} from "./legend.js";
 import {Nodes} from "./nodes.js";
 import {Recoveries} from "./recoveries.js";
 import {RetryAll} from "./retry.js";
@@ -67,7 +68,13 @@ const nodes = new Nodes(byId("nodes"), () => feed.headers(), () => {
   draw();
   feed.restart();
 });
-const refreshHealth = watchHealth(access);
+const refreshHealth = watchHealth(access, (isWanted) => {
+  const recovery = recoveries.find((each) => each.skippable && isWanted(each));
+  if (recovery) {
+    details.openPreview(recovery);
+  }
+  return Boolean(recovery);
+});
 const phaseButtons = new Map();
 let outageSince = null;
 let drawing = false;
@@ -177,7 +184,7 @@ function askForToken() {
   });
 }
 
-function newPhaseButton(name, label, mark) {
+function newPhaseButton(name, label, mark, meaning) {
   const button = document.createElement("button");
   button.type = "button";
   button.className = "phase-filter";
@@ -187,6 +194,7 @@ function newPhaseButton(name, label, mark) {
   text.className = "label";
   text.dataset.mark = mark;
   text.textContent = label;
+  text.title = meaning;
   button.appendChild(document.createElement("b")).textContent = "0";
   button.addEventListener("click", () => {
     recoveries.filter.phase = recoveries.filter.phase === name ? null : name;
@@ -197,8 +205,9 @@ function newPhaseButton(name, label, mark) {
   byId("phases").append(button);
 }
 
-newPhaseButton(null, "All", "");
-PHASES.forEach(({name, label, mark}) => newPhaseButton(name, label, mark));
+newPhaseButton(null, "All", "", "A recovery replays one log, to learn which transactions are open.");
+PHASES.forEach(({name, label, mark, meaning}) => newPhaseButton(name, label, mark, meaning));
+offerLegends(byId("explain"));
 
 byId("search").addEventListener("input", (event) => {
   recoveries.filter.text = event.target.value.trim();

@@ -1,6 +1,7 @@
 // The dialog with the details of a recovery and its commands.
 
-import {fullName, item, number, phase, plural, progressText, shortCause, timeLeft, waiting} from "./format.js";
+import {IS_BROKER} from "./finding.js";
+import {fullName, item, number, phase, plural, progressText, shortCause, shortName, timeLeft, waiting} from "./format.js";
 import {historyItem} from "./history.js";
 import {command, request} from "./requests.js";
 import {recoveryUrl} from "./scope.js";
@@ -45,6 +46,11 @@ export class Details {
     this.#load();
   }
 
+  openPreview(recovery) {
+    this.open(recovery);
+    this.#showPreview();
+  }
+
   /** Refreshes the dialog if its recovery has changed. */
   update(recoveries) {
     if (this.#dialog.open) {
@@ -74,6 +80,8 @@ export class Details {
     byId("details-progress").textContent =
       [progressText(recovery.progress) && `${progressText(recovery.progress)} entries`, timeLeft(recovery), waiting(recovery), plural(recovery.attempts, "attempt", "attempts")]
         .filter(Boolean).join(" · ");
+    byId("details-effect").textContent = effect(recovery);
+    byId("details-advice").hidden = recovery.phase !== "stopped" || !recovery.skippable;
     byId("details-cause").textContent = shortCause(recovery) || "none";
     byId("details-gaps-section").hidden = recovery.gapCount === 0;
     byId("retry").hidden = recovery.phase !== "stopped" && recovery.phase !== "backing_off";
@@ -128,9 +136,10 @@ export class Details {
     this.#preview = body;
     byId("preview-gap").textContent = body.gap === null ? body.lastCause : gapText(body.gap);
     byId("preview-notes").replaceChildren(...body.notes.map(item));
-    byId("preview-transactions-section").hidden = body.transactionCount === 0;
+    byId("preview-transactions-section").hidden = body.gap === null || body.gap.where === "snapshot";
+    byId("preview-transactions").hidden = body.transactionCount === 0;
     byId("preview-transactions-title").textContent =
-      plural(body.transactionCount, "transaction that may be affected", "transactions that may be affected");
+      `Found ${plural(body.transactionCount, "transaction", "transactions")} that may be affected`;
     byId("preview-transactions").replaceChildren(...body.transactions.map(transactionItem));
     if (body.transactionCount > body.transactions.length) {
       byId("preview-transactions").append(item(`and ${number(body.transactionCount - body.transactions.length)} more`));
@@ -169,6 +178,15 @@ export class Details {
   #showMessage(text) {
     byId("message").textContent = text;
   }
+}
+
+function effect(recovery) {
+  if (!IS_BROKER || recovery.phase === "recovered" || recovery.phase === "closing") {
+    return "";
+  }
+  return recovery.kind === "transaction_coordinator"
+    ? "No client with transactions can start, and running ones can fail."
+    : `Consumers of ${shortName(recovery)} are blocked.`;
 }
 
 function gapText(gap) {

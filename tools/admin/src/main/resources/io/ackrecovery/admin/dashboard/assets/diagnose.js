@@ -1,36 +1,53 @@
 // Shows what is wrong in the Pulsar cluster, and on request why the consumers of a topic get nothing.
 
+import {element, groups, IS_BROKER, link, MORE, paragraphs, step} from "./finding.js";
 import {request} from "./requests.js";
 
 const POLL_MILLIS = 10_000;
 
-// A node has no topics, and serves its dashboard at the root.
-const IS_BROKER = location.pathname.includes("/admin/v3/");
-
 const byId = (id) => document.getElementById(id);
 
-function element(tag, ...children) {
-  const created = document.createElement(tag);
-  created.append(...children);
-  return created;
+const withoutLink = (details) => details.filter((line) => !line.startsWith(MORE));
+
+/** What findings with the same cause and steps have in common. */
+function explanation(same, details) {
+  const commands = (index) => same.map((found) => found.steps[index].command).filter((command) => command !== null);
+  const links = new Set(same.flatMap((found) => found.details).filter((line) => line.startsWith(MORE)));
+  return [...paragraphs(withoutLink(details)),
+    element("ul", ...same[0].steps.map(({text}, index) => step(text, commands(index)))),
+    ...[...links].map((line) => link(line.slice(MORE.length)))];
 }
 
-const paragraphs = (lines) => lines.map((line) => element("p", line));
-
-function explanation({details, steps}) {
-  return [...paragraphs(details),
-    element("ul", ...steps.map(({text, command}) => element("li", text, ...(command === null ? [] : [element("code", command)]))))];
+function block(same) {
+  const where = same[0].scope === "cluster" ? "In the Pulsar cluster: " : "";
+  const shared = same[0].details.filter((line) => same.every((found) => found.details.includes(line)));
+  const own = groups(same, (found) => found.summary).flatMap((alike) => [element("h3", where + alike[0].summary),
+    ...paragraphs(alike.flatMap((found) => withoutLink(found.details)).filter((line) => !shared.includes(line)))]);
+  return element("article", ...own, ...explanation(same, same.length > 1 ? ["For each of these:", ...shared] : shared));
 }
 
-function finding(found) {
-  const where = found.scope === "cluster" ? "In the Pulsar cluster: " : "";
-  return element("article", element("h3", where + found.summary), ...explanation(found));
+/** A button for the skip that a finding about the Pulsar cluster advises. Its steps are those for its first example. */
+function skipButtons({topics, details, steps}, previewSkip) {
+  const command = steps.find((each) => each.command?.includes(" ack-recovery skip "))?.command;
+  if (!command) {
+    return [];
+  }
+  const isExample = ({topic, subscription}) => topic === topics[0]
+    && (subscription ? details[1].startsWith(`${topic}, subscription ${subscription}: `) : !command.includes(" --subscription"));
+  const button = element("button", "Preview the skip …");
+  button.type = "button";
+  button.addEventListener("click", () => {
+    if (!previewSkip(isExample)) {
+      button.replaceWith("The table does not list this recovery. Show the recoveries of all nodes, or use the command.");
+    }
+  });
+  return [element("p", button)];
 }
 
 function result({findings, checked}) {
   return findings.length > 0
-    ? findings.map(finding)
-    : [element("article", element("h3", "Found nothing that holds back its consumers."), ...paragraphs(checked))];
+    ? groups(findings, ({scope, cause, steps}) => [scope, cause, steps.map(({text}) => text)]).map(block)
+    : [element("article", element("h3", "Found nothing that holds back its consumers in what was examined:"), ...paragraphs(checked))];
 }
 
 /** @param access headers() returns the headers of a request */
@@ -54,22 +71,27 @@ export function offerDiagnosis(access) {
   });
 }
 
-/** One line for each finding, which opens to its details. Those that were open stay so. */
-function healthLines({findings, checked, incomplete}, open) {
+/** One line for each finding, which opens to its details. The first is open at first, and each then stays as it was. */
+function healthLines({findings, checked, incomplete}, open, previewSkip) {
   const line = (key, summary, content) => {
     const details = element("details", element("summary", summary), ...content);
     details.dataset.key = key;
-    details.open = open.has(key);
+    details.open = open.get(key) ?? key === findings[0]?.cause;
     return details;
   };
   if (findings.length + incomplete.length === 0) {
-    return [line("healthy", "Found nothing wrong in the Pulsar cluster.", paragraphs(checked))];
+    return [line("healthy", "Found nothing wrong in what was examined.", paragraphs(checked))];
   }
-  return [...findings.map((found) => line(found.cause, found.summary, explanation(found))), ...paragraphs(incomplete)];
+  const content = (found) => [...explanation([found], found.details), ...skipButtons(found, previewSkip)];
+  return [...findings.map((found) => line(found.cause, found.summary, content(found))), ...paragraphs(incomplete)];
 }
 
-/** Polls the diagnosis of the Pulsar cluster. Returns a function that asks at once, for example with another token. */
-export function watchHealth(access) {
+/**
+ * Polls the diagnosis of the Pulsar cluster. Returns a function that asks at once, for example with another token.
+ *
+ * @param previewSkip opens the preview for the recovery that a predicate selects, and returns whether there is one
+ */
+export function watchHealth(access, previewSkip) {
   const section = byId("health");
   let timer = null;
   let latest = 0;
@@ -87,12 +109,12 @@ export function watchHealth(access) {
       return;
     }
     const lines = [...section.querySelectorAll("details")];
-    const open = new Set(lines.filter((each) => each.open).map((each) => each.dataset.key));
+    const open = new Map(groups(lines, (each) => each.dataset.key).map((same) => [same[0].dataset.key, same.some((each) => each.open)]));
     const focused = lines.findIndex((each) => each.contains(document.activeElement));
     // The page asks for a token.
     section.hidden = status === 401;
     section.dataset.state = ok && body.findings.length + body.incomplete.length === 0 ? "healthy" : "unhealthy";
-    section.replaceChildren(...(ok ? healthLines(body, open) : paragraphs([`The health of the Pulsar cluster is not known: ${body.error}`])));
+    section.replaceChildren(...(ok ? healthLines(body, open, previewSkip) : paragraphs([`The health of the Pulsar cluster is not known: ${body.error}`])));
     section.querySelectorAll("summary")[focused]?.focus({preventScroll: true});
   }
   if (!IS_BROKER) {

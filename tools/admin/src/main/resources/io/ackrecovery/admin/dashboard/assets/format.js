@@ -5,13 +5,13 @@ const SUFFIX = "__transaction_pending_ack";
 
 /** The most urgent phase first; also the order of the filters. */
 export const PHASES = [
-  {name: "stopped", label: "Stopped", mark: "✕"},
-  {name: "backing_off", label: "Backing off", mark: "↻"},
-  {name: "opening", label: "Opening", mark: "◔"},
-  {name: "recovering", label: "Recovering", mark: "▸"},
-  {name: "awaiting_permit", label: "Waiting", mark: "…"},
-  {name: "closing", label: "Closing", mark: "–"},
-  {name: "recovered", label: "Recovered", mark: "✓"},
+  {name: "stopped", label: "Stopped", mark: "✕", meaning: "Failed, and waits for you. Open its row for the next step."},
+  {name: "backing_off", label: "Backing off", mark: "↻", meaning: "Failed, and retries by itself after a delay."},
+  {name: "opening", label: "Opening", mark: "◔", meaning: "Opens its log."},
+  {name: "recovering", label: "Recovering", mark: "▸", meaning: "Replays its log, or waits for Pulsar to take the result."},
+  {name: "awaiting_permit", label: "Waiting", mark: "…", meaning: "Waits for a permit, because only so many attempts run at once."},
+  {name: "closing", label: "Closing", mark: "–", meaning: "Closes its log, as when the topic is unloaded."},
+  {name: "recovered", label: "Recovered", mark: "✓", meaning: "Has replayed its log, except for any gaps."},
 ];
 
 const BY_NAME = new Map(PHASES.map((phase, rank) => [phase.name, {...phase, rank}]));
@@ -48,6 +48,11 @@ export function subscriptionName({kind, subscription}) {
 /** For a narrow column, which would cut off the word that distinguishes the kinds. */
 export function shortSubscriptionName(recovery) {
   return recovery.subscription ?? subscriptionName(recovery).replace(/^transaction (.*)/, "($1)");
+}
+
+/** A subscription or topic in the first line of a finding. */
+export function shortName(named) {
+  return (named.subscription ? `${named.subscription} on ` : "") + topicName(named);
 }
 
 export function fullName(recovery) {

@@ -1,6 +1,7 @@
 // The hanging transactions of one broker or all, with the commands that end them.
 
-import {plural, span, topicName} from "./format.js";
+import {element, groups, link, MORE, paragraphs, step} from "./finding.js";
+import {plural, shortName, span, topicName} from "./format.js";
 import {request} from "./requests.js";
 import {addMissing, missingText, reportUrl} from "./scope.js";
 
@@ -16,43 +17,49 @@ const KINDS = {
 
 const byId = (id) => document.getElementById(id);
 
-function element(tag, ...children) {
-  const created = document.createElement(tag);
-  created.append(...children);
-  return created;
+/** A coordinator also lists participants in which the transaction has ended. Only their state shows that. */
+function effect(same) {
+  const holding = same.flatMap((each) => each.participants).filter(({state}) => /^holds(?! back nothing)/.test(state));
+  const topics = holding.filter(({subscription}) => subscription === null);
+  const names = [...new Set((topics.length > 0 ? topics : holding).map(shortName))];
+  const who = names[0] + (names.length > 1 ? ` and ${names.length - 1} more` : "");
+  if (names.length === 0) {
+    return "Clients can be waiting for the end of these transactions.";
+  }
+  return topics.length > 0 ? `Consumers of ${who} are blocked.` : `Acknowledgements of ${who} stay pending.`;
 }
 
-function instruction(decision, outcome, isPreview) {
-  if (isPreview) {
-    return "Both ends may be wrong. Check in the application which client has sent the open messages.";
+function condition({decision, outcome, commands}, end) {
+  // A command lacks --yes if the id may belong to two transactions.
+  if (!commands[0].endsWith(" --yes")) {
+    return "Both ends may be wrong. Check in the application which client has sent the open messages. This command is only a preview.";
   }
   if (decision === null) {
-    return "No decision was found. Check in the application whether it was committed, then run one of the commands.";
+    return `If the application has ${end === "commit" ? "" : "not "}committed it, ${end} it.`;
   }
-  return outcome === "conflict"
-    ? "Its records contradict each other. Only the end below is allowed; check in the application first."
-    : `It must ${decision}.`;
+  return outcome === "conflict" ? "Its records contradict each other, and only this end is allowed. Check in the application first." : "End it.";
 }
 
-/** @param reason the facts, separated by semicolons; empty from an early release */
-function evidence(reason) {
-  return reason
-    ? [element("p", "The evidence, strongest first:"), ...reason.split("; ").map((fact, i) => element("p", `${i + 1}. ${fact}`))]
-    : [];
+function transactionLines({transaction, kind, participants, node, index}) {
+  const age = element("span");
+  age.dataset.index = index;
+  return [element("p", `${transaction}${node ? ` on ${node}` : ""} ${KINDS[kind] ?? kind}`, age),
+    ...paragraphs(participants.map((each) => `${topicName(each)}${each.subscription === null ? "" : `, subscription ${each.subscription}`}: ${each.state}`))];
 }
 
-function hangingItem({transaction, kind, decision, outcome, reason, warnings = [], participants, commands, node}) {
-  // A command lacks --yes if the id may belong to two transactions.
-  const isPreview = commands.some((command) => !command.endsWith(" --yes"));
-  return element("li",
-    element("b", `${transaction}${node ? ` on ${node}` : ""} ${KINDS[kind] ?? kind}`), element("span"),
-    ...participants.map((each) =>
-      element("p", `${topicName(each)}${each.subscription === null ? "" : `, subscription ${each.subscription}`}: ${each.state}`)),
-    ...warnings.map((warning) => element("p", warning)),
-    element("p", instruction(decision, outcome, isPreview)),
-    ...evidence(reason),
-    element("p", isPreview ? "This command is only a preview." : "Omit --yes for a preview."),
-    ...commands.map((command) => element("code", command)));
+/** Transactions with the same facts. If the broker does not say what each end costs, their warnings stand in for that. */
+async function causeItem(access, same) {
+  const [first] = same;
+  const {ok, body: ruling} = first.facts?.length > 0 ? await request(access, "GET", `api/v1/ruling?facts=${first.facts.join(",")}`) : {ok: false};
+  const costAndLink = (end) => (ok ? ruling[end].effect : "Read its cost in the preview first.").split(` ${MORE}`);
+  const endOf = (command) => (command.includes(" --commit") ? "commit" : "abort");
+  const steps = groups(same.flatMap((each) => each.commands), endOf)
+    .map((commands) => step(`${condition(first, endOf(commands[0]))} ${costAndLink(endOf(commands[0]))[0]}`, commands));
+  return element("li", element("b", effect(same)), ...same.flatMap(transactionLines),
+    ...paragraphs([first.reason && `Decision: ${first.outcome}. Evidence: ${first.reason}.`, ...(ok ? [ruling.unexamined] : first.warnings ?? [])].filter(Boolean)),
+    element("p", steps.length > 0 ? "An end cannot be undone. Without --yes, a command shows what it would do." : "No end is safe now."),
+    element("ul", ...steps),
+    link(costAndLink("commit")[1] ?? "docs/operations.md#hanging-transactions"));
 }
 
 function notes({count, transactions, notKnown, incomplete, missing}) {
@@ -82,10 +89,15 @@ export async function watchHanging(access) {
       const text = JSON.stringify(body.transactions.map((each) => ({...each, ageInMillis: 0})));
       if (text !== drawn) {
         drawn = text;
-        byId("hanging-list").replaceChildren(...body.transactions.map(hangingItem));
+        const items = [];
+        const numbered = body.transactions.map((each, index) => ({...each, index}));
+        for (const same of groups(numbered, ({facts, decision}) => [facts, decision])) {
+          items.push(await causeItem(access, same));
+        }
+        byId("hanging-list").replaceChildren(...items);
       }
-      byId("hanging-list").querySelectorAll("span").forEach((age, index) => {
-        age.textContent = `, open for at least ${span(body.transactions[index].ageInMillis)}`;
+      byId("hanging-list").querySelectorAll("span").forEach((age) => {
+        age.textContent = `, open for at least ${span(body.transactions[age.dataset.index].ageInMillis)}`;
       });
     }
     await new Promise((resolve) => setTimeout(resolve, POLL_MILLIS));

@@ -135,6 +135,11 @@ export class Recoveries {
       : this.#order.filter(({recovery}) => (only === null || recovery.phase === only) && (words === "" || searched(recovery).includes(words)));
   }
 
+  /** Ignores the filter. */
+  find(isWanted) {
+    return [...this.#entries.values()].map(({recovery}) => recovery).find(isWanted);
+  }
+
   /** Merges the entries whose rank has changed into the others. Sorting everything would take longer than drawing. */
   #sort() {
     const moved = [...this.#unsorted].filter((entry) => this.#entries.get(entry.recovery.key) === entry).sort(byRank);
