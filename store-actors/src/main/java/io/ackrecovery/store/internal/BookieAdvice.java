@@ -22,9 +22,8 @@ public final class BookieAdvice {
      * Comes before any step that deletes the cookie, after which an empty bookie can start by itself. An empty disk has
      * no fences, so an idle writer that still knows the id could write to a closed ledger.
      */
-    static final String NEW_ID_OR_RESTART =
-            "Give it a new bookieId. If it must keep its id, restart all brokers while it"
-                    + " is down, or confirmed messages can be lost later.";
+    static final String RESTART_BROKERS =
+            "Then restart all brokers, even if it gets a new bookieId, or confirmed messages can be lost later.";
 
     /** No tool of ours examines every ledger of a bookie, so none of their results permits this. */
     public static final String KEEP_DISKS =

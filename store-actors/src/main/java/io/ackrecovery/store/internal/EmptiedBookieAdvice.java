@@ -78,7 +78,7 @@ public record EmptiedBookieAdvice(EmptiedBookies found) {
                 steps.add(Step.of(BookieAdvice.AFTER_REPAIR, BookieAdvice.RECOVER + ids));
             }
         } else {
-            steps.add(Step.of("Wait until diagnose reports it as down. " + BookieAdvice.NEW_ID_OR_RESTART));
+            steps.add(Step.of("Wait until diagnose reports it as down. " + BookieAdvice.RESTART_BROKERS));
             steps.add(Step.of(
                     "With autorecovery running, decommission the old id. Add a bookie first if too few remain for an ensemble."
                             + " After this has succeeded, check the mounts, and start the bookie with empty directories.",

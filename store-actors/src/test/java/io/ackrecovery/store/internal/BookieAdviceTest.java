@@ -31,8 +31,7 @@ class BookieAdviceTest {
                         "only if you can keep it down",
                         "Stop a now",
                         "as down",
-                        "new bookieId",
-                        "restart all brokers",
+                        "restart all brokers, even if it gets a new bookieId",
                         "decommissionbookie -bookieid a")
                 .doesNotContain("repair");
     }
