@@ -50,7 +50,8 @@ final class BrokerAdmin {
     /** Far longer than a healthy owner takes to become ready. */
     private static final Duration LAST_STEP = Duration.ofSeconds(2);
 
-    private static final String RELOADS = "The topic is closed and loaded again. Its clients reconnect automatically.";
+    private static final String RELOADS =
+            "With a skip, the topic is closed and loaded again. Its clients reconnect automatically.";
 
     /** What the API and the other tools need of {@link Tool#HANGING}, or the replacements while it is off. */
     private record Hanging(
