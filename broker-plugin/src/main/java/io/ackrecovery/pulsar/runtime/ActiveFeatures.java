@@ -8,6 +8,8 @@ import io.ackrecovery.store.internal.BudgetSize;
 import io.ackrecovery.supervisor.cluster.ClusterPreflight;
 import io.ackrecovery.supervisor.cluster.ClusterSettings;
 import io.ackrecovery.supervisor.settings.SettingsBinder;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.BiFunction;
@@ -22,6 +24,9 @@ public final class ActiveFeatures implements BiFunction<ServiceConfiguration, Co
     private static final Pattern LOOPBACK = Pattern.compile("localhost|127\\.[\\d.]+|\\[?::1]?");
     private static final Pattern CLUSTER_KEY = Pattern.compile("(?<!\\S)ack-recovery\\.cluster(\\.[a-z-]+)+");
 
+    /** {@code check} has no broker whose clock it could use. */
+    private final InstantSource clock = InstantSource.system();
+
     /** Throws {@link IllegalArgumentException} with the key if a setting is invalid. */
     @Override
     public String apply(ServiceConfiguration conf, Consumer<String> warnings) {
@@ -31,7 +36,7 @@ public final class ActiveFeatures implements BiFunction<ServiceConfiguration, Co
                     + " commits, and the check for hanging transactions: remove it, unless you are ruling out a guard");
         }
         if (settings.cluster().enabled()) {
-            checkCluster(settings.cluster(), warnings);
+            checkCluster(settings.cluster(), clock.instant(), warnings);
             warnAboutAddress(settings.cluster().bindAddress(), conf, warnings);
         }
         // The broker's heap is not that of this process. These are the defaults of the Helm chart and of Pulsar.
@@ -40,9 +45,9 @@ public final class ActiveFeatures implements BiFunction<ServiceConfiguration, Co
         return describe(settings, conf, small.equals(large) ? small : small + "(-Xmx256m)," + large + "(-Xmx2g)");
     }
 
-    private static void checkCluster(ClusterSettings cluster, Consumer<String> warnings) {
+    private static void checkCluster(ClusterSettings cluster, Instant now, Consumer<String> warnings) {
         try {
-            ClusterPreflight.checkBeforeRestart(cluster, warning -> warnings.accept(withBrokerNames(warning)));
+            ClusterPreflight.checkBeforeRestart(cluster, now, warning -> warnings.accept(withBrokerNames(warning)));
         } catch (IllegalArgumentException wrong) {
             throw new IllegalArgumentException(
                     withBrokerNames("the broker would stay outside its cluster: " + wrong.getMessage()), wrong);
@@ -87,6 +92,11 @@ public final class ActiveFeatures implements BiFunction<ServiceConfiguration, Co
         return "maxPermits=" + settings.recovery().supervisor().maxPermits()
                 + " skipLostData=" + settings.recovery().skipLostData()
                 + " replayBytes=" + budget
+                + " cluster="
+                + (settings.cluster().enabled()
+                        ? settings.cluster().bindAddress() + ":"
+                                + settings.cluster().port()
+                        : "off")
                 + " recovers="
                 + list(providers.stream().map(provider -> provider.name().toLowerCase(Locale.ROOT)))
                 + " replayOnly=" + settings.replayOnly()

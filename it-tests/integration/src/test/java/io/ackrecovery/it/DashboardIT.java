@@ -148,7 +148,7 @@ class DashboardIT {
         goTo(browser, "skip");
         browser.press(ENTER);
         Pause.until(() -> browser.text("#preview-gap").matches("ledger \\d+ from entry 0: \\d+ entries"));
-        assertThat(browser.text("#preview-notes")).contains("A skip loses no message", "read-only");
+        assertThat(browser.text("#preview-notes")).contains("processed twice", "read-only");
         assertThat(browser.text(".consent")).contains("I accept these consequences");
         assertThat(browser.text("#preview-transactions-title")).contains("transaction");
         assertThat(browser.script("return document.getElementById('confirm-skip').disabled")
@@ -211,6 +211,11 @@ class DashboardIT {
     }
 
     private static void checksOtherScreenSizes(Browser browser) throws Exception {
+        browser.click("#explain");
+        assertThat(browser.text("main")).contains("Failed, and waits for you.", "Losses that were skipped.");
+        assertAccessible(browser);
+        browser.screenshot(PICTURES.resolve("dashboard-explained.png"));
+        browser.click("#explain");
         browser.show(1920, 1080, true);
         browser.screenshot(PICTURES.resolve("dashboard-dark.png"));
         browser.show(390, 844, true);

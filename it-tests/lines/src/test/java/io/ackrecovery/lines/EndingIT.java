@@ -82,7 +82,7 @@ class EndingIT {
         String output = shell.paste(command(farApi, transaction, 0));
 
         assertThat(brokers.delivered(FAR + "late")).containsExactly(1);
-        assertThat(output).contains("acknowledged after its end", "has forgotten its participants");
+        assertThat(output).contains("acknowledged after its end", "may still hold it");
     }
 
     @Test
@@ -269,7 +269,7 @@ class EndingIT {
         assertThat(nearApi.awaitHanging(id).toString()).contains("is terminated");
         assertThat(nearApi.send(id, "commit")).startsWith("409").contains("--give-up");
         assertThat(shell.paste(agreedCommand(id)))
-                .contains("LOST", "without its terminated topics")
+                .contains("never delivers its messages", "without its terminated topics")
                 .doesNotContain("come again");
         assertThat(brokers.delivered(NEAR + "terminated"))
                 .as("Pulsar has acknowledged the input")

@@ -96,7 +96,7 @@ class HealthIT {
     @Test
     void aHealthyClusterSaysWhatWasExamined() throws Exception {
         assertThat(shell.paste(DIAGNOSE + " --fail-on-findings"))
-                .contains("Found nothing wrong.", "Examined 2 brokers", "Bookies: 3 writable", "1 of 1 are loaded");
+                .contains("Found nothing wrong", "Examined 2 brokers", "Bookies: 3 writable", "1 of 1 are loaded");
     }
 
     @Test
@@ -130,10 +130,16 @@ class HealthIT {
 
             stopRecovery(second, SECOND + "payments");
             Pause.until(() -> browser.text("#health").contains("1 recovery has stopped"));
-            browser.click("#health [data-key=recovery_stopped] summary");
+            assertThat(browser.text("#health summary"))
+                    .isEqualTo("Consumers of sub on public/second/payments are blocked.");
             Pause.until(() -> browser.text("#scroll").contains("coordinator 0"));
             browser.screenshot(Path.of("target/screenshots/health.png"));
-            shell.paste(browser.text("#health li:nth-child(2) code"));
+            String skip = browser.text("#health li:nth-child(2) code");
+            Pause.until(() -> browser.text("#retry-all").startsWith("Retry 1"));
+            browser.script("document.querySelector('#health button').click()");
+            Pause.until(() -> browser.text("#preview-gap").contains("ledger"));
+            assertThat(browser.text("#details")).contains("payments are blocked", "processed twice");
+            shell.paste(skip);
 
             Pause.until(() -> browser.text("#health").contains("Found nothing wrong"));
             assertThat(browser.consoleMessages()).noneMatch(message -> message.contains("Uncaught"));
@@ -233,7 +239,7 @@ class HealthIT {
 
         JsonNode stopped = awaitFinding("coordinator_stopped", 1);
         assertThat(shell.paste(DIAGNOSE + " " + HEALTHY_TOPIC))
-                .contains("NOT healthy", "1 transaction coordinator has stopped", "STOP TRANSACTIONAL CLIENTS")
+                .contains("not healthy", "1 transaction coordinator has stopped", "Stop transactional clients")
                 .doesNotContain("Found nothing");
 
         shell.paste(command(stopped, " skip "));

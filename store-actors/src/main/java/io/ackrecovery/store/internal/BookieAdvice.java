@@ -22,9 +22,12 @@ public final class BookieAdvice {
      * Comes before any step that deletes the cookie, after which an empty bookie can start by itself. An empty disk has
      * no fences, so an idle writer that still knows the id could write to a closed ledger.
      */
-    static final String NEW_ID_OR_RESTART =
-            "Give it a new bookieId. If it must keep its id, restart all brokers while it"
-                    + " is down, or confirmed messages can be LOST later.";
+    static final String RESTART_BROKERS =
+            "Then restart all brokers, even if it gets a new bookieId, or confirmed messages can be lost later.";
+
+    /** No tool of ours examines every ledger of a bookie, so none of their results permits this. */
+    public static final String KEEP_DISKS =
+            "Keep a bookie's disks until 'bookkeeper shell decommissionbookie' has succeeded for it.";
 
     static final String DECOMMISSION = "bookkeeper shell decommissionbookie -bookieid ";
 
@@ -104,16 +107,11 @@ public final class BookieAdvice {
         return Advice.inOrder(
                 Step.of("Start them. Recoveries and consumers then continue by themselves. " + EMPTY_DISK),
                 // No command to paste, because a bookie that still has its disks cannot start without its cookie.
-                Step.of("If only one bookie has lost a disk, wait until it is listed here. " + NEW_ID_OR_RESTART
-                        + " Add a bookie if too few remain for an ensemble. With autorecovery running, run '"
-                        + DECOMMISSION
-                        + "ID' for the old id. Start the bookie with empty directories after that has succeeded."),
-                REPAIR,
                 Step.of(
-                        "A retired bookie counts as down while it has a cookie. Keep the cookie if its id may be used again."
-                                + " Otherwise delete it once its copies are restored,"
-                                + " with 'bookkeeper shell cookie_delete HOST:PORT'. For an id of another form, delete"
-                                + " /ledgers/cookies/ID in BookKeeper's metadata store."));
+                        "To replace or retire one bookie, follow docs/lost-disk.md#after-a-loss in its order, or confirmed messages can be lost. "
+                                + KEEP_DISKS
+                                + " It counts as down until then. If that command keeps waiting: docs/lost-disk.md#if-the-decommissioning-does-not-end"),
+                REPAIR);
     }
 
     public static Step forTooFewBookies() {

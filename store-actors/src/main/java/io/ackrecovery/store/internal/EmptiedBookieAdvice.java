@@ -53,7 +53,7 @@ public record EmptiedBookieAdvice(EmptiedBookies found) {
         List<Step> steps = new ArrayList<>();
         if (mayHaveLost) {
             steps.add(Step.of("Check the mounts first: a bookie that has started without its disk looks empty too."
-                    + " If a mount is missing, stop that bookie now, and do NOT repair."
+                    + " If a mount is missing, stop that bookie now, and do not repair."
                     + " Follow docs/lost-disk.md#if-a-mount-was-missing instead of the next steps."));
         }
         if (toStop.size() > found.unprotected().size()) {
@@ -78,7 +78,7 @@ public record EmptiedBookieAdvice(EmptiedBookies found) {
                 steps.add(Step.of(BookieAdvice.AFTER_REPAIR, BookieAdvice.RECOVER + ids));
             }
         } else {
-            steps.add(Step.of("Wait until diagnose reports it as down. " + BookieAdvice.NEW_ID_OR_RESTART));
+            steps.add(Step.of("Wait until diagnose reports it as down. " + BookieAdvice.RESTART_BROKERS));
             steps.add(Step.of(
                     "With autorecovery running, decommission the old id. Add a bookie first if too few remain for an ensemble."
                             + " After this has succeeded, check the mounts, and start the bookie with empty directories.",

@@ -44,6 +44,13 @@ public record TopicAdvice(String topic, boolean hasPartitions) {
         return Step.of("If this lasts, take a thread dump of that broker and restart it.");
     }
 
+    /** Pulsar fails at the topic's own ledgers, before any recovery begins. */
+    public static Step forRefusedLoad() {
+        return Step.of(
+                "BookKeeper says that access is refused. Set managedLedgerPassword to the value with which the ledgers were"
+                        + " written, and restart the broker. Do not repair or skip.");
+    }
+
     public Step toLoad() {
         return withStatistics("Load the topic, which shows the error if that fails. Then diagnose it again.");
     }
@@ -70,7 +77,7 @@ public record TopicAdvice(String topic, boolean hasPartitions) {
         return Advice.inOrder(
                 Step.of(
                         "Restore the ledger if you can. Otherwise turn off deduplication for this topic."
-                                + " A message that a producer sends again can then be stored TWICE.",
+                                + " A message that a producer sends again can then be stored twice.",
                         AdminCommands.onTopic("topicPolicies set-deduplication --disable", topic)),
                 Step.of(
                         "Load the topic. If this fails, repeat it after a few seconds.",
@@ -82,12 +89,12 @@ public record TopicAdvice(String topic, boolean hasPartitions) {
 
     public static Step forUnreadableSchema() {
         return Step.of(
-                "DO NOT read this schema or connect further clients. If a bookie denies the entry, Pulsar deletes all versions.");
+                "Do not read this schema or connect further clients. If a bookie denies the entry, Pulsar deletes all versions.");
     }
 
     public static Step toDeleteSchema(String topic) {
         return Step.of(
-                "Get all versions of the schema from the application. Then delete ALL stored versions, also those that are intact.",
+                "Get all versions of the schema from the application. Then delete all stored versions, also those that are intact.",
                 AdminCommands.onTopic("schemas delete --force", topic));
     }
 
@@ -103,7 +110,7 @@ public record TopicAdvice(String topic, boolean hasPartitions) {
         return Advice.inOrder(
                 Step.of(
                         "Restore the ledger if you can. Otherwise delete the compaction, so that consumers read the topic itself."
-                                + " Keys whose messages the topic no longer retains are LOST.",
+                                + " Keys whose messages the topic no longer retains are lost.",
                         AdminCommands.onTopic("topics unsubscribe --subscription __compaction", topic)),
                 toUnload("Then unload the topic.", topic));
     }
@@ -150,7 +157,8 @@ public record TopicAdvice(String topic, boolean hasPartitions) {
     }
 
     public static Step forTerminated() {
-        return Step.of("Send the messages again to another topic, also the later ones of other producers.");
+        return Step.of("After a migration, the other Pulsar cluster may have the messages: run find-hanging there."
+                + " Otherwise send them again to another topic, also the later ones of other producers.");
     }
 
     public static Step toAskCoordinator(TxnId id) {

@@ -105,7 +105,7 @@ class ExtensionsIT {
             assertOnlyTheSpareBookieIsFound(broker);
             assertThat(home.examine(0, "audit", "--for-stock"))
                     .contains(HEALTHY, PROCESSORS)
-                    .doesNotContain("bug", "Password", "Every log");
+                    .doesNotContain("bug", "Password", "Every transaction log");
             assertThat(home.run(3, List.of("audit", "--connect-timeout=1m", "--metadata-url=" + cluster.metadataUrl())))
                     .contains(PROCESSORS)
                     .doesNotContain("Password");
