@@ -23,9 +23,12 @@ record ReplayCall(PendingAckHandleImpl handle, MLPendingAckReplyCallBack callBac
             } catch (RuntimeException | LinkageError thrown) {
                 onFailure.accept(thrown);
             }
-            after.run();
-            onExecutor(() -> handle.pendingAckHandleFuture()
-                    .completeExceptionally(new ServiceUnitNotReadyException("the handle did not become ready")));
+            // Pulsar makes the handle ready in another task.
+            onExecutor(() -> {
+                after.run();
+                handle.pendingAckHandleFuture()
+                        .completeExceptionally(new ServiceUnitNotReadyException("the handle did not become ready"));
+            });
         });
     }
 

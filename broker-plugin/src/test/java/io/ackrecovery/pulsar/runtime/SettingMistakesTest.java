@@ -15,8 +15,7 @@ class SettingMistakesTest {
     @ParameterizedTest
     @CsvSource({
         "ackRecoveryLogReplayBytes, 64, you probably mean 64MiB",
-        "ackRecoveryLogReplayBytes, 1024, you probably mean 1024MiB",
-        "ackRecoveryLogReplayBytes, 16384, you probably mean 16384KiB",
+        "ackRecoveryLogReplayBytes, 512, you probably mean 512MiB",
         "ackRecoveryApiMaxBodyBytes, 16, you probably mean 16KiB",
         "ackRecoveryPaceRetries, true, the most similar one is ackRecoverySupervisorPaceRetries",
         "ackRecoveryReplayOnly, true, the most similar one is ackRecoveryBrokerReplayOnly"
@@ -31,7 +30,7 @@ class SettingMistakesTest {
     @Test
     void aSizeThatWorksIsNotRefused() {
         assertThat(warnings("ackRecoveryLogReplayBytes", "0")).isEmpty();
-        assertThat(warnings("ackRecoveryLogReplayBytes", "67108864")).isEmpty();
+        assertThat(warnings("ackRecoveryLogReplayBytes", "16384")).isEmpty();
         assertThat(warnings("ackRecoveryStoreMaxBatchBytes", "256"))
                 .singleElement()
                 .asString()

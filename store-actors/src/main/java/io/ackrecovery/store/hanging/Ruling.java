@@ -100,8 +100,9 @@ public final class Ruling {
             "; the search could not read all logs: restore those that it names or skip their losses, or"
                     + " check them in the application and add --accept-loss";
     private static final String LOST = " But a terminated topic never delivers its messages, or any later one."
-            + " After a migration, the other Pulsar cluster may have them: run find-hanging there first."
-            + " Send all others again, because Pulsar may already have acknowledged their inputs.";
+            + " After a migration, the other Pulsar cluster may have them: if find-hanging lists this id there,"
+            + " commit it there first, because this end erases the coordinator's decision."
+            + " Send again what the application has sent and no Pulsar cluster delivers, because Pulsar may already have acknowledged their inputs.";
     private static final String STAYS_BLOCKED = " A terminated topic still delivers no later message: send those again,"
             + " unless a migration has taken them to another Pulsar cluster.";
     private static final String PASSES_OTHERS =
@@ -112,7 +113,7 @@ public final class Ruling {
     private static final String FOREIGN =
             "The id probably comes from another Pulsar cluster, after a migration or failover, and may have been committed there."
                     + " Before either end, ask that cluster's coordinator or the application."
-                    + " A coordinator also forgets committed ones.";
+                    + " 'Not found' does not mean aborted.";
     private static final String IF_LOG_LOST = " If the local coordinator's log was ever deleted or cut, add --search.";
     private static final String COUNTER_WENT_BACK =
             "The coordinator may have lost its log, because an id that it has not assigned was committed."
@@ -120,6 +121,8 @@ public final class Ruling {
     private static final String STOP_CLIENTS =
             " Stop transactional clients until all such ids have ended: at the first end,"
                     + " the coordinator's counter jumps past them, and Pulsar can then abort the others.";
+    private static final String HIDES_CONFIRMED =
+            "An abort hides its messages, even confirmed ones, and undoes its acknowledgements.";
     private static final String JUMPS = "The coordinator's counter jumps far beyond this id, unless it already has.";
     private static final String REUSED =
             "its id may belong to two transactions, because messages are open although it has ended";
@@ -396,8 +399,11 @@ public final class Ruling {
             return new End(
                     refusal(ABORT, riskOfAbort()),
                     ABORT,
-                    "An abort hides its messages, and releases those that it has acknowledged."
-                            + (has(TERMINATED) ? STAYS_BLOCKED : "") + sideEffect(ABORT),
+                    (origin().isPresent() && offers(COMMIT)
+                                    ? HIDES_CONFIRMED
+                                    : "An abort hides its messages, and releases those that it has acknowledged.")
+                            + (has(TERMINATED) ? STAYS_BLOCKED : "")
+                            + sideEffect(ABORT),
                     claimsId(ABORT) && (!isIncomplete() || has(LOSS_ACCEPTED)));
         }
         Optional<String> release = reasonToRelease();

@@ -178,7 +178,7 @@ public record Advice(List<Step> steps) {
         return switch (problem) {
             case LOST ->
                 "If you can restore " + ledger
-                        + " from its bookies' disks or a backup, do that and retry. Until then, a retry fails.";
+                        + ", do that and retry. A deleted ledger needs a backup of both the metadata store and the bookies.";
             case DAMAGED -> "Restore an intact copy of " + ledger + " on its bookies, then retry.";
             case MALFORMED ->
                 "Save the entry with inspect --entry. If a newer broker has written it, upgrade and retry.";

@@ -105,7 +105,9 @@ public final class BookieAdvice {
 
     public static Advice forBookiesDown() {
         return Advice.inOrder(
-                Step.of("Start them. Recoveries and consumers then continue by themselves. " + EMPTY_DISK),
+                Step.of(
+                        "Start them with their old disks, but first interrupt any decommissionbookie for them. Recoveries and consumers then continue by themselves. "
+                                + EMPTY_DISK),
                 // No command to paste, because a bookie that still has its disks cannot start without its cookie.
                 Step.of(
                         "To replace or retire one bookie, follow docs/lost-disk.md#after-a-loss in its order, or confirmed messages can be lost. "

@@ -34,9 +34,6 @@ public record GivenSettings(Config reference, UnaryOperator<String> naming, Cons
 
     private static final int KIB = 1024;
 
-    /** A replay holds this much in any case, so a smaller budget cannot be kept. */
-    private static final Map<String, Integer> SMALLEST = Map.of("ack-recovery.log.replay-bytes", 32 * KIB);
-
     /** With a few bytes, these only make replays slow. */
     private static final Set<String> WORK_AT_ANY_SIZE =
             Set.of("ack-recovery.log.pipeline-bytes", "ack-recovery.store.max-batch-bytes");
@@ -91,10 +88,10 @@ public record GivenSettings(Config reference, UnaryOperator<String> naming, Cons
     }
 
     private void checkBytes(String key, int bytes, String standard) {
-        if (bytes == 0 || bytes >= SMALLEST.getOrDefault(key, KIB)) {
+        if (bytes == 0 || bytes >= KIB) {
             return;
         }
-        String unit = standard.endsWith("KiB") || bytes > KIB ? "KiB" : "MiB";
+        String unit = standard.endsWith("KiB") ? "KiB" : "MiB";
         String message = "%1$s=%2$d has no unit and means %2$d bytes, which is too small; you probably mean %2$d%3$s"
                 .formatted(naming.apply(key), bytes, unit);
         if (!WORK_AT_ANY_SIZE.contains(key)) {

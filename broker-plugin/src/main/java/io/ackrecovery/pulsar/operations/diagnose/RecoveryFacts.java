@@ -54,7 +54,7 @@ record RecoveryFacts(
         }
     }
 
-    boolean isInLastStep() {
+    boolean waitsForOwner() {
         return LastSteps.OWNER.equals(waitingFor);
     }
 

@@ -73,7 +73,7 @@ record RecoveryFindings(Observations seen, long now) {
                     .step(Advice.forMissingPermit());
         }
         Draft draft = new Draft(Cause.RECOVERING, subject + " " + progress(recovery)).step(whileReplaying(recovery));
-        if (recovery.isInLastStep()) {
+        if (recovery.waitsForOwner()) {
             return draft;
         }
         Long left = recovery.timeLeftInMillis();
@@ -88,7 +88,7 @@ record RecoveryFindings(Observations seen, long now) {
         if (recovery.phase() == RecoveryPhase.AWAITING_PERMIT) {
             return "waits for a permit, because the broker limits how many run at once.";
         }
-        if (recovery.isInLastStep()) {
+        if (recovery.waitsForOwner()) {
             return "has read its log, and waits for " + recovery.waitingFor() + ".";
         }
         // The length of a log is reported with its first entries.
@@ -103,7 +103,7 @@ record RecoveryFindings(Observations seen, long now) {
     }
 
     static Advice.Step whileReplaying(RecoveryFacts recovery) {
-        if (recovery.isInLastStep()) {
+        if (recovery.waitsForOwner()) {
             return Advice.forBlockedThread();
         }
         return recovery.waitsForTieredStorage() ? TieredStorageAdvice.whileWaiting() : Advice.whileReplaying();
@@ -134,11 +134,10 @@ record RecoveryFindings(Observations seen, long now) {
     }
 
     private static Draft stopped(String subject, RecoveryFacts recovery, Failure failure) {
-        return new Draft(Cause.RECOVERY_STOPPED, subject + " has stopped.")
-                .detail(failure.text())
-                .copies(failure.copies())
-                .lasts()
-                .steps(advice(recovery, failure));
+        Draft draft = new Draft(Cause.RECOVERY_STOPPED, subject + " has stopped.").detail(failure.text());
+        return recovery.waitsForOwner()
+                ? draft.ends("when its call into Pulsar returns", null).step(Advice.forBlockedThread())
+                : draft.copies(failure.copies()).lasts().steps(advice(recovery, failure));
     }
 
     static Advice advice(RecoveryFacts recovery, Failure failure) {

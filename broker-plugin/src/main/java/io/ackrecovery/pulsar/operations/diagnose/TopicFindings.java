@@ -54,7 +54,9 @@ record TopicFindings(Observations seen) {
                     .copies(obstacle)
                     .steps(BookieAdvice.forUnreadable(Disks.of(obstacle)));
         }
-        if (failed.filter(load -> LoadEvents.isRefusal(load.error())).isPresent()) {
+        if (failed.filter(
+                        load -> LoadEvents.isRefusal(load.error()) && now - load.at() <= FailedLoads.RECENT.toMillis())
+                .isPresent()) {
             return withError(Cause.LOAD_FAILING, "The last load of the topic has failed.", failed)
                     .lasts()
                     .section(Advice.sectionOf(Problem.REFUSED, false))

@@ -9,6 +9,7 @@ import io.ackrecovery.log.internal.offload.TieredStorage;
 import io.ackrecovery.pulsar.logs.LastSteps;
 import io.ackrecovery.store.internal.Problem;
 import io.ackrecovery.store.replay.ReplayTargetBusy;
+import io.ackrecovery.store.replay.ReplayTargetFailed;
 import io.ackrecovery.supervisor.policy.AttemptGivenUp;
 import io.ackrecovery.supervisor.policy.Causes;
 import io.ackrecovery.supervisor.policy.Verdict;
@@ -113,7 +114,9 @@ public final class UnfinishedRecoveries implements RecoveryObserver {
                         status.progress().applied(),
                         status.progress().expected(),
                         status.timeLeft() == null ? null : status.timeLeft().toMillis(),
-                        status.waitingFor(),
+                        begun.failure() instanceof ReplayTargetFailed late && late.getCause() == null
+                                ? LastSteps.OWNER
+                                : status.waitingFor(),
                         begun.failure() == null ? null : describe(Causes.unwrap(begun.failure()), status)));
     }
 
