@@ -85,7 +85,7 @@ final class FootprintTopics {
 
     /** 2,000 tiny entries, and then one of 4.8 MB. */
     static List<byte[]> logWithOutlier() {
-        int records = 4_800_000 / (EntryShape.ofBatches(1, 100, MESSAGES_PER_BATCH).length) * 100;
+        int records = 4_800_000 / EntryShape.ofBatches(1, 100, MESSAGES_PER_BATCH).length * 100;
         return Stream.concat(
                         new EntryShape(false, 40).entries(2_000),
                         Stream.of(EntryShape.ofBatches(1, records, MESSAGES_PER_BATCH)))

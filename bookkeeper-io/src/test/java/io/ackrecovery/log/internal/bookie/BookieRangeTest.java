@@ -15,7 +15,6 @@ import io.ackrecovery.log.internal.Reply;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -159,7 +158,7 @@ class BookieRangeTest {
         System.gc();
 
         assertThat(entry.get()).isNull();
-        Reference.reachabilityFence(hanging);
+        assertThat(hanging.send().apply(() -> {})).isCompleted();
     }
 
     @Test
