@@ -97,6 +97,9 @@ class ExtensionsIT {
     void withAPayloadProcessor() throws Exception {
         home = new ExtendedHome(folder, cluster, true);
         MixedTransactions written = restartStockThenWrite();
+        assertThat(home.run(3, List.of("audit", "--connect-timeout=1m", "--metadata-url=" + cluster.metadataUrl())))
+                .contains(PROCESSORS)
+                .doesNotContain("Password");
         try (RunningBroker broker = cluster.runOwnerOf(NAMESPACE, home::configure)) {
             assertThat(written.finish(broker)).isEqualTo(MixedTransactions.EXPECTED);
             shell = home.shell(broker.broker().getWebServiceAddress());
@@ -106,9 +109,6 @@ class ExtensionsIT {
             assertThat(home.examine(0, "audit", "--for-stock"))
                     .contains(HEALTHY, PROCESSORS)
                     .doesNotContain("bug", "Password", "Every transaction log");
-            assertThat(home.run(3, List.of("audit", "--connect-timeout=1m", "--metadata-url=" + cluster.metadataUrl())))
-                    .contains(PROCESSORS)
-                    .doesNotContain("Password");
             assertThat(home.examine(1, "inspect", HEALTHY)).contains("not examined", PROCESSORS);
             assertThat(home.checkWith("")).contains(PROCESSORS).doesNotContain("lazyCursorRecovery");
             assertThat(shell.pasteRefused(TOOL + "repair --bookies " + spare)).contains(PROCESSORS);
@@ -173,8 +173,12 @@ class ExtensionsIT {
         return writeAndStop(BrokerCluster.OURS, HEALTHY);
     }
 
+    /** Leaves the topic's snapshot uncompacted, because compaction stores it without the payload processors. */
     private MixedTransactions writeAndStop(String provider, String topic) throws Exception {
-        try (RunningBroker broker = cluster.run(provider, home::configure)) {
+        try (RunningBroker broker = cluster.run(provider, conf -> {
+            home.configure(conf);
+            conf.setBrokerServiceCompactionMonitorIntervalInSeconds(0);
+        })) {
             return MixedTransactions.write(broker.client(), topic);
         }
     }
