@@ -15,7 +15,7 @@ final class Gaps {
     private Gaps() {}
 
     /** The log leaves these entries out without a failure, so they need no verdict. */
-    static void reportGivenUp(Setup setup, Replay replay, int attempt) {
+    static void reportLeftOut(Setup setup, Replay replay, int attempt) {
         for (LogGap lost : replay.slot().log().givenUp()) {
             Gap gap = LogReplay.describe(lost);
             if (!replay.gaps().contains(gap)) {

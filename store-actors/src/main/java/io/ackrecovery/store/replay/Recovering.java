@@ -33,7 +33,7 @@ final class Recovering<R> extends ReplayPhase {
     static Behavior<Message> enter(Setup setup, Replay replay, int attempt) {
         try {
             replay.opened(replay.slot().log());
-            Gaps.reportGivenUp(setup, replay, attempt);
+            Gaps.reportLeftOut(setup, replay, attempt);
         } catch (Throwable thrown) {
             replay.slot().close();
             return AwaitingVerdict.enter(setup, replay, attempt, thrown);
