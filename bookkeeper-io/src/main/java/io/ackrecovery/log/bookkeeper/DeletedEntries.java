@@ -14,7 +14,7 @@ import org.apache.bookkeeper.mledger.impl.ManagedCursorImpl;
  */
 final class DeletedEntries {
 
-    static final DeletedEntries NONE = new DeletedEntries();
+    private static final DeletedEntries NONE = new DeletedEntries();
 
     /** From the first entry of each range to the position after it. */
     private final NavigableMap<LogPosition, LogPosition> ranges = new TreeMap<>();
@@ -30,17 +30,30 @@ final class DeletedEntries {
         deleted.ranges.put(LogPosition.EARLIEST, first);
         LogPosition entry = first;
         while (!entry.isAfter(chain.end())) {
-            Position position = Positions.toManagedLedger(entry);
-            LogPosition next = entry.next();
-            if (cursor.isMessageDeleted(position)) {
-                if (cursor instanceof ManagedCursorImpl stored) {
-                    next = Positions.fromManagedLedger(stored.getNextAvailablePosition(position));
-                }
+            LogPosition next = ask(cursor, entry);
+            if (next.equals(entry)) {
+                next = entry.next();
+            } else {
                 deleted.ranges.put(entry, next);
             }
             entry = chain.nextValid(next);
         }
         return deleted;
+    }
+
+    /** Like {@link #skip}, but without a copy. Takes the lock of the cursor. */
+    static LogPosition skipIn(ManagedCursor cursor, LogPosition entry) {
+        return cursor.getTotalNonContiguousDeletedMessagesRange() == 0 ? entry : ask(cursor, entry);
+    }
+
+    private static LogPosition ask(ManagedCursor cursor, LogPosition entry) {
+        Position position = Positions.toManagedLedger(entry);
+        if (!cursor.isMessageDeleted(position)) {
+            return entry;
+        }
+        return cursor instanceof ManagedCursorImpl stored
+                ? Positions.fromManagedLedger(stored.getNextAvailablePosition(position))
+                : entry.next();
     }
 
     /** The position after the range that has this entry, or the entry itself. */

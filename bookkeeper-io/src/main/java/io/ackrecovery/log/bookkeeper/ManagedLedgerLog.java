@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.apache.bookkeeper.mledger.impl.ManagedLedgerImpl;
 
 /**
@@ -20,10 +21,17 @@ import org.apache.bookkeeper.mledger.impl.ManagedLedgerImpl;
  */
 public final class ManagedLedgerLog extends BookKeeperLog {
 
+    /** How a log treats the entries that its cursor deletes individually. */
+    private enum Deletions {
+        FOLLOWED,
+        COPIED,
+        IGNORED
+    }
+
     private final LogParts parts;
     private final LogPosition topicStart;
     private final boolean owning;
-    private final DeletedEntries deleted;
+    private final UnaryOperator<LogPosition> skipDeleted;
     private final Consumer<LogPosition> beforeTrim;
 
     private ManagedLedgerLog(
@@ -31,7 +39,7 @@ public final class ManagedLedgerLog extends BookKeeperLog {
             Set<Long> abandoned,
             Losses losses,
             boolean owning,
-            boolean skipsDeleted,
+            Deletions deletions,
             Consumer<LogPosition> beforeTrim) {
         super(
                 new LedgerOpener(parts.client(), parts.managedLedger().getConfig(), parts.batches()),
@@ -42,13 +50,17 @@ public final class ManagedLedgerLog extends BookKeeperLog {
         this.parts = parts;
         this.topicStart = null;
         this.owning = owning;
-        this.deleted = skipsDeleted ? DeletedEntries.of(parts.cursor(), chain(), first()) : DeletedEntries.NONE;
+        this.skipDeleted = switch (deletions) {
+            case FOLLOWED -> entry -> DeletedEntries.skipIn(parts.cursor(), entry);
+            case COPIED -> DeletedEntries.of(parts.cursor(), chain(), first())::skip;
+            case IGNORED -> UnaryOperator.identity();
+        };
         this.beforeTrim = beforeTrim;
     }
 
     /**
      * A log over parts that the caller has opened and will close. {@link #close()} closes only the ledgers that were opened for reading.
-     * A trim keeps the last entry. Reads leave out the entries that the cursor has deleted before this call, which takes its lock.
+     * A trim keeps the last entry. Reads leave out the entries that the cursor has deleted by then, so they take its lock.
      *
      * @param abandoned ledgers to skip if they are lost
      * @param losses what a repair has given up, which the log leaves out
@@ -56,7 +68,16 @@ public final class ManagedLedgerLog extends BookKeeperLog {
      */
     public static PendingAckLog over(
             LogParts parts, Set<Long> abandoned, Losses losses, Consumer<LogPosition> beforeTrim) {
-        return new ManagedLedgerLog(parts, abandoned, losses, false, true, beforeTrim);
+        return new ManagedLedgerLog(parts, abandoned, losses, false, Deletions.FOLLOWED, beforeTrim);
+    }
+
+    /**
+     * Like {@link #over}, but only this call and a trim take the lock of the cursor. Reads therefore return the entries
+     * that the cursor deletes after this call.
+     */
+    public static PendingAckLog asOfNow(
+            LogParts parts, Set<Long> abandoned, Losses losses, Consumer<LogPosition> beforeTrim) {
+        return new ManagedLedgerLog(parts, abandoned, losses, false, Deletions.COPIED, beforeTrim);
     }
 
     /** @deprecated fails at the entries that a repair has given up; use the overload with {@code losses} */
@@ -67,7 +88,7 @@ public final class ManagedLedgerLog extends BookKeeperLog {
 
     /** Like {@link #over}, but with the entries that were deleted individually. They are stored until a trim. */
     public static PendingAckLog withDeleted(LogParts parts, Set<Long> abandoned, Losses losses) {
-        return new ManagedLedgerLog(parts, abandoned, losses, false, false, upTo -> {});
+        return new ManagedLedgerLog(parts, abandoned, losses, false, Deletions.IGNORED, upTo -> {});
     }
 
     /** @deprecated fails at the entries that a repair has given up; use the overload with {@code losses} */
@@ -87,7 +108,7 @@ public final class ManagedLedgerLog extends BookKeeperLog {
         this.parts = parts;
         this.topicStart = after;
         this.owning = false;
-        this.deleted = DeletedEntries.NONE;
+        this.skipDeleted = UnaryOperator.identity();
         this.beforeTrim = upTo -> {};
     }
 
@@ -124,7 +145,7 @@ public final class ManagedLedgerLog extends BookKeeperLog {
 
     /** A log that also closes the cursor and the managed ledger. */
     static PendingAckLog owning(LogParts parts, Set<Long> abandoned) {
-        return new ManagedLedgerLog(parts, abandoned, Losses.NONE, true, true, upTo -> {});
+        return new ManagedLedgerLog(parts, abandoned, Losses.NONE, true, Deletions.COPIED, upTo -> {});
     }
 
     @Override
@@ -135,7 +156,7 @@ public final class ManagedLedgerLog extends BookKeeperLog {
     /** The owner of a coordinator's log deletes the entries of each transaction that has ended. */
     @Override
     LogPosition skipDeleted(LogPosition from) {
-        return deleted.skip(from);
+        return skipDeleted.apply(from);
     }
 
     /** Uses the state of the managed ledger in memory, without a remote call. */

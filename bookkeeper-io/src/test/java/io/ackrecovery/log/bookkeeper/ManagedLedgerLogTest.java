@@ -23,9 +23,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReadWriteLock;
 import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.bookkeeper.mledger.impl.ManagedLedgerFactoryImpl;
+import org.apache.commons.lang3.reflect.FieldUtils;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -60,6 +63,40 @@ class ManagedLedgerLogTest {
             assertThat(Answers.positions(read)).isEqualTo(written);
             assertThat(writer.append(new byte[10])).isEqualTo(written.get(19).next());
             Answers.of(log.confirmOwned());
+        }
+    }
+
+    @Test
+    void followsTheDeletionsOfItsCursor() throws Exception {
+        try (Writer writer = logs.writer(name)) {
+            List<LogPosition> written = writer.append(5);
+            PendingAckLog log = logs.over(writer);
+
+            writer.delete(written.get(1));
+            writer.delete(written.get(3));
+
+            assertThat(Answers.positions(Answers.readAll(log)))
+                    .containsExactly(written.get(0), written.get(2), written.get(4));
+        }
+    }
+
+    @Test
+    void aCopyOfTheDeletionsIsReadWhileTheCursorIsLocked() throws Exception {
+        try (Writer writer = logs.writer(name)) {
+            List<LogPosition> written = writer.append(5);
+            writer.delete(written.get(1));
+            writer.delete(written.get(2));
+            PendingAckLog log = logs.asOfNow(writer);
+            writer.delete(written.get(4));
+            Lock cursorLock = ((ReadWriteLock) FieldUtils.readField(writer.cursor(), "lock", true)).writeLock();
+
+            cursorLock.lock();
+            try {
+                assertThat(Answers.positions(Answers.of(CompletableFuture.supplyAsync(() -> Answers.readAll(log)))))
+                        .containsExactly(written.get(0), written.get(3), written.get(4));
+            } finally {
+                cursorLock.unlock();
+            }
         }
     }
 

@@ -113,16 +113,20 @@ final class RealLogs implements AutoCloseable {
     }
 
     private PendingAckLog over(Writer writer, org.apache.bookkeeper.client.api.BookKeeper reader, ReadSettings reads) {
-        return ManagedLedgerLog.over(
-                new LogParts(
-                        writer.managedLedger(),
-                        writer.cursor(),
-                        factory.getMetaStore(),
-                        reader,
-                        BatchReads.through(client, reads)),
-                Set.of(),
-                Losses.NONE,
-                upTo -> {});
+        return ManagedLedgerLog.over(parts(writer, reader, reads), Set.of(), Losses.NONE, upTo -> {});
+    }
+
+    PendingAckLog asOfNow(Writer writer) {
+        return ManagedLedgerLog.asOfNow(parts(writer, client, READS), Set.of(), Losses.NONE, upTo -> {});
+    }
+
+    private LogParts parts(Writer writer, org.apache.bookkeeper.client.api.BookKeeper reader, ReadSettings reads) {
+        return new LogParts(
+                writer.managedLedger(),
+                writer.cursor(),
+                factory.getMetaStore(),
+                reader,
+                BatchReads.through(client, reads));
     }
 
     /** The same client, but counting how many ledgers it opens. */

@@ -47,6 +47,10 @@ public final class Writer implements AutoCloseable {
         Cursors.withLedger(cursor).markDelete(Positions.toManagedLedger(upTo));
     }
 
+    void delete(LogPosition entry) throws Exception {
+        Cursors.withLedger(cursor).delete(Positions.toManagedLedger(entry));
+    }
+
     /** The id of the last entry in the current ledger; -1 before the first. */
     public long lastEntry() {
         return lastEntry;

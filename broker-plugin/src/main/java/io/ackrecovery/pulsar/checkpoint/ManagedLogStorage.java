@@ -71,7 +71,7 @@ public record ManagedLogStorage(
 
     @Override
     public PendingAckLog reader() {
-        return ManagedLedgerLog.over(log, Set.of(), losses.get(), beforeTrim);
+        return ManagedLedgerLog.asOfNow(log, Set.of(), losses.get(), beforeTrim);
     }
 
     @Override

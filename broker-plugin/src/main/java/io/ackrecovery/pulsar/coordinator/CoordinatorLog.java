@@ -45,7 +45,7 @@ final class CoordinatorLog extends ForwardingLog {
 
     /** @param firstBatch completed by this log; the same for all attempts of a replay */
     CoordinatorLog(LogParts parts, Set<Long> abandoned, Losses losses, CompletableFuture<LogPosition> firstBatch) {
-        super(ManagedLedgerLog.over(parts, abandoned, losses, upTo -> {}));
+        super(ManagedLedgerLog.asOfNow(parts, abandoned, losses, upTo -> {}));
         withDeleted = ManagedLedgerLog.withDeleted(parts, abandoned, losses);
         ((Budgeted.View) withDeleted).joinBudgetOf((Budgeted.View) log);
         this.firstBatch = firstBatch;

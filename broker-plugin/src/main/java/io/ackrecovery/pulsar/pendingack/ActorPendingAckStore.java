@@ -118,7 +118,7 @@ final class ActorPendingAckStore extends MLPendingAckStore {
     /** Opens the log for its replay. Checkpoints then leave out the same entries. */
     PendingAckLog read(Set<Long> abandoned, Losses givenUp) {
         losses = givenUp;
-        return ManagedLedgerLog.over(parts, abandoned, givenUp, trimming::beforeTrim);
+        return ManagedLedgerLog.asOfNow(parts, abandoned, givenUp, trimming::beforeTrim);
     }
 
     private Appends guard(PendingAckHandleImpl handle, ExecutorService executor) {
