@@ -48,7 +48,8 @@ public record TopicAdvice(String topic, boolean hasPartitions) {
     public static Step forRefusedLoad() {
         return Step.of(
                 "BookKeeper says that access is refused. Set managedLedgerPassword to the value with which the ledgers were"
-                        + " written, and restart the broker. Do not repair or skip.");
+                        + " written, and restart the broker. If it has that value, check bookkeeperClientAuthenticationPlugin and its"
+                        + " parameters. Do not repair or skip.");
     }
 
     public Step toLoad() {

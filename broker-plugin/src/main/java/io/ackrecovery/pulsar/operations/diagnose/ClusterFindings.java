@@ -198,6 +198,9 @@ record ClusterFindings(ClusterFacts seen) {
     private static String state(RecoveryGroup group) {
         boolean isOne = group.count() == 1;
         Problem problem = group.problem();
+        if (group.waitsForOwner()) {
+            return (isOne ? " waits" : " wait") + " for a call into Pulsar to return.";
+        }
         if (problem == null) {
             return isOne ? " takes long to replay its log." : " take long to replay their logs.";
         }
@@ -238,15 +241,19 @@ record ClusterFindings(ClusterFacts seen) {
         } else if (!group.bookies().isEmpty()) {
             draft.detail(TopicFindings.storedOn(group.bookies(), seen.bookiesDown()));
         }
-        if (failure == null) {
+        if (failure == null || group.waitsForOwner()) {
             draft.step(RecoveryFindings.whileReplaying(first));
         } else {
             draft.steps(RecoveryFindings.advice(first, failure));
         }
+        boolean needsOperator = group.stopped() && !group.waitsForOwner();
         if (group.count() > 1) {
-            draft.step(Advice.forTheOthers(!group.stopped()));
+            draft.step(Advice.forTheOthers(!needsOperator));
         }
-        return group.stopped() ? draft.lasts() : draft;
+        if (group.waitsForOwner()) {
+            return draft.ends(RecoveryFindings.CALL_RETURNS, null);
+        }
+        return needsOperator ? draft.lasts() : draft;
     }
 
     private static String name(RecoveryFacts recovery) {

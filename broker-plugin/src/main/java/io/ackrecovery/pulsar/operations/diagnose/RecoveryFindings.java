@@ -17,6 +17,8 @@ import org.apache.pulsar.common.naming.TopicName;
 /** The findings about recoveries that have not succeeded, and about damaged snapshots. */
 record RecoveryFindings(Observations seen, long now) {
 
+    static final String CALL_RETURNS = "when the call into Pulsar returns";
+
     List<Draft> otherCoordinators() {
         return seen.coordinators().stream()
                 .filter(each -> seen.transactions().stream().noneMatch(open -> isCoordinatorOf(open, each)))
@@ -74,7 +76,7 @@ record RecoveryFindings(Observations seen, long now) {
         }
         Draft draft = new Draft(Cause.RECOVERING, subject + " " + progress(recovery)).step(whileReplaying(recovery));
         if (recovery.waitsForOwner()) {
-            return draft;
+            return draft.ends(CALL_RETURNS, null);
         }
         Long left = recovery.timeLeftInMillis();
         return draft.ends(
@@ -134,9 +136,10 @@ record RecoveryFindings(Observations seen, long now) {
     }
 
     private static Draft stopped(String subject, RecoveryFacts recovery, Failure failure) {
-        Draft draft = new Draft(Cause.RECOVERY_STOPPED, subject + " has stopped.").detail(failure.text());
+        String state = recovery.waitsForOwner() ? " waits for a call into Pulsar to return." : " has stopped.";
+        Draft draft = new Draft(Cause.RECOVERY_STOPPED, subject + state).detail(failure.text());
         return recovery.waitsForOwner()
-                ? draft.ends("when its call into Pulsar returns", null).step(Advice.forBlockedThread())
+                ? draft.ends(CALL_RETURNS, null).step(Advice.forBlockedThread())
                 : draft.copies(failure.copies()).lasts().steps(advice(recovery, failure));
     }
 

@@ -30,7 +30,8 @@ record RecoveryGroup(
     private static final Comparator<RecoveryGroup> WORST_FIRST = Comparator.comparing(
                     (RecoveryGroup group) -> !group.stopped)
             .thenComparing(RecoveryGroup::problem, Comparator.nullsLast(Comparator.naturalOrder()))
-            .thenComparing(RecoveryGroup::concernsTieredStorage);
+            .thenComparing(RecoveryGroup::concernsTieredStorage)
+            .thenComparing(RecoveryGroup::waitsForOwner);
 
     static RecoveryGroup of(RecoveryFacts recovery) {
         RecoveryFacts.Failure failure = recovery.failure();
@@ -52,6 +53,10 @@ record RecoveryGroup(
 
     RecoveryGroup with(List<RecoveryFacts> sameExamples) {
         return new RecoveryGroup(stopped, problem, count, since, sameExamples, bookies);
+    }
+
+    boolean waitsForOwner() {
+        return examples.stream().anyMatch(RecoveryFacts::waitsForOwner);
     }
 
     private boolean concernsTieredStorage() {

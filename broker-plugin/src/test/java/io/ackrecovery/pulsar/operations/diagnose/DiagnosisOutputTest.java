@@ -5,6 +5,7 @@ import static io.ackrecovery.pulsar.operations.diagnose.FakeSources.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ackrecovery.admin.SubscriptionNames;
 import io.ackrecovery.admin.TermNames;
 import io.ackrecovery.admin.recoveries.Json;
 import io.ackrecovery.log.LedgerLost;
@@ -15,6 +16,7 @@ import io.ackrecovery.log.bookkeeper.SnapshotDamage;
 import io.ackrecovery.log.internal.Reply;
 import io.ackrecovery.log.internal.loss.CopyFacts;
 import io.ackrecovery.log.internal.loss.EmptiedBookies;
+import io.ackrecovery.pulsar.logs.LastSteps;
 import io.ackrecovery.pulsar.operations.diagnose.TopicFacts.Consumers;
 import io.ackrecovery.pulsar.operations.diagnose.TopicFacts.Hold;
 import io.ackrecovery.pulsar.operations.diagnose.TopicFacts.State;
@@ -25,14 +27,22 @@ import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.internal.CursorAdvice;
 import io.ackrecovery.store.internal.Problem;
 import io.ackrecovery.store.record.TxnId;
+import io.ackrecovery.store.replay.ReplayTargetFailed;
+import io.ackrecovery.supervisor.policy.Verdict;
+import io.ackrecovery.supervisor.status.Progress;
 import io.ackrecovery.supervisor.status.RecoveryPhase;
+import io.ackrecovery.supervisor.status.RecoveryStatus;
 import java.io.IOException;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.apache.bookkeeper.client.BKException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -65,11 +75,64 @@ class DiagnosisOutputTest {
 
     @Test
     void thePulsarClusterNamesTheBlockedSubscription() throws IOException {
-        RecoveryGroup stopped = RecoveryGroup.of(recovery(ACKS, RecoveryPhase.STOPPED, Problem.LOST));
-        Printed.assertIsAsInFile(
-                "recovery_stopped-in-cluster",
-                Printed.diagnosis(
-                        Json.tree(cluster(broker(null, null, null, null).with(List.of(), List.of(stopped))))));
+        assertPrints("recovery_stopped-in-cluster", inCluster(recovery(ACKS, RecoveryPhase.STOPPED, Problem.LOST)));
+    }
+
+    @Test
+    void aStuckCallEndsByItself() throws IOException {
+        assertPrints("recovery_stopped-stuck-call", loaded(List.of(stuckCall()), List.of()));
+    }
+
+    @Test
+    void thePulsarClusterKeepsAStuckCallApartFromAnUnknownFailure() throws IOException {
+        RecoveryFacts unknown =
+                recovery(LogKind.bufferOf("t/n/persistent/orders"), RecoveryPhase.STOPPED, Problem.OTHER);
+
+        Record diagnosis = inCluster(stuckCall(), unknown);
+
+        assertThat(Json.tree(diagnosis).findValuesAsText("endsByItself")).containsExactly("false", "true");
+        assertPrints("recovery_stopped-stuck-call-in-cluster", diagnosis);
+    }
+
+    @Test
+    void aLastStepIsNoSlowReplay() throws IOException {
+        RecoveryFacts last = new RecoveryFacts(
+                ACKS, TOPIC, "billing", RecoveryPhase.RECOVERING, SINCE, 9L, 35, 35, null, LastSteps.OWNER, null);
+
+        assertThat(Json.tree(inCluster(last)).toString()).doesNotContain("takes long to replay");
+        assertPrints("recovering-last-step-in-cluster", inCluster(last));
+        assertPrints("recovering-last-step", loaded(List.of(last), List.of()));
+    }
+
+    @Test
+    void aRefusedLoadNeedsNoRepair() throws IOException {
+        String error = BKException.getMessage(BKException.Code.UnauthorizedAccessException);
+
+        assertPrints(
+                "load_failing-refused",
+                topic(State.NOT_LOADED, List.of(), new TopicDamage(TopicDamage.Kind.LOAD, error, null, NOW)));
+    }
+
+    private static void assertPrints(String file, Record diagnosis) throws IOException {
+        Printed.assertIsAsInFile(file, Printed.diagnosis(Json.tree(diagnosis)));
+    }
+
+    private static RecoveryFacts stuckCall() {
+        UnfinishedRecoveries recoveries =
+                new UnfinishedRecoveries(InstantSource.fixed(Instant.ofEpochMilli(SINCE)), new LastSteps());
+        Throwable late = new ReplayTargetFailed("target did not apply entries within 60 s", null);
+        recoveries.phaseChanged(ACKS, null, RecoveryPhase.RECOVERING);
+        recoveries.attemptFailed(ACKS, 1, RecoveryPhase.RECOVERING, late, new Verdict.Stop());
+        RecoveryStatus status = new RecoveryStatus(
+                ACKS, RecoveryPhase.STOPPED, 1, Progress.NONE, List.of(), null, null, null, false, false);
+        return recoveries
+                .describe(status, new SubscriptionNames.Name(TOPIC, "billing"), 9L)
+                .orElseThrow();
+    }
+
+    private Record inCluster(RecoveryFacts... recoveries) {
+        List<RecoveryGroup> groups = RecoveryGroup.merge(Stream.of(recoveries).map(RecoveryGroup::of));
+        return cluster(broker(null, null, null, null).with(List.of(), groups));
     }
 
     private Record diagnose(Cause cause) {
