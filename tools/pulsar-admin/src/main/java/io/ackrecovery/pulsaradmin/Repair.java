@@ -165,7 +165,7 @@ record Repair(BrokerApi api, Output out) {
     }
 
     private void printRow(JsonNode loss, String name) {
-        out.note(String.format(
+        out.line(String.format(
                 ROW,
                 loss.path("logs"),
                 loss.path("entries"),

@@ -13,14 +13,7 @@ record SkipText(Output out, JsonNode recovery, JsonNode preview) {
                         : "Consumers of " + Output.shortName(recovery) + " are blocked.");
         out.wrap("  ", "Cause: " + preview.path("lastCause").asText());
         out.wrap("  ", "A skip leaves out " + gap() + ", in the log of " + Output.name(recovery) + ".");
-        out.wrap(
-                "  ",
-                "Transactions that may be affected: " + preview.path("transactionCount") + " found, others unknown");
-        preview.path("transactions")
-                .forEach(each -> out.wrap(
-                        "    ",
-                        each.path("transaction").asText() + " "
-                                + each.path("effect").asText().replace('_', ' ')));
+        printTransactions();
         preview.path("notes").forEach(note -> out.wrap("  ", note.asText()));
         out.wrap(
                 "  ",
@@ -32,11 +25,26 @@ record SkipText(Output out, JsonNode recovery, JsonNode preview) {
     void printResult() {
         out.note("The recovery continues without this data.");
         out.wrap("  ", "Skipped " + gap() + ", in the log of " + Output.name(recovery) + ".");
+        if (!preview.path("transactions").isEmpty()) {
+            // The printed commands have --yes, and after the skip there is no preview.
+            printTransactions();
+        }
         if (isCoordinator()) {
             out.wrap("  ", "Keep transactional clients stopped until you have ended what find-hanging and audit list.");
         }
         out.wrap("  ", "Diagnose again: a second loss stops the recovery once more.");
         out.wrap("  ", "More: docs/operations.md#3-confirm");
+    }
+
+    private void printTransactions() {
+        out.wrap(
+                "  ",
+                "Transactions that may be affected: " + preview.path("transactionCount") + " found, others unknown");
+        preview.path("transactions")
+                .forEach(each -> out.wrap(
+                        "    ",
+                        each.path("transaction").asText() + " "
+                                + each.path("effect").asText().replace('_', ' ')));
     }
 
     private boolean isCoordinator() {

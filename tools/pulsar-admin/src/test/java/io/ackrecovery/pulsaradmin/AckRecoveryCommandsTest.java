@@ -93,7 +93,7 @@ class AckRecoveryCommandsTest {
         assertThat(broker.commands()).isEmpty();
 
         assertThat(run("skip", Map.of("--topic", TOPIC, "--subscription", "billing", "--yes", true)))
-                .contains("Skipped ledger 5", "continues without this data")
+                .contains("Skipped ledger 5", "(1,7) may stay pending", "continues without this data")
                 .doesNotContain("No message is lost");
         assertThat(broker.commands()).containsExactly("POST " + LOG + "/skip {\"preview\":\"abc\"} null");
     }
@@ -560,6 +560,23 @@ class AckRecoveryCommandsTest {
                   13      then     30        0     7:29          7:30          yes       use
                   14      later    1         2     -             9:1           no        give up
                 """);
+    }
+
+    @Test
+    void aRowOfLossesStaysOnOneLine() throws Exception {
+        width = 100;
+        String topic = "shop/live/" + "orders".repeat(10);
+        String loss = """
+                {"kind": "topic", "topic": "%s", "logs": 1, "entries": 7, "ends": 0, "cursors": 0, "schemas": 0, "compacted": 0}
+                """.formatted(topic);
+        broker.on("GET brokers", 200, TWO_BROKERS)
+                .on(
+                        "POST brokers/a/repairs?bookies=b1&namespace=&confirmed=false",
+                        200,
+                        "{\"state\": \"previewed\", \"totals\": [%1$s], \"losses\": [%1$s]}".formatted(loss));
+
+        assertThat(run("repair", Map.of("--bookies", "b1")).lines())
+                .anyMatch(line -> line.matches(" +1 +7 .* topic: " + topic));
     }
 
     @Test
