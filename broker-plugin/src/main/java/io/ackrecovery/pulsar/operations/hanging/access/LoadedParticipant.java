@@ -28,9 +28,6 @@ import org.apache.pulsar.common.api.proto.TxnAction;
  */
 public sealed interface LoadedParticipant permits LoadedBuffer, LoadedSubscription {
 
-    /** A low-water mark that ends no transaction. */
-    long KEEP_OTHERS = -1;
-
     /** The topic and its subscriptions. Empty for scalable topics, whose transactions have other coordinators. */
     static List<LoadedParticipant> of(Topic loaded) {
         List<LoadedParticipant> holders = new ArrayList<>();

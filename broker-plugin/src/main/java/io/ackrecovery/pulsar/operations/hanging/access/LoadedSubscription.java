@@ -1,5 +1,7 @@
 package io.ackrecovery.pulsar.operations.hanging.access;
 
+import static io.ackrecovery.pulsar.logs.LowWaterMarks.KEEP_OTHERS;
+
 import io.ackrecovery.admin.hanging.Participant;
 import io.ackrecovery.pulsar.compat.StockInternals;
 import io.ackrecovery.pulsar.logs.OpenTransactions;

@@ -1,5 +1,7 @@
 package io.ackrecovery.pulsar.operations.hanging.access;
 
+import static io.ackrecovery.pulsar.logs.LowWaterMarks.KEEP_OTHERS;
+
 import io.ackrecovery.admin.hanging.Participant;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.store.hanging.Decision;
@@ -141,14 +143,12 @@ public record Participants(PulsarService broker, Calls calls, UnloadedLogs unloa
         return calls.make(() -> switch (decision) {
                     case COMMIT ->
                         subscription == null
-                                ? client.commitTxnOnTopic(topic, most, least, LoadedParticipant.KEEP_OTHERS)
-                                : client.commitTxnOnSubscription(
-                                        topic, subscription, most, least, LoadedParticipant.KEEP_OTHERS);
+                                ? client.commitTxnOnTopic(topic, most, least, KEEP_OTHERS)
+                                : client.commitTxnOnSubscription(topic, subscription, most, least, KEEP_OTHERS);
                     case ABORT ->
                         subscription == null
-                                ? client.abortTxnOnTopic(topic, most, least, LoadedParticipant.KEEP_OTHERS)
-                                : client.abortTxnOnSubscription(
-                                        topic, subscription, most, least, LoadedParticipant.KEEP_OTHERS);
+                                ? client.abortTxnOnTopic(topic, most, least, KEEP_OTHERS)
+                                : client.abortTxnOnSubscription(topic, subscription, most, least, KEEP_OTHERS);
                 })
                 .thenAccept(answered -> {
                     if (answered == null) {

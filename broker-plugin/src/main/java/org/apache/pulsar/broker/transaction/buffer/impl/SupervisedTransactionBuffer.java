@@ -1,5 +1,7 @@
 package org.apache.pulsar.broker.transaction.buffer.impl;
 
+import static io.ackrecovery.pulsar.logs.LowWaterMarks.KEEP_OTHERS;
+
 import io.ackrecovery.pulsar.compat.Compatibility;
 import io.ackrecovery.pulsar.compat.Feature;
 import io.ackrecovery.pulsar.compat.StockInternals;
@@ -26,9 +28,6 @@ import org.apache.pulsar.client.api.transaction.TxnID;
  * again, and deduplication then confirms the refused one without storing it.
  */
 public class SupervisedTransactionBuffer extends TopicTransactionBuffer {
-
-    /** A low-water mark that ends no other transaction. */
-    private static final long KEEP_OTHERS = Long.MIN_VALUE;
 
     /**
      * Takes a waiting message out of Pulsar's queue. Never reaches a producer. A stack trace would keep the plug-in's
