@@ -94,9 +94,9 @@ public final class ReadWindows {
         return OF_CLIENT.computeIfAbsent(client, first -> new ReadWindows(timing));
     }
 
-    /** Sets the heap that the logs share for their reads. */
+    /** The heap that the logs share for their reads. The smallest counts, because tools use the client without a budget. */
     public synchronized void matchBudget(long bytes) {
-        budgetBytes = bytes;
+        budgetBytes = Math.min(budgetBytes, bytes);
     }
 
     /** Lets the windows together begin with the load of a stock broker that has so many replay threads. */

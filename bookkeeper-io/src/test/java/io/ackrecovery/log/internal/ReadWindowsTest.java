@@ -164,6 +164,19 @@ class ReadWindowsTest {
     }
 
     @Test
+    void aToolWithoutABudgetAddsNoPlaces() {
+        windows.matchStockThreads(64);
+        windows.matchBudget(8 << 20);
+        windows.matchBudget(Long.MAX_VALUE);
+
+        for (int log = 0; log < 50; log++) {
+            submitLargeEntry(windows.priority(false, 100), "a");
+        }
+
+        assertThat(unanswered("a")).hasSize(2);
+    }
+
+    @Test
     void aLogWithLargeEntriesFindsOutThatItsBookieIsBack() {
         submit(1, "a");
         answer("a", Duration.ZERO, Result.UNREACHABLE);
