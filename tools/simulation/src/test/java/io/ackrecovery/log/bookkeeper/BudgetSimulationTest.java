@@ -22,9 +22,11 @@ import io.ackrecovery.supervisor.status.RecoveryPhase;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -57,6 +59,7 @@ class BudgetSimulationTest {
     private final RecoverySettings settings = RecoverySettings.create(config);
     private final Map<String, Outcome> outcomes = new HashMap<>();
     private final Map<String, Throwable> failures = new HashMap<>();
+    private final Set<String> closed = new HashSet<>();
 
     /** When each thread of the targets is free again. */
     private final long[] busyUntil = new long[THREADS];
@@ -66,6 +69,7 @@ class BudgetSimulationTest {
     private SizedLogs logs;
     private ActorRef<RecoverySupervisor.Command> supervisor;
     private ActorRef<Outcome> inbox;
+    private ActorRef<RecoverySupervisor.Closed> closeInbox;
 
     static LongStream seeds() {
         Long only = Long.getLong("simulation.seed");
@@ -78,19 +82,38 @@ class BudgetSimulationTest {
     @MethodSource("seeds")
     void entriesOfAnySizeInAnyOrderStayWithinTheBudget(long seed) {
         start(seed);
+
+        runUntilComplete(randomLogs(60), Duration.ofMinutes(5));
+        runUntil(() -> logs.reservedBytes() == 0, Duration.ofSeconds(1));
+
+        assertThat(logs.heldBytes(0)).isZero();
+    }
+
+    @ParameterizedTest(name = "-Dsimulation.seed={0}")
+    @MethodSource("seeds")
+    void aLogThatIsClosedAtAnyTimeReturnsItsRoom(long seed) {
+        start(seed);
+        List<Target> staying = randomLogs(5);
+        List<Target> leaving = randomLogs(25);
+        for (Target target : leaving) {
+            loop.after(loop.random().nextLong(TimeUnit.SECONDS.toNanos(2)), () -> close(target));
+        }
+
+        runUntilComplete(staying, Duration.ofMinutes(5));
+        runUntil(() -> closed.size() == leaving.size() && logs.reservedBytes() == 0, Duration.ofSeconds(3));
+
+        assertThat(logs.heldBytes(0)).isZero();
+    }
+
+    private List<Target> randomLogs(int count) {
         List<Storage> storages =
                 List.of(Storage.BOOKIES, Storage.OPEN_LEDGER, Storage.TIERED, Storage.SECOND_VIEW, Storage.FLAKY);
-        List<Target> targets = IntStream.range(0, 60)
+        return IntStream.range(0, count)
                 .mapToObj(log -> recover(
                         storages.get(loop.random().nextInt(storages.size())),
                         randomSizes(),
                         loop.random().nextInt(THREADS)))
                 .toList();
-
-        runUntilComplete(targets, Duration.ofMinutes(5));
-        runUntil(() -> logs.reservedBytes() == 0, Duration.ofSeconds(1));
-
-        assertThat(logs.heldBytes(0)).isZero();
     }
 
     /** Runs of entries of one size, with the same chance for each power of ten. */
@@ -177,7 +200,8 @@ class BudgetSimulationTest {
                 "supervisor",
                 started -> supervisor = started);
         system.<Outcome>inbox(outcome -> outcomes.put(outcome.id(), outcome), started -> inbox = started);
-        runUntil(() -> supervisor != null && inbox != null, Duration.ZERO);
+        system.<RecoverySupervisor.Closed>inbox(answer -> closed.add(answer.id()), started -> closeInbox = started);
+        runUntil(() -> supervisor != null && inbox != null && closeInbox != null, Duration.ZERO);
     }
 
     @AfterEach
@@ -190,6 +214,11 @@ class BudgetSimulationTest {
         Target target = new Target(storage, sizes, thread);
         supervisor.tell(new RecoverySupervisor.Recover<>(target.log, LogRecovery.of(target.log, target), false, inbox));
         return target;
+    }
+
+    private void close(Target target) {
+        target.close();
+        supervisor.tell(new RecoverySupervisor.Close(target.log, closeInbox));
     }
 
     private void runUntilComplete(List<Target> targets, Duration limit) {
@@ -224,6 +253,7 @@ class BudgetSimulationTest {
         private long beginsAt;
         private int applied;
         private boolean canWithdraw = true;
+        private boolean isClosed;
 
         Target(Storage storage, int[] sizes, int thread) {
             this.storage = storage;
@@ -240,6 +270,9 @@ class BudgetSimulationTest {
 
         @Override
         public CompletionStage<Void> apply(List<LogEntry> entries) {
+            if (isClosed) {
+                return new CompletableFuture<>();
+            }
             batch = entries;
             beginsAt = Math.max(loop.nanos(), busyUntil[thread]);
             busyUntil[thread] = beginsAt
@@ -259,9 +292,20 @@ class BudgetSimulationTest {
             return done;
         }
 
+        /** Forgets its batch, and takes no other. */
+        void close() {
+            isClosed = true;
+            if (!batch.isEmpty()) {
+                end.cancel();
+                // The timer refers to the stage, whose callback refers to the batch.
+                end = Cancellable.alreadyCancelled();
+                batch = List.of();
+            }
+        }
+
         @Override
         public OptionalInt withdraw() {
-            if (!canWithdraw || beginsAt <= loop.nanos()) {
+            if (isClosed || !canWithdraw || beginsAt <= loop.nanos()) {
                 return OptionalInt.empty();
             }
             end.cancel();

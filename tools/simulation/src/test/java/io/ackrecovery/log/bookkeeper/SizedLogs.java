@@ -118,6 +118,11 @@ final class SizedLogs implements PendingAckLogs, Timing {
             public CompletionStage<LogBatch> read(LogPosition from, int maxEntries, int maxBytes) {
                 return second.read(from, maxEntries, maxBytes);
             }
+
+            @Override
+            public CompletionStage<Void> close() {
+                return first.close().thenCompose(closed -> second.close());
+            }
         });
     }
 
