@@ -70,7 +70,8 @@ class MigrationIT {
                             .containsSubsequence(
                                     "migration",
                                     "may have been committed there",
-                                    "ask that cluster's coordinator or the application",
+                                    "ask that cluster's coordinator",
+                                    "then the application",
                                     "--abort"));
             assertThat(shell.pasteRefused(question(blue, confirmed.getTxnID()))).contains("not found");
             for (String commit : commits) {

@@ -112,8 +112,8 @@ public final class Ruling {
             "; if the application shows that this end is right for all that is open, add --accept-loss";
     private static final String FOREIGN =
             "The id probably comes from another Pulsar cluster, after a migration or failover, and may have been committed there."
-                    + " Before either end, ask that cluster's coordinator or the application."
-                    + " 'Not found' does not mean aborted.";
+                    + " First ask that cluster's coordinator, then the application."
+                    + " Neither 'not found' nor an unanswered commit means aborted.";
     private static final String IF_LOG_LOST = " If the local coordinator's log was ever deleted or cut, add --search.";
     private static final String COUNTER_WENT_BACK =
             "The coordinator may have lost its log, because an id that it has not assigned was committed."

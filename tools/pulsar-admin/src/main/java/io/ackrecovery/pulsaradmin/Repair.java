@@ -84,7 +84,8 @@ record Repair(BrokerApi api, Output out) {
         out.paragraph("Nothing was changed."
                 + (report.path("steps").isEmpty()
                         ? ""
-                        : " If the data of these bookies is gone for good, repeat the command with --yes."));
+                        : " If a bookie still has its data, start it instead of taking any step above."
+                                + " If the data of these bookies is gone for good, repeat the command with --yes."));
     }
 
     private void printResult(ObjectNode report) throws Exception {
