@@ -111,9 +111,9 @@ public record SimulationResult(
     }
 
     /**
-     * Fails if an assertion of a handler has failed, an invariant was violated, the default time limit has cut the run
-     * short, or a disaster has {@linkplain #unfired never fired}. Accepts any outcomes; add {@link #requireRecovered} if
-     * no log may stop.
+     * Fails if an assertion of a handler has failed, an invariant was violated, a log has no outcome at the default
+     * time limit, or a disaster has {@linkplain #unfired never fired}. Accepts any outcomes, and a disaster that outlasts
+     * the run; add {@link #requireRecovered} if no log may stop.
      */
     public SimulationResult verify() {
         if (!failedAssertions.isEmpty()) {
@@ -124,10 +124,11 @@ public record SimulationResult(
                     first);
         }
         requireIntact("the same scenario");
-        if (!finished && scenario.hasDefaultLimit()) {
+        List<String> cutOff = !finished && scenario.hasDefaultLimit() ? cutOff() : List.of();
+        if (!cutOff.isEmpty()) {
             throw new AssertionError(
                     "the default time limit of " + scenario.until() + " ended the run with seed " + scenario.seed()
-                            + ". Set a limit with until(...), or let these end sooner:" + firstLines(unfinished()));
+                            + ". Set a limit with until(...), or let these happen sooner:" + firstLines(cutOff));
         }
         if (!unfired.isEmpty()) {
             throw new AssertionError(
@@ -156,9 +157,10 @@ public record SimulationResult(
         return this;
     }
 
-    private List<String> unfinished() {
+    /** The disasters that have not begun, and the logs without an outcome. */
+    private List<String> cutOff() {
         Stream<String> disasters = scenario.disasters().stream()
-                .filter(disaster -> disaster.until().compareTo(ended) > 0)
+                .filter(disaster -> disaster.at().compareTo(ended) > 0)
                 .map(Disaster::toString);
         Stream<String> logs = IntStream.range(0, scenario.logs())
                 .filter(log -> !outcomes.containsKey(log))

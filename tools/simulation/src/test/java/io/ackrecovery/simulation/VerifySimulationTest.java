@@ -147,6 +147,34 @@ class VerifySimulationTest {
         }
     }
 
+    static Stream<Disaster> lasting() {
+        Duration day = Duration.ofDays(1);
+        return Stream.of(
+                BookiesDown.refusing(0, 1, ZERO, Duration.ofDays(365)),
+                new Disaster.Slowness(ZERO, day, 5),
+                new Disaster.BusyBookies(ZERO, day, 1_000),
+                new Disaster.Damage(0, Disaster.DamageKind.LOST_ENTRY, 0.5, ZERO, day));
+    }
+
+    @ParameterizedTest
+    @MethodSource("lasting")
+    void aDisasterMayOutlastTheDefaultLimitIfEachLogHasAnOutcome(Disaster lasting) {
+        SimulationResult result =
+                Scenario.ofSeed(42).logs(10, 100, 4).bookies(5).with(lasting).run();
+
+        assertThat(result.verify().outcomes()).hasSize(10);
+        assertThat(result.finished()).isFalse();
+    }
+
+    @Test
+    void aDisasterAfterTheDefaultLimitFailsAlthoughEachLogHasAnOutcome() {
+        Disaster lasting = new Disaster.Slowness(ZERO, Duration.ofDays(1), 5);
+        Disaster late = new Disaster.NodeDies(0, Duration.ofMinutes(61));
+        assertThatThrownBy(Scenario.ofSeed(1).with(lasting, late).run()::verify)
+                .hasMessageContainingAll("default time limit", late.toString())
+                .hasMessageNotContaining(lasting.toString());
+    }
+
     @Test
     void aDisasterAfterTheDefaultLimitNamesThatLimit() {
         Disaster late = BookiesDown.refusing(0, 3, Duration.ofMinutes(61), Duration.ofHours(5));
