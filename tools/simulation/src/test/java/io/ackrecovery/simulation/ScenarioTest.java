@@ -3,6 +3,10 @@ package io.ackrecovery.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.typesafe.config.ConfigFactory;
 import io.ackrecovery.log.memory.Call;
 import io.ackrecovery.simulation.Disaster.BadCall;
@@ -11,9 +15,12 @@ import io.ackrecovery.simulation.Disaster.CallFault;
 import io.ackrecovery.simulation.Disaster.Damage;
 import io.ackrecovery.simulation.Disaster.DamageKind;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 class ScenarioTest {
 
@@ -75,13 +82,9 @@ class ScenarioTest {
                 "ackRecoverySupervisorRestartBudget",
                 "PULSAR_PREFIX_ackRecoverySupervisorRestartBudget",
                 "ACK_RECOVERY_SUPERVISOR_RESTART_BUDGET",
-                "supervisor.restart-budget",
-                "restart-budget",
-                "restartBudget",
                 "ack-recovery.restart-budget",
                 "ack-recovery.supervisor.restartBudget",
                 "ack-recovery.supervisr.restart-budget",
-                "ack-recovry.supervisor.restart-budget",
                 "\"ack-recovery.supervisor.restart-budget\""
             })
     void refusesAnotherSpellingWithTheRightOne(String key) {
@@ -95,6 +98,42 @@ class ScenarioTest {
     void refusesAnUnknownNameWithOurPrefix(String key) {
         assertThatThrownBy(() -> healthy.settings(key + " = 3").run())
                 .hasMessageStartingWith(key + " is not a setting");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "supervisor.restart-budget, supervisor.restart-budget",
+        "restart-budget, supervisor.restart-budget",
+        "restartBudget, supervisor.restart-budget",
+        "ack-recovry.supervisor.restart-budget, supervisor.restart-budget",
+        "read-timeout, store.read-timeout",
+        "backoff.max, supervisor.backoff.max"
+    })
+    void warnsOfAForeignKeyThatLooksLikeASetting(String key, String meant) {
+        assertThat(warningsWith(key)).singleElement().asString().contains("key=" + key + " ", "ack-recovery." + meant);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"ack-recovery-demo.name", "ackRecoveryDemo.name", "ackrecovery.home", "ACK_RECOVERY_JAVA_OPTS"})
+    void acceptsAForeignKeyThatBeginsLikeOurs(String key) {
+        assertThat(warningsWith(key)).isEmpty();
+    }
+
+    private List<String> warningsWith(String key) {
+        Logger logger = (Logger) LoggerFactory.getLogger(Scenario.class);
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.start();
+        logger.addAppender(lines);
+        try {
+            healthy.settings(key + " = own").run().verify().requireRecovered();
+        } finally {
+            logger.detachAppender(lines);
+        }
+        return lines.list.stream()
+                .filter(line -> line.getLevel().equals(Level.WARN))
+                .map(ILoggingEvent::getFormattedMessage)
+                .toList();
     }
 
     @Test
