@@ -327,7 +327,7 @@
                 <include>reference.conf</include>
               </includes>
               <excludes>
-                <exclude>io/ackrecovery/pulsar/compat/*</exclude>
+                <exclude>io/ackrecovery/pulsar/compat/**</exclude>
               </excludes>
             </configuration>
           </execution>

@@ -1,8 +1,8 @@
 package io.ackrecovery.pulsar.guard;
 
+import io.ackrecovery.pulsar.compat.internal.SweptTable;
 import io.ackrecovery.supervisor.policy.Backoff;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Predicate;
 import org.apache.pulsar.client.api.transaction.TxnID;
@@ -16,9 +16,6 @@ final class Redeliveries {
 
     /** About 100 kB. A transaction that is forgotten can cause one more redelivery. */
     private static final int MAX_TRANSACTIONS = 1_000;
-
-    /** As many as {@code RecentAborts} keeps, so that the sweeps end. */
-    private static final int KEPT_AT_REST = 8;
 
     private static final Duration SWEEP_INTERVAL = Duration.ofMinutes(1);
 
@@ -35,15 +32,17 @@ final class Redeliveries {
     }
 
     private final GuardedSubscription subscription;
-    private final Predicate<TxnID> isRecentAbort;
-    private boolean isSweepDue;
 
     /** The least recently used first. */
-    private Map<TxnID, History> histories = new LinkedHashMap<>();
+    private final SweptTable<TxnID, History> histories;
 
     Redeliveries(GuardedSubscription subscription, Predicate<TxnID> isRecentAbort) {
-        this.isRecentAbort = isRecentAbort;
         this.subscription = subscription;
+        // Once an abort is forgotten, no acknowledgement counts as late.
+        histories = new SweptTable<>(
+                this,
+                sweep -> subscription.schedule(SWEEP_INTERVAL, sweep),
+                rows -> rows.keySet().removeIf(isRecentAbort.negate()));
     }
 
     /** Call this before the handle applies a stored abort of individual acknowledgements. */
@@ -77,28 +76,13 @@ final class Redeliveries {
     }
 
     private synchronized History historyOf(TxnID txn) {
-        History known = histories.remove(txn);
+        Map<TxnID, History> rows = histories.rows();
+        History known = rows.get(txn);
         History history = known == null ? new History() : known;
-        histories.put(txn, history);
-        if (histories.size() > MAX_TRANSACTIONS) {
-            histories.remove(histories.keySet().iterator().next());
+        histories.putLast(txn, history);
+        if (rows.size() > MAX_TRANSACTIONS) {
+            rows.remove(rows.keySet().iterator().next());
         }
-        scheduleSweep();
         return history;
-    }
-
-    private void scheduleSweep() {
-        if (!isSweepDue && histories.size() > KEPT_AT_REST) {
-            isSweepDue = true;
-            subscription.schedule(SWEEP_INTERVAL, this::sweep);
-        }
-    }
-
-    /** Once an abort is forgotten, no acknowledgement counts as late. Copies the table, which keeps its largest size. */
-    private synchronized void sweep() {
-        histories.keySet().removeIf(isRecentAbort.negate());
-        histories = new LinkedHashMap<>(histories);
-        isSweepDue = false;
-        scheduleSweep();
     }
 }

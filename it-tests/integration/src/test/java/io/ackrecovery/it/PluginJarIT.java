@@ -46,7 +46,8 @@ class PluginJarIT {
     void exposesOnlyTheProviders() throws IOException {
         try (JarFile open = new JarFile(jar.toFile())) {
             assertThat(open.stream().map(JarEntry::getName).filter(name -> name.endsWith(".class")))
-                    .allMatch(name -> name.matches("io/ackrecovery/pulsar/(compat/)?[^/]+") || name.matches(BUFFER));
+                    .allMatch(name ->
+                            name.matches("io/ackrecovery/pulsar/(compat/(internal/)?)?[^/]+") || name.matches(BUFFER));
         }
     }
 

@@ -1,8 +1,8 @@
 package org.apache.pulsar.broker.transaction.buffer.impl;
 
+import io.ackrecovery.pulsar.compat.internal.SweptTable;
 import java.time.Duration;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -23,14 +23,12 @@ public final class RecentAborts {
     static final int MOST = 10_000;
 
     /** The latest aborts stay after their time, until another one comes. */
-    static final int KEPT_AT_REST = 8;
+    static final int KEPT_AT_REST = SweptTable.KEPT_AT_REST;
 
     private final long keptNanos;
     private final LongSupplier nanoTime;
-    private final Executor afterKept;
-    private boolean isSweepDue;
     /** By transaction: when it was aborted. The oldest first. */
-    private Map<TxnID, Long> aborted = new LinkedHashMap<>();
+    private final SweptTable<TxnID, Long> aborted;
 
     RecentAborts(Duration kept, LongSupplier nanoTime) {
         this(kept, nanoTime, CompletableFuture.delayedExecutor(kept.toSeconds() + 1, TimeUnit.SECONDS, Runnable::run));
@@ -38,7 +36,7 @@ public final class RecentAborts {
 
     /** @param afterKept runs a task later than {@code kept} from now */
     RecentAborts(Duration kept, LongSupplier nanoTime, Executor afterKept) {
-        this.afterKept = afterKept;
+        aborted = new SweptTable<>(this, afterKept, this::removeOutdated);
         keptNanos = kept.toNanos();
         this.nanoTime = nanoTime;
     }
@@ -61,41 +59,27 @@ public final class RecentAborts {
 
     private synchronized void add(TxnID transaction) {
         long now = nanoTime.getAsLong();
-        Iterator<Long> oldest = aborted.values().iterator();
-        while (oldest.hasNext() && (now - oldest.next() > keptNanos || aborted.size() >= MOST)) {
+        Map<TxnID, Long> rows = aborted.rows();
+        Iterator<Long> oldest = rows.values().iterator();
+        while (oldest.hasNext() && (now - oldest.next() > keptNanos || rows.size() >= MOST)) {
             oldest.remove();
         }
-        aborted.remove(transaction);
-        aborted.put(transaction, now);
-        scheduleSweep();
+        aborted.putLast(transaction, now);
     }
 
-    private void scheduleSweep() {
-        if (!isSweepDue && aborted.size() > KEPT_AT_REST) {
-            isSweepDue = true;
-            afterKept.execute(this::sweep);
-        }
-    }
-
-    private synchronized void sweep() {
+    private void removeOutdated(Map<TxnID, Long> rows) {
         long now = nanoTime.getAsLong();
-        Iterator<Long> oldest = aborted.values().iterator();
-        while (aborted.size() > KEPT_AT_REST && now - oldest.next() > keptNanos) {
+        Iterator<Long> oldest = rows.values().iterator();
+        while (rows.size() > KEPT_AT_REST && now - oldest.next() > keptNanos) {
             oldest.remove();
         }
-        if (aborted.size() <= KEPT_AT_REST) {
-            // A table keeps its largest size.
-            aborted = new LinkedHashMap<>(aborted);
-        }
-        isSweepDue = false;
-        scheduleSweep();
     }
 
     public synchronized boolean remove(TxnID transaction) {
-        return aborted.remove(transaction) != null;
+        return aborted.rows().remove(transaction) != null;
     }
 
     public synchronized boolean contains(TxnID transaction) {
-        return aborted.containsKey(transaction);
+        return aborted.rows().containsKey(transaction);
     }
 }
