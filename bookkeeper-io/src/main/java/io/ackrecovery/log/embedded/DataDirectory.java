@@ -1,16 +1,14 @@
 package io.ackrecovery.log.embedded;
 
 import io.ackrecovery.log.LogUnavailable;
+import io.ackrecovery.log.internal.Folders;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.BasicFileAttributes;
 
 /**
  * The data directory of an {@link EmbeddedBookKeeper}. Locked while in use. A temporary directory is deleted on close.
@@ -70,26 +68,7 @@ final class DataDirectory implements AutoCloseable {
     public void close() throws IOException {
         lockFile.close();
         if (temporary) {
-            Files.walkFileTree(path, new DeleteAll());
-        }
-    }
-
-    private static final class DeleteAll extends SimpleFileVisitor<Path> {
-        @Override
-        public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-            Files.deleteIfExists(file);
-            return FileVisitResult.CONTINUE;
-        }
-
-        @Override
-        public FileVisitResult visitFileFailed(Path file, IOException failure) {
-            return FileVisitResult.CONTINUE;
-        }
-
-        @Override
-        public FileVisitResult postVisitDirectory(Path directory, IOException failure) throws IOException {
-            Files.deleteIfExists(directory);
-            return FileVisitResult.CONTINUE;
+            Folders.delete(path);
         }
     }
 }

@@ -1,12 +1,10 @@
 package io.ackrecovery.cli;
 
+import io.ackrecovery.log.internal.Folders;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.UUID;
 
 /** A folder that is deleted with its contents on close. */
@@ -42,29 +40,10 @@ public record TemporaryFolder(Path path) implements AutoCloseable {
     public void delete() {
         for (int pass = 0; pass < MAX_PASSES && Files.exists(path); pass++) {
             try {
-                Files.walkFileTree(path, new DeleteAll());
+                Folders.delete(path);
             } catch (IOException e) {
                 // Try again in the next pass.
             }
-        }
-    }
-
-    private static final class DeleteAll extends SimpleFileVisitor<Path> {
-        @Override
-        public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-            Files.deleteIfExists(file);
-            return FileVisitResult.CONTINUE;
-        }
-
-        @Override
-        public FileVisitResult visitFileFailed(Path file, IOException failure) {
-            return FileVisitResult.CONTINUE;
-        }
-
-        @Override
-        public FileVisitResult postVisitDirectory(Path folder, IOException failure) throws IOException {
-            Files.deleteIfExists(folder);
-            return FileVisitResult.CONTINUE;
         }
     }
 }
