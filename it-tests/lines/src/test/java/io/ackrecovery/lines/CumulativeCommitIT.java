@@ -13,7 +13,6 @@ import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.SharedCluster;
 import io.ackrecovery.it.support.SubscriptionRequests;
 import io.ackrecovery.it.support.TransactionClient;
-import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -23,8 +22,10 @@ import java.util.concurrent.TimeUnit;
 import org.apache.bookkeeper.mledger.AsyncCallbacks.MarkDeleteCallback;
 import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.bookkeeper.mledger.ManagedLedgerException;
+import org.apache.bookkeeper.mledger.impl.ManagedLedgerImpl;
 import org.apache.pulsar.broker.ServiceConfiguration;
 import org.apache.pulsar.broker.service.persistent.PersistentSubscription;
+import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.Message;
 import org.apache.pulsar.client.api.SubscriptionType;
@@ -96,7 +97,7 @@ class CumulativeCommitIT {
             Pause.until(() -> repeated.isDone() || stored.size() == 2);
             CompletableFuture<Void> acknowledged =
                     SubscriptionRequests.acknowledge(subscription, next, messages.get(7));
-            Pause.of(Duration.ofMillis(500));
+            awaitIdleHandle(subscription);
             stored.remove().run();
             commit.get(15, TimeUnit.SECONDS);
             acknowledged.get(15, TimeUnit.SECONDS);
@@ -108,6 +109,18 @@ class CumulativeCommitIT {
             ours.unload(topic);
             assertThat(ours.client().deliveredBeforeNext(consumer)).containsExactly(8, 9);
         }
+    }
+
+    /** Waits until the handle has taken each request so far, and has got the answer to each write of its log. */
+    private static void awaitIdleHandle(PersistentSubscription subscription) throws Exception {
+        PendingAckHandleImpl handle = (PendingAckHandleImpl) subscription.getPendingAckHandle();
+        CompletableFuture.runAsync(() -> {}, handle.getInternalPinnedExecutor()).get(15, TimeUnit.SECONDS);
+        ManagedLedgerImpl log =
+                (ManagedLedgerImpl) handle.getStoreManageLedger().get(15, TimeUnit.SECONDS);
+        // The log starts a write and runs its callback on this thread.
+        Pause.until(() -> CompletableFuture.supplyAsync(log::getPendingAddEntriesCount, log.getExecutor())
+                        .get()
+                == 0);
     }
 
     /** Adds the callbacks of all changes of the mark-delete position to a queue instead of running them. */

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.pulsar.client.api.Consumer;
+import org.apache.pulsar.client.api.PulsarClientException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -57,15 +58,14 @@ class LostLedgerIT {
         long lost = writeLogsAndLoseALedger(cluster, BrokerCluster.OURS);
         try (LogLines lines = new LogLines();
                 RunningBroker ours = cluster.run(BrokerCluster.OURS)) {
-            long start = System.nanoTime();
-            assertThatThrownBy(() -> ours.client().subscribe(DAMAGED)).hasMessageContaining("ledger " + lost);
-            assertThat(since(start)).isLessThan(Duration.ofSeconds(10));
+            assertThatThrownBy(() -> ours.client().subscribe(DAMAGED))
+                    .hasMessageContaining("ledger " + lost)
+                    .matches(refusal -> !PulsarClientException.isRetriableError(refusal), "ends the client's retries");
 
-            start = System.nanoTime();
             try (Consumer<Integer> consumer = ours.client().subscribe(HEALTHY)) {
-                assertThat(since(start)).isLessThan(Duration.ofSeconds(3));
                 assertThat(TransactionClient.delivered(consumer)).containsExactly(35, 36, 37, 38, 39);
             }
+            assertThat(lines.at(Level.WARN)).noneMatch(line -> line.contains(SubscriptionLogs.name(HEALTHY)));
             assertThat(ours.tap().lookups(lost)).isBetween(1, 3);
             assertThat(lines.at(Level.ERROR))
                     .filteredOn(line -> line.contains(SubscriptionLogs.name(DAMAGED)))
@@ -74,10 +74,6 @@ class LostLedgerIT {
                     .startsWith("Recovery stopped")
                     .contains("ledger " + lost);
         }
-    }
-
-    private static Duration since(long nanos) {
-        return Duration.ofNanos(System.nanoTime() - nanos);
     }
 
     /** Creates two topics. In each, an open transaction acknowledges 35 of 40 messages, with one log entry per message. */
