@@ -13,8 +13,10 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.pulsar.client.api.transaction.TxnID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("I18")
 class RedeliveriesTest {
 
     @Test

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** Fixed seeds of the differential test. {@code bin/differential-test} runs others, and on each Pulsar line. */
 @Tag("slow")
+@Tag("I12")
 class DifferentialIT {
 
     @Test

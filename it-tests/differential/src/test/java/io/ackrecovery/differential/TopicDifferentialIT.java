@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Timeout;
 /** Fixed seeds of the differential test for topics and coordinators. */
 @Tag("long")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Tag("I12")
 class TopicDifferentialIT {
 
     @Test

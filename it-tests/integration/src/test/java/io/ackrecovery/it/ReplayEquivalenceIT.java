@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Timeout;
 /** Our replay leaves a broker's handle and cursor in the same state as the broker's own replay. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @Tag("slow")
+@Tag("I12")
 class ReplayEquivalenceIT {
 
     private static final String TOPIC = "persistent://public/default/as-stock";

@@ -6,34 +6,39 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Every invariant of the architecture has a simulation test and a test on real bookies, marked with its tag. */
+/** Every invariant of the design has a test on real bookies, and most have a simulation test, marked with its tag. */
 class InvariantsTest {
 
     private static final Pattern TAG = Pattern.compile("@Tag\\(\"(I\\d+)\"\\)");
-    /** A design rule, which the differential test samples. */
-    private static final int NEVER_WORSE_THAN_STOCK = 12;
+    private static final Pattern INVARIANT = Pattern.compile("\\bI\\d+\\b");
 
-    private static final Set<String> ALL = IntStream.rangeClosed(1, 14)
-            .filter(number -> number != NEVER_WORSE_THAN_STOCK)
-            .mapToObj(number -> "I" + number)
-            .collect(Collectors.toCollection(TreeSet::new));
+    /** They are about a real broker and its stored data. */
+    private static final Set<String> NOT_SIMULATED = Set.of("I12", "I16", "I17");
+
+    private static final List<String> ALL = INVARIANT
+            .matcher(Project.read("docs/development/design.md"))
+            .results()
+            .map(MatchResult::group)
+            .toList();
 
     @Test
     void everyInvariantHasATestOnRealBookies() {
-        assertThat(tagsIn("IT.java")).isEqualTo(ALL);
+        assertThat(ALL).contains("I1", "I18");
+        assertThat(tagsIn("IT.java")).containsAll(ALL);
     }
 
     @Test
-    void everyInvariantHasASimulationTest() {
-        assertThat(tagsIn("SimulationTest.java")).isEqualTo(ALL);
+    void everyInvariantThatCanBeSimulatedHasASimulationTest() {
+        assertThat(ALL).filteredOn(name -> !NOT_SIMULATED.contains(name)).isSubsetOf(tagsIn("SimulationTest.java"));
     }
 
     private static Set<String> tagsIn(String nameEnd) {

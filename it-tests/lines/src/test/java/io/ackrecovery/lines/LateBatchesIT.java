@@ -27,6 +27,7 @@ import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl;
 import org.apache.pulsar.client.api.Consumer;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -42,6 +43,7 @@ class LateBatchesIT {
 
     @Test
     @SuppressWarnings("try") // An interrupt while a client closes fails the test.
+    @Tag("I18")
     void aLateAnswerPinsNoMemory() throws Exception {
         UnpooledByteBufAllocator ours = new UnpooledByteBufAllocator(true, true);
         UnpooledByteBufAllocator control = new UnpooledByteBufAllocator(true, true);

@@ -32,6 +32,7 @@ import org.apache.pulsar.common.policies.data.PersistencePolicies;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The command {@code repair} on single cases. The drill of the fault test has the whole disaster. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("I15")
 class RepairIT {
 
     @AutoClose

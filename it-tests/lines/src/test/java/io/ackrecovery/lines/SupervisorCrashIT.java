@@ -25,6 +25,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
@@ -93,6 +94,7 @@ class SupervisorCrashIT {
 
     @Test
     @Order(1)
+    @Tag("I18")
     void aCoordinatorStillForgetsEndedTransactions() throws Exception {
         crash();
 

@@ -53,6 +53,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -204,6 +205,7 @@ class TopicRecoveryIT {
     }
 
     @Test
+    @Tag("I18")
     void aStoppedTopicIsReleasedAfterAnUnload() throws Exception {
         commitInSecondLedger();
         stop();

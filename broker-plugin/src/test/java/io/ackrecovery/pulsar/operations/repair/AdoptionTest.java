@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -70,6 +71,7 @@ class AdoptionTest {
         "LOST, proven, 99, undecided",
         "LOST, proven, -1, -1 to 4:-1"
     })
+    @Tag("I16")
     void adoptsOnlyOnProofOrChoice(Adoption.Pointer pointer, String candidates, Long choice, String expected) {
         Damage topic = new Adoption(
                         pointer,

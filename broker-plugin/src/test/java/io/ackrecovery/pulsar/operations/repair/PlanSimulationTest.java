@@ -13,9 +13,11 @@ import java.util.SplittableRandom;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Crosses quorums, fragments and lost bookies. */
+@Tag("I15")
 class PlanSimulationTest {
 
     private static final int SEEDS = 10_000;

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * {@code ackrecovery.it.points} is a pattern that selects them, such as {@code .} for all. Without it, a few are tried.
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Tag("I17")
 class ThrowingCallsIT {
 
     private static final String SELECTED = System.getProperty("ackrecovery.it.points");

@@ -23,6 +23,7 @@ import org.apache.commons.lang3.exception.ExceptionUtils;
 import org.apache.pulsar.broker.ServiceConfiguration;
 import org.apache.pulsar.common.util.FieldParser;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * equal {@link Fields}. After equal traffic, they must also have stored and delivered the same.
  */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("I12")
 class ParityIT {
 
     private static final String FAILURE = "failure";

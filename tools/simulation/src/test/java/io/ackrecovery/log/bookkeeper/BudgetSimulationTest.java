@@ -38,6 +38,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -80,6 +81,7 @@ class BudgetSimulationTest {
 
     @ParameterizedTest(name = "-Dsimulation.seed={0}")
     @MethodSource("seeds")
+    @Tag("I18")
     void entriesOfAnySizeInAnyOrderStayWithinTheBudget(long seed) {
         start(seed);
 

@@ -11,6 +11,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.apache.pulsar.client.api.transaction.TxnID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RecentAbortsTest {
@@ -27,6 +28,7 @@ class RecentAbortsTest {
     }
 
     @Test
+    @Tag("I18")
     void anIdleSubscriptionKeepsOnlyItsLatestAborts() {
         AtomicLong nanos = new AtomicLong();
         Queue<Runnable> timers = new ArrayDeque<>();
