@@ -1,5 +1,6 @@
 # shellcheck shell=bash
 # What the scripts of this folder share. Source it in the project's root.
+source .ci/passes.sh
 
 # The releases whose public classes are compared, the oldest first.
 # shellcheck disable=SC2034
@@ -54,7 +55,7 @@ tools_of() {
   cat "$1/target/class-path"
 }
 
-# Prints the class path of Error Prone, NullAway and japicmp.
+# Prints the class path of Error Prone, NullAway, japicmp and JUnit's console.
 tools() {
   tools_of .ci/tools
 }
@@ -95,12 +96,16 @@ test_faults() {
 # Takes "stop" or "continue" for what follows a failed stage, and the stages to run, by default all of the array
 # "stages", which --list prints. Those of the array "on_request" run only if they are named.
 # Passes each to the caller's function "stage". Nothing follows a failure of "install" or "build".
+# A run without named stages records its pass for bin/release.
 # shellcheck disable=SC2154
 run_stages() {
-  local after_failure=$1 name start status result failed=0 summary=()
+  local after_failure=$1 name start status result failed=0 summary=() tree=
   shift
   [ "${1:-}" != --list ] || { printf '%s\n' "${stages[@]}"; return; }
-  [ $# -gt 0 ] || set -- "${stages[@]}"
+  if [ $# = 0 ]; then
+    set -- "${stages[@]}"
+    tree=$(tree_to_record)
+  fi
   for name in "$@"; do
     [[ " ${stages[*]} ${on_request[*]:-} " == *" $name "* ]] ||
       { echo "There is no stage '$name'. Stages: ${stages[*]} ${on_request[*]:-}" >&2; exit 2; }
@@ -117,6 +122,10 @@ run_stages() {
     [ "$status" = 0 ] || { result=FAILED; failed=1; }
     summary+=("$(printf '%-15s %-6s %5d s' "$name" "$result" $((SECONDS - start)))")
     echo "=== ${summary[-1]}"
+    if [[ -n $tree && $(clean_tree) != "$tree" ]]; then
+      echo "This run does not count for a release, because the checkout has changed" >&2
+      tree=
+    fi
     if [[ $status != 0 && ($after_failure == stop || $name == install || $name == build) ]]; then
       break
     fi
@@ -125,5 +134,6 @@ run_stages() {
   done
   printf '%s\n' "" "${summary[@]}"
   printf '%-22s %5d s\n' total "$SECONDS"
+  [ -z "$tree" ] || record_result "${0##*/}" "$tree" "$failed" "${summary[@]}"
   return "$failed"
 }

@@ -7,13 +7,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs {@code bin/release} in a small repository, with a replacement for Maven. */
+/** Runs {@code bin/release} in a small repository, with replacements for Maven and for the stages of the tests. */
 @Tag("slow")
 class ReleaseScriptIT {
 
@@ -26,6 +32,33 @@ class ReleaseScriptIT {
             </project>
             """;
 
+    /** Each of its stages adds a line to the file {@code ran}, and calls Maven. */
+    private static final String TESTS = """
+            #!/usr/bin/env bash
+            set -euo pipefail
+            source .ci/stages.sh
+            stages=(build verify)
+            stage() {
+              echo "${0##*/} $1" >>../ran
+              maven "${0##*/}-$1"
+            }
+            run_stages continue "$@"
+            """;
+
+    private static final List<String> ALL_STAGES = List.of("run build", "run verify", "long build", "long verify");
+
+    /** What a build leaves for {@code bin/release-files}. */
+    private static final String PACKAGE = """
+            case $* in *package*)
+              name=ack-recovery-$(sed -n 's|^  <version>\\(.*\\)</version>|\\1|p' pom.xml)
+              mkdir -p distribution/target/legal && cd distribution/target && touch legal/sbom.cdx.json
+              for f in $name.tar.gz $name-broker.tar.gz; do touch $f && sha512sum $f >$f.sha512; done
+            esac
+            """;
+
+    private final Map<String, String> environment = new HashMap<>(Map.of(
+            "MVN_OPTIONS", "", "MAVEN_ARGS", "", "MAVEN_OPTS", "", "JAVA_TOOL_OPTIONS", "", "JDK_JAVA_OPTIONS", ""));
+
     @TempDir
     private Path folder;
 
@@ -36,9 +69,12 @@ class ReleaseScriptIT {
         repository = Files.createDirectory(folder.resolve("repository"));
         Files.createDirectories(repository.resolve("bin"));
         Files.createDirectories(repository.resolve("module"));
-        Files.copy(ROOT.resolve("bin/release"), repository.resolve("bin/release"));
-        Files.copy(ROOT.resolve("bin/release-files"), repository.resolve("bin/release-files"));
-        Files.copy(ROOT.resolve("bin/stage"), repository.resolve("bin/stage"), StandardCopyOption.COPY_ATTRIBUTES);
+        Files.createDirectories(repository.resolve(".ci"));
+        for (String file : List.of("bin/release", "bin/release-files", "bin/stage", ".ci/stages.sh", ".ci/passes.sh")) {
+            Files.copy(ROOT.resolve(file), repository.resolve(file), StandardCopyOption.COPY_ATTRIBUTES);
+        }
+        writeScript(repository.resolve(".ci/run"), TESTS);
+        writeScript(repository.resolve(".ci/long"), TESTS);
         Files.writeString(repository.resolve(".gitignore"), "target/\n");
         Files.writeString(repository.resolve("pom.xml"), POM);
         Files.writeString(repository.resolve("module/pom.xml"), POM);
@@ -76,22 +112,18 @@ class ReleaseScriptIT {
 
     @Test
     void packsTheStagedLibraries() throws Exception {
-        String archive = "target/ack-recovery-1.3.0-maven.tar.gz";
+        String archive = "target/release/ack-recovery-1.3.0-maven.tar.gz";
 
         Ran release = release("case $* in *deploy*) touch target/repository/staged; esac", "1.3.0");
 
-        assertThat(release.output()).contains(archive);
+        assertThat(release.output()).contains("its files are in target/release");
         assertThat(Ran.in(repository, "tar", "-tzf", archive).output()).contains("repository/staged");
     }
 
     @Test
     void collectsTheFilesOfAReleaseWithTheirChecksums() throws Exception {
-        String maven = "mkdir -p distribution/target/legal && cd distribution/target && touch legal/sbom.cdx.json"
-                + " && for f in ack-recovery-1.2.3-SNAPSHOT.tar.gz ack-recovery-1.2.3-SNAPSHOT-broker.tar.gz;"
-                + " do touch $f && sha512sum $f >$f.sha512; done";
-
-        assertThat(run("bin/release-files", maven, "1.3.0").output()).contains("pom.xml has the version 1.2.3");
-        run("bin/release-files", maven, "1.2.3-SNAPSHOT").succeeded();
+        assertThat(run("bin/release-files", "true", "1.3.0").output()).contains("pom.xml has the version 1.2.3");
+        run("bin/release-files", "true", "1.2.3-SNAPSHOT").succeeded();
 
         assertThat(repository.resolve("target/release").toFile().list())
                 .hasSize(8)
@@ -112,8 +144,7 @@ class ReleaseScriptIT {
 
     @Test
     void tagsAVersionThatIsCommittedAlready() throws Exception {
-        Files.writeString(repository.resolve("pom.xml"), POM.replace("-SNAPSHOT", ""));
-        git("commit", "--quiet", "--all", "--message=Second");
+        commitVersion();
         String prepared = git("rev-parse", "HEAD");
 
         assertThat(release("true", "1.3.0").output()).contains("pom.xml has the version 1.2.3");
@@ -123,15 +154,95 @@ class ReleaseScriptIT {
         assertThat(git("show", "HEAD:pom.xml")).contains("<version>1.2.4-SNAPSHOT</version>");
     }
 
-    @Test
-    void aFailedBuildChangesNothing() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"clean", "run-verify", "long-verify", "package", "deploy"})
+    void aFailedStepChangesNothing(String step) throws Exception {
         String before = git("rev-parse", "HEAD");
 
-        assertThat(release("false", "1.3.0").code()).isEqualTo(1);
+        assertThat(release("case $* in *" + step + "*) exit 1; esac", "1.3.0").code())
+                .isEqualTo(1);
 
         assertThat(git("rev-parse", "HEAD")).isEqualTo(before);
         assertThat(git("status", "--porcelain")).isEmpty();
         assertThat(git("tag")).isEmpty();
+    }
+
+    @Test
+    void anEditDuringTheTestsFailsTheReleaseAndIsKept() throws Exception {
+        Ran release = release("case $* in *long-verify*) echo edit >>.gitignore; esac", "1.3.0");
+
+        assertThat(release.output()).contains(".ci/long has recorded no pass");
+        assertThat(git("tag")).isEmpty();
+        assertThat(repository.resolve("pom.xml")).hasContent(POM);
+        assertThat(repository.resolve(".gitignore")).content().contains("edit");
+    }
+
+    @Test
+    void acceptsThePassesOfTheSameTreeInAnotherCommit() throws Exception {
+        commitVersion();
+        environment.put("MVN_OPTIONS", "-o -T1");
+        run(".ci/run", "true").succeeded();
+        run(".ci/long", "true").succeeded();
+        git("commit", "--quiet", "--amend", "--message=Reworded");
+
+        release("true", "1.2.3").succeeded();
+
+        assertThat(stages()).isEmpty();
+    }
+
+    @Test
+    void runsTheScriptThatHasNotPassed() throws Exception {
+        commitVersion();
+        run(".ci/run", "true").succeeded();
+
+        release("true", "1.2.3").succeeded();
+
+        assertThat(stages()).containsExactly("long build", "long verify");
+    }
+
+    @Test
+    void aPassBeforeTheCommitOfTheVersionDoesNotCount() throws Exception {
+        run(".ci/run", "true").succeeded();
+
+        assertThatReleaseRunsAllStages();
+    }
+
+    @Test
+    void namedStagesDoNotCount() throws Exception {
+        commitVersion();
+        run(".ci/run", "true", "verify").succeeded();
+
+        assertThatReleaseRunsAllStages();
+    }
+
+    @Test
+    void aFailureWithdrawsAPass() throws Exception {
+        commitVersion();
+        run(".ci/run", "true").succeeded();
+        assertThat(run(".ci/run", "false").code()).isEqualTo(1);
+
+        assertThatReleaseRunsAllStages();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"touch new, rm -f new", "true, case $* in *build) touch new;; *) rm new; esac"})
+    void aRunWithUncommittedFilesDoesNotCount(String before, String maven) throws Exception {
+        commitVersion();
+        Ran.in(repository, "sh", "-c", before).succeeded();
+        run(".ci/run", maven).succeeded();
+
+        assertThatReleaseRunsAllStages();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MVN_OPTIONS, -DskipTests", "MVN_OPTIONS, -fn", "MAVEN_ARGS, -Pquick", "MAVEN_OPTS, -Dmaven.test.skip"})
+    void anOptionThatMayLeaveOutTestsDoesNotCount(String variable, String option) throws Exception {
+        commitVersion();
+        environment.put(variable, option);
+        run(".ci/run", "true").succeeded();
+
+        assertThat(release("true", "1.2.3").output()).contains(".ci/run must run without " + option);
+        assertThat(stages()).isEmpty();
     }
 
     @Test
@@ -148,16 +259,35 @@ class ReleaseScriptIT {
     }
 
     /** Runs a script. Every call of Maven runs {@code maven} instead. */
-    private Ran run(String command, String maven, String version) throws Exception {
+    private Ran run(String script, String maven, String... arguments) throws Exception {
+        Files.writeString(folder.resolve("ran"), "");
         Path path = Files.createTempDirectory(folder, "path");
-        Path script = Files.writeString(path.resolve("mvn"), "#!/bin/sh\n" + maven + "\n");
-        Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
+        writeScript(path.resolve("mvn"), "#!/bin/sh -e\n" + maven + "\n" + PACKAGE);
+        environment.put("PATH", path + ":" + System.getenv("PATH"));
+        environment.put("HOME", identity());
         return Ran.in(
                 repository,
-                Map.of("PATH", path + ":" + System.getenv("PATH"), "HOME", identity()),
-                "bash",
-                command,
-                version);
+                environment,
+                Stream.concat(Stream.of("bash", script), Stream.of(arguments)).toArray(String[]::new));
+    }
+
+    /** The stages that the last script has run. */
+    private List<String> stages() throws IOException {
+        return Files.readAllLines(folder.resolve("ran"));
+    }
+
+    private void commitVersion() throws Exception {
+        Files.writeString(repository.resolve("pom.xml"), POM.replace("-SNAPSHOT", ""));
+        git("commit", "--quiet", "--all", "--message=Second");
+    }
+
+    private void assertThatReleaseRunsAllStages() throws Exception {
+        release("true", "1.2.3").succeeded();
+        assertThat(stages()).isEqualTo(ALL_STAGES);
+    }
+
+    private static void writeScript(Path file, String text) throws IOException {
+        Files.setPosixFilePermissions(Files.writeString(file, text), PosixFilePermissions.fromString("rwx------"));
     }
 
     private String git(String... arguments) throws Exception {
