@@ -1,6 +1,5 @@
 # shellcheck shell=bash
 # What the scripts of this folder share. Source it in the project's root.
-source .ci/passes.sh
 
 # The releases whose public classes are compared, the oldest first.
 # shellcheck disable=SC2034
@@ -20,6 +19,8 @@ version_set=AfterReplayIT,AppendsIT,BatchedCoordinatorIT,BrokerTrimmingIT,Checkp
 version_set+=,ForeignSegmentIT,GuardCostsIT,GuardsIT,HeldLocksIT,IdleLogIT,InstalledRepairIT,PlainReplayIT,ReplacedSubscriptionIT
 version_set+=,SeekIT,SeekRepairIT,TopicRecoveryIT,UnavailableTopicIT,UnloadIT,WaitingRequestsIT
 version_set+=,LargeEntriesIT,LateBatchesIT,OrdinaryTopicsIT
+
+source .ci/passes.sh
 
 maven() {
   local more
