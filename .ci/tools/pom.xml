@@ -27,6 +27,11 @@
       <artifactId>japicmp</artifactId>
       <version>0.23.1</version>
     </dependency>
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-console-standalone</artifactId>
+      <version>1.14.5</version>
+    </dependency>
   </dependencies>
 
   <build>
