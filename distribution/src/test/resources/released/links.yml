@@ -52,3 +52,11 @@
 - docs/lost-disk.md#if-a-mount-was-missing
 - docs/repair.md#4-decide-and-go-on
 - docs/repair.md#compacted-topics
+# What b11722a0 (1.5.0) refers to in addition.
+- docs/cluster.md#tls
+- docs/hanging.md#one-id-for-two-transactions
+- docs/operations.md#a-bucket-hangs
+- docs/operations.md#ackrecoveryhangingcheckstopped
+- docs/operations.md#ackrecoveryoutsidecluster
+- docs/repair.md#bring-the-bookies-back
+- docs/upgrading.md#from-140
