@@ -1,5 +1,7 @@
 package io.ackrecovery.pulsar.guard;
 
+import static io.ackrecovery.pulsar.logs.LowWaterMarks.KEEP_OTHERS;
+
 import io.ackrecovery.pulsar.compat.Compatibility;
 import io.ackrecovery.pulsar.compat.Feature;
 import io.ackrecovery.pulsar.compat.StockInternals;
@@ -38,9 +40,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record GuardedSubscription(
         PersistentSubscription owner, PendingAckHandleImpl handle, Executor thread, String log) {
-
-    /** A low-water mark that ends no other transaction. */
-    static final long KEEP_OTHERS = Long.MIN_VALUE;
 
     private static final boolean CAN_READ_INDIVIDUAL_ACKS =
             Compatibility.ofBroker().supports(Feature.CHECKPOINTS);

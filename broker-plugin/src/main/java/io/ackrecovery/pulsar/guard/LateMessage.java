@@ -1,5 +1,7 @@
 package io.ackrecovery.pulsar.guard;
 
+import static io.ackrecovery.pulsar.logs.LowWaterMarks.KEEP_OTHERS;
+
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.pulsar.broker.transaction.buffer.impl.RecentAborts;
@@ -13,9 +15,6 @@ import org.apache.pulsar.client.api.transaction.TxnID;
  * @param unrecorded the aborts without a marker
  */
 public record LateMessage(TopicTransactionBuffer buffer, RecentAborts unrecorded) {
-
-    /** A low-water mark that ends no other transaction. */
-    private static final long KEEP_OTHERS = Long.MIN_VALUE;
 
     public CompletableFuture<Void> abort(TxnID txn, Supplier<CompletableFuture<Void>> abort) {
         return buffer.getTransactionBufferFuture()

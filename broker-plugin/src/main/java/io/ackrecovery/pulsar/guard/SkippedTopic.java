@@ -1,5 +1,7 @@
 package io.ackrecovery.pulsar.guard;
 
+import static io.ackrecovery.pulsar.logs.LowWaterMarks.KEEP_OTHERS;
+
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.bookkeeper.StoredMetadata;
 import java.util.ArrayList;
@@ -87,7 +89,7 @@ public final class SkippedTopic {
         long most = transaction.id().getMostSigBits();
         long least = transaction.id().getLeastSigBits();
         // A repetition must not abort other transactions, about which an operator may still have to decide.
-        long lowWaterMark = -1;
+        long lowWaterMark = KEEP_OTHERS;
         List<CompletableFuture<Void>> requests = new ArrayList<>();
         for (String topic : transaction.producedPartitions()) {
             if (reached.contains(topic)) {

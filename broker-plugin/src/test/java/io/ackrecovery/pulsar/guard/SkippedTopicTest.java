@@ -1,6 +1,7 @@
 package io.ackrecovery.pulsar.guard;
 
 import static io.ackrecovery.pulsar.guard.FakeSubscription.FIRST;
+import static io.ackrecovery.pulsar.logs.LowWaterMarks.KEEP_OTHERS;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.RETURNS_DEEP_STUBS;
@@ -80,7 +81,7 @@ class SkippedTopicTest {
 
     /** The result of a skipped request is null. */
     private CompletableFuture<Void> confirm(TxnID result, boolean topicExists) {
-        when(broker.getTransactionBufferClient().commitTxnOnTopic(TOPIC, 0, 1, -1))
+        when(broker.getTransactionBufferClient().commitTxnOnTopic(TOPIC, 0, 1, KEEP_OTHERS))
                 .thenReturn(completedFuture(result));
         when(broker.getPulsarResources().getTopicResources().persistentTopicExists(any()))
                 .thenReturn(completedFuture(topicExists));
