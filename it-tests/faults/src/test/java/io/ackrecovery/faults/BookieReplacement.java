@@ -54,9 +54,10 @@ record BookieReplacement(PulsarCluster cluster) {
         say("The brokers have restarted in turn.");
     }
 
-    /** The first command of BookKeeper's shell on this page of the manual. */
-    static String commandOf(String page, String id) throws IOException {
-        return commandIn(Files.readString(Path.of("../../../docs", page))).replace(" ID", " " + id);
+    /** The first command of BookKeeper's shell below this heading of the manual's page on replacing a bookie. */
+    static String commandOf(String heading, String id) throws IOException {
+        String page = Files.readString(Path.of("../../../docs/lost-disk.md"));
+        return commandIn(page.substring(page.indexOf("# " + heading + "\n"))).replace(" ID", " " + id);
     }
 
     /** Runs the first command of BookKeeper's shell in this text on the host of that bookie. Returns its output. */
@@ -74,7 +75,7 @@ record BookieReplacement(PulsarCluster cluster) {
     }
 
     private void decommission(String bookie, String id) throws Exception {
-        paste(bookie, commandOf("lost-disk.md", id));
+        paste(bookie, commandOf("After a loss", id));
     }
 
     private void startEmpty(String bookie) throws Exception {

@@ -112,7 +112,7 @@ final class VolumeDrill {
                 .containsIgnoringWhitespaces(
                         "restart all brokers",
                         "autorecovery",
-                        BookieReplacement.commandOf("lost-disk.md", cluster.bookieId(VICTIM)));
+                        BookieReplacement.commandOf("After a loss", cluster.bookieId(VICTIM)));
         cluster.stop(VICTIM);
         cluster.bookKeeperShell(PulsarCluster.BOOKIES.get(1), "autorecovery", "--enable");
         replace.underOldId(VICTIM);
