@@ -43,7 +43,7 @@ class CompatibilityTest {
             mode = EnumSource.Mode.EXCLUDE,
             names = {"STORE_WAITING_MESSAGE", "SNAPSHOT_THREADS", "SNAPSHOT_TABLE_OF_THREAD", "READ_LATEST_SNAPSHOT"})
     void aRemovedOrRetypedMemberHasTheReactionThatTheManualStates(Member member) throws IOException {
-        String row = Files.readAllLines(Path.of("../docs/development/corrections.md")).stream()
+        String row = Files.readAllLines(Path.of("../docs/upgrading.md")).stream()
                 .filter(line -> line.startsWith("| " + member.feature + " |"))
                 .findFirst()
                 .orElseThrow();
