@@ -6,6 +6,7 @@ import io.ackrecovery.distribution.Links.Link;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,20 @@ class ManualLinksIT {
                 .anyMatch(link -> link.source().endsWith("Settings.java"))
                 .anyMatch(link -> link.source().endsWith("released/links.yml"))
                 .filteredOn(Link::isDead)
+                .isEmpty();
+    }
+
+    @Test
+    void anOperatorIsNeverSentToThePagesForDevelopers() {
+        Path manual = Path.of("..", "docs");
+        // The index, and two former pages that only forward.
+        Set<String> exempt = Set.of("README.md", "faults.md", "differential.md");
+
+        assertThat(Links.below(manual))
+                .filteredOn(link -> manual.equals(link.source().getParent()))
+                .filteredOn(link -> !exempt.contains(link.source().toFile().getName()))
+                .isNotEmpty()
+                .filteredOn(link -> link.target().contains("development/"))
                 .isEmpty();
     }
 

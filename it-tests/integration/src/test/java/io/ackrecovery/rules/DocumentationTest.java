@@ -57,7 +57,7 @@ class DocumentationTest {
     @Test
     void theConfigurationPageMatchesTheReferenceFiles() throws IOException {
         assertGenerated("docs/configuration.md", ConfigurationPage.forOperators());
-        assertGenerated("docs/development/tuning.md", ConfigurationPage.forTuning());
+        assertGenerated("docs/tuning.md", ConfigurationPage.forTuning());
     }
 
     @Test
