@@ -233,7 +233,8 @@ final class Drill {
             repeatUntilCopied(replace, result);
             replace.restartBrokers();
             for (String bookie : DOOMED) {
-                assertThat(replace.paste(SURVIVOR, BookieReplacement.commandOf("After a repair", cluster.bookieId(bookie))))
+                assertThat(replace.paste(
+                                SURVIVOR, BookieReplacement.commandOf("After a repair", cluster.bookieId(bookie))))
                         .as("the ledgers without a copy")
                         .contains("ensembles");
                 cluster.format(bookie);

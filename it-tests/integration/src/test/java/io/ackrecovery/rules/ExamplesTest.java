@@ -3,13 +3,21 @@ package io.ackrecovery.rules;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.partitioningBy;
+import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.ackrecovery.supervisor.cluster.ClusterSettings;
+import io.ackrecovery.supervisor.cluster.GovernorSettings;
+import io.ackrecovery.supervisor.settings.SettingsBinder;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Properties;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
@@ -62,6 +70,27 @@ class ExamplesTest {
         assertThat(Project.read("README.md").lines().filter(line -> line.matches("\\w+=\\S+|cp .*")))
                 .hasSizeGreaterThan(5)
                 .isSubsetOf(manual.lines().toList());
+    }
+
+    @Test
+    void theClusterOfTheReadmeHasTheLimitThatItPromises() throws IOException {
+        String readme = Project.read("README.md");
+        Properties lines = new Properties();
+        lines.load(new StringReader(readme.substring(readme.indexOf("ackRecoveryClusterEnabled"))));
+        Config reference = ConfigFactory.defaultReference();
+        Map<String, String> given = reference.withOnlyPath("ack-recovery.cluster").entrySet().stream()
+                .map(Map.Entry::getKey)
+                .filter(key -> lines.containsKey(SettingsBinder.camelCase(key)))
+                .collect(toMap(key -> key, key -> lines.getProperty(SettingsBinder.camelCase(key))));
+
+        GovernorSettings governor = ClusterSettings.create(
+                        ConfigFactory.parseMap(given).withFallback(reference))
+                .governor();
+
+        assertThat(governor.fixedLimits()).isTrue();
+        assertThat(readme)
+                .containsIgnoringWhitespaces("allow %d retries at once on up to %d brokers"
+                        .formatted(governor.maxAttempts(), governor.maxAttempts() / governor.fallbackPermits()));
     }
 
     @Test
