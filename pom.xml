@@ -6,7 +6,7 @@
 
   <groupId>io.ackrecovery</groupId>
   <artifactId>ack-recovery</artifactId>
-  <version>1.5.0</version>
+  <version>1.6.0</version>
   <packaging>pom</packaging>
 
   <name>Ack Recovery</name>
@@ -35,7 +35,7 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Makes every jar byte for byte the same from the same sources. -->
-    <project.build.outputTimestamp>2027-01-02T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2027-01-04T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>17</maven.compiler.release>
 
     <pekko.version>1.7.0</pekko.version>
