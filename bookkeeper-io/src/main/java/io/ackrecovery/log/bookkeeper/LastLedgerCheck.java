@@ -110,7 +110,7 @@ record LastLedgerCheck(
                                 + " did not answer whether they have entries of it; start these bookies, but follow"
                                 + " docs/lost-disk.md if a disk is empty. If their ids will never be used"
                                 + " again, decommission them. Only after a repair, use bookkeeper shell cookie_delete:"
-                                + " docs/repair.md#bring-the-bookies-back",
+                                + " docs/lost-disk.md#after-a-repair",
                         lost.getCause()));
             }
             LOG.warn(

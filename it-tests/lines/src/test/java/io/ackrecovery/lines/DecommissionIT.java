@@ -78,7 +78,7 @@ class DecommissionIT {
             assertThat(shell.run("pulsar-admin ack-recovery diagnose").output())
                     .contains(id, "#if-the-decommissioning-does-not-end");
             assertThat(shell.paste("pulsar-admin ack-recovery repair --bookies " + id))
-                    .contains("public/default/plain", "Nothing was changed");
+                    .containsSubsequence("take none of these steps", "public/default/plain", "Nothing was changed");
             cluster.startBookie(index);
             Awaitility.await().atMost(Pause.TIMEOUT).ignoreExceptions().untilAsserted(() -> {
                 try (Consumer<Integer> consumer = broker.client().subscribe(TOPIC)) {

@@ -318,7 +318,7 @@ public final class Ruling {
         if (isUnassigned()) {
             return "docs/hanging.md#ids-from-another-pulsar-cluster";
         }
-        return is(IN_DOUBT) ? "docs/operations.md#transactions-in-doubt" : "docs/operations.md#hanging-transactions";
+        return is(IN_DOUBT) ? "docs/hanging.md#transactions-in-doubt" : "docs/hanging.md#find-and-end-them";
     }
 
     /** Where the transaction may have participants or a decision that were not examined, and what to do first, as sentences. */

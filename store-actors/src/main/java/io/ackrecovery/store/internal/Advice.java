@@ -361,8 +361,8 @@ public record Advice(List<Step> steps) {
                     Decision end = ends.get(index);
                     String action = ruling.decision().isPresent()
                             ? decided
-                            : "If the application has " + (end == Decision.COMMIT ? "" : "not ") + "committed it, "
-                                    + end + " it.";
+                            : "If you know that it was " + (end == Decision.COMMIT ? "" : "not ") + "committed, " + end
+                                    + " it.";
                     return new Step(
                             action,
                             List.of(ruling.end(end).effect(), "The " + end + " cannot be undone."),

@@ -39,7 +39,7 @@ public final class BookieAdvice {
 
     static final String AFTER_REPAIR =
             "Restore the missing copies. Give empty bookies new ids, or restart all brokers before"
-                    + " they return under the old ones. If they are back, restart all brokers now: docs/repair.md#bring-the-bookies-back.";
+                    + " they return under the old ones. If they are back, restart all brokers now: docs/lost-disk.md#after-a-repair.";
 
     /** What is known about the bookies of unreadable data. */
     public enum Disks {

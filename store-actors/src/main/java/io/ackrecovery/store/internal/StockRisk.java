@@ -28,7 +28,7 @@ public enum StockRisk {
             "Consume and delete the topic"),
     IN_DOUBT(
             "aborts the transactions in doubt at their timeout, even committed ones",
-            "End them, see docs/operations.md#transactions-in-doubt"),
+            "End them, see docs/hanging.md#transactions-in-doubt"),
     BATCHED_BEGINNING(
             "can open a committed transaction again and abort it, because its first record shares an entry with others",
             "Stop the transactional clients, and let their transactions end. If this remains, unload the namespace"

@@ -72,6 +72,10 @@ record Repair(BrokerApi api, Output out) {
 
     private void printPreview(JsonNode report) {
         out.document(report);
+        if (!report.path("steps").isEmpty()) {
+            out.note("This is a preview of --yes. If a bookie still has its data, take none of these steps:"
+                    + " interrupt any decommissionbookie for it, and start it.");
+        }
         printLosses(report, true);
         new Candidates(out).print(report.path("candidates"));
         printList("Steps, in this order:", report.path("steps"));
@@ -84,8 +88,7 @@ record Repair(BrokerApi api, Output out) {
         out.paragraph("Nothing was changed."
                 + (report.path("steps").isEmpty()
                         ? ""
-                        : " If a bookie still has its data, start it instead of taking any step above."
-                                + " If the data of these bookies is gone for good, repeat the command with --yes."));
+                        : " If the data of these bookies is gone for good, repeat the command with --yes."));
     }
 
     private void printResult(ObjectNode report) throws Exception {

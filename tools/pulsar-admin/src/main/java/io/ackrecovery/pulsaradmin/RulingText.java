@@ -70,7 +70,7 @@ record RulingText(JsonNode ruling) {
         }
         return ruling.hasNonNull("decision")
                 ? "End it."
-                : "If the application has " + (end.equals(EndHanging.COMMIT) ? "" : "not ") + "committed it, " + end
+                : "If you know that it was " + (end.equals(EndHanging.COMMIT) ? "" : "not ") + "committed, " + end
                         + " it.";
     }
 
@@ -80,7 +80,7 @@ record RulingText(JsonNode ruling) {
 
     void printLink(Output out) {
         String[] effect = effect(EndHanging.COMMIT);
-        out.wrap("  ", "More: " + (effect.length > 1 ? effect[1] : "docs/operations.md#hanging-transactions"));
+        out.wrap("  ", "More: " + (effect.length > 1 ? effect[1] : "docs/hanging.md#find-and-end-them"));
     }
 
     private String[] effect(String end) {

@@ -35,7 +35,7 @@ function condition({decision, outcome, commands}, end) {
     return "Both ends may be wrong. Check in the application which client has sent the open messages. This command is only a preview.";
   }
   if (decision === null) {
-    return `If the application has ${end === "commit" ? "" : "not "}committed it, ${end} it.`;
+    return `If you know that it was ${end === "commit" ? "" : "not "}committed, ${end} it.`;
   }
   return outcome === "conflict" ? "Its records contradict each other, and only this end is allowed. Check in the application first." : "End it.";
 }
@@ -59,7 +59,7 @@ async function causeItem(access, same) {
     ...paragraphs([first.reason && `Decision: ${first.outcome}. Evidence: ${first.reason}.`, ...(ok ? [ruling.unexamined] : first.warnings ?? [])].filter(Boolean)),
     element("p", steps.length > 0 ? "An end cannot be undone. Without --yes, a command shows what it would do." : "No end is safe now."),
     element("ul", ...steps),
-    link(costAndLink("commit")[1] ?? "docs/operations.md#hanging-transactions"));
+    link(costAndLink("commit")[1] ?? "docs/hanging.md#find-and-end-them"));
 }
 
 function notes({count, transactions, notKnown, incomplete, missing}) {
