@@ -144,10 +144,14 @@ final class ParityTopic {
                 .transactionIndividualAcknowledge(transaction, List.of(MutablePair.of(position, batchSize)));
     }
 
-    /** Also waits for the cursor's write, on which the next trim depends. */
+    /**
+     * Also waits for the cursor's write, on which the next trim depends, and for the write of a trim. An unload that
+     * meets the latter fails on a stock broker.
+     */
     void commit(TxnID transaction) throws Exception {
         await(SubscriptionRequests.end(subscription(), transaction, TxnAction.COMMIT));
         persist(subscription().getCursor());
+        store().ifPresent(store -> persist((ManagedCursor) Fields.get(store, "cursor")));
     }
 
     void abort(TxnID transaction) throws Exception {
