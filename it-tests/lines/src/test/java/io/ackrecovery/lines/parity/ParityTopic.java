@@ -151,7 +151,7 @@ final class ParityTopic {
     void commit(TxnID transaction) throws Exception {
         await(SubscriptionRequests.end(subscription(), transaction, TxnAction.COMMIT));
         persist(subscription().getCursor());
-        store().ifPresent(store -> persist((ManagedCursor) Fields.get(store, "cursor")));
+        store().ifPresent(store -> persist(cursorOf(store)));
     }
 
     void abort(TxnID transaction) throws Exception {
@@ -176,10 +176,14 @@ final class ParityTopic {
                 .map(CompletableFuture::join);
     }
 
+    private static ManagedCursor cursorOf(Object store) {
+        return (ManagedCursor) Fields.get(store, "cursor");
+    }
+
     void readInto(Fields fields) {
         persist(subscription().getCursor());
         store().ifPresent(store -> {
-            ManagedCursor log = (ManagedCursor) Fields.get(store, "cursor");
+            ManagedCursor log = cursorOf(store);
             persist(log);
             fields.add("store", store).add("logCursor", log);
         });
