@@ -87,6 +87,9 @@ class LargeEntriesIT {
         return () -> {
             direct.reload();
             direct.commit(transaction);
+            assertThat(direct.subscription().getCursor().getNumberOfEntriesInBacklog(true))
+                    .as("messages that the commit has not acknowledged")
+                    .isOne();
             return assertThat(direct.delivered()).containsExactly(ENTRIES);
         };
     }

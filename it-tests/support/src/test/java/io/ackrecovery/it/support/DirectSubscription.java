@@ -102,7 +102,7 @@ public final class DirectSubscription {
     /** Unloads the topic and waits for the replay. */
     public void reload() throws Exception {
         broker.unload(topic);
-        broker.client().subscribe(topic).close();
+        broker.client().load(topic);
     }
 
     /** What a new consumer receives. Call this once. */

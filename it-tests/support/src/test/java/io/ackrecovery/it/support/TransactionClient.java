@@ -100,6 +100,14 @@ public final class TransactionClient implements AutoCloseable {
                 .subscribe();
     }
 
+    /**
+     * Loads the subscription, and lets its dispatcher read nothing. Pulsar can hand a read to a later consumer, even if
+     * the messages were acknowledged in between.
+     */
+    public void load(String topic) throws PulsarClientException {
+        consumer(topic).startPaused(true).subscribe().close();
+    }
+
     /** Completes when the broker has accepted the consumer, or has rejected it for good. */
     public CompletableFuture<Consumer<Integer>> subscribeAsync(String topic) {
         return consumer(topic).subscribeAsync();
