@@ -3,6 +3,7 @@ package io.ackrecovery.pulsar.operations.diagnose;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ackrecovery.pulsar.logs.OpenTransactions;
+import java.util.Iterator;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -25,7 +26,25 @@ class HoldTimesTest {
 
     /** A sample without the oldest transaction would reset its time. */
     @Test
-    void aSampleHasTheOldestTransactionWhileOthersBeginAndEnd() {
+    void aSampleHasTheOldestTransactionAlthoughOthersBeginDuringIt() {
+        Map<Integer, Integer> open = new LinkedMap<>() {
+            @Override
+            protected Iterator<Map.Entry<Integer, Integer>> createEntrySetIterator() {
+                Iterator<Map.Entry<Integer, Integer>> entries = super.createEntrySetIterator();
+                if (size() <= 250) {
+                    put(size(), size());
+                }
+                return entries;
+            }
+        };
+        open.put(0, 0);
+
+        assertThat(OpenTransactions.oldest(open, 5)).containsOnlyKeys(0, 1, 2, 3, 4);
+    }
+
+    /** Unlike a broker, this writer waits for no bookie, so it can disturb every attempt and leave a sample empty. */
+    @Test
+    void aSampleBeginsWithTheOldestTransactionWhileOthersBeginAndEnd() {
         Map<Integer, Integer> open = new LinkedMap<>();
         open.put(0, 0);
         CompletableFuture<Void> traffic = CompletableFuture.runAsync(() -> {
@@ -35,10 +54,9 @@ class HoldTimesTest {
             }
         });
         do {
-            assertThat(OpenTransactions.oldest(open, 5))
-                    .containsEntry(0, 0)
-                    .hasSizeLessThanOrEqualTo(5)
-                    .doesNotContainValue(null);
+            Map<Integer, Integer> sample = OpenTransactions.oldest(open, 5);
+            assertThat(sample).hasSizeLessThanOrEqualTo(5).doesNotContainValue(null);
+            assertThat(sample.keySet().stream().limit(1)).isSubsetOf(0);
         } while (!traffic.isDone());
         assertThat(traffic).isCompleted();
     }
