@@ -25,8 +25,10 @@ import io.ackrecovery.store.internal.TransactionCounter;
 import io.ackrecovery.store.record.CoordinatorRecord;
 import io.ackrecovery.store.record.CoordinatorRecord.Operation;
 import io.ackrecovery.store.record.TxnId;
+import io.ackrecovery.supervisor.policy.Ticker;
 import io.netty.buffer.Unpooled;
 import io.netty.util.Timer;
+import java.time.Duration;
 import java.util.BitSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -101,7 +103,11 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
         forgotten = new ForgottenTransactions(broker.getLocalMetadataStore(), id.getId());
         tracker = new Tracker(recovered);
         Set<Guard> guards = BrokerSupervisions.guards(broker);
-        givenUp = guards.contains(Guard.GIVEN_UP_END) ? Optional.of(new GivenUpEnd()) : Optional.empty();
+        Duration requestTimeout =
+                Duration.ofMillis(broker.getConfiguration().getTransactionBufferClientOperationTimeoutInMills());
+        givenUp = guards.contains(Guard.GIVEN_UP_END)
+                ? Optional.of(new GivenUpEnd(requestTimeout, Ticker.system()))
+                : Optional.empty();
         store = new TransactionStore(
                 id, this, timeouts, ids, maxActive, commits, read -> givenUp.ifPresent(guard -> guard.onRead(read)));
         topics = guards.contains(Guard.SKIPPED_TOPIC) ? Optional.of(new SkippedTopic(broker, store)) : Optional.empty();

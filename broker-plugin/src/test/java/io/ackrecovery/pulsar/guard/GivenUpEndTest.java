@@ -3,54 +3,93 @@ package io.ackrecovery.pulsar.guard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.transaction.coordinator.TxnMeta;
 import org.apache.pulsar.transaction.coordinator.proto.TxnStatus;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class GivenUpEndTest {
 
     /** All transactions begin at 0. */
-    private static final long TIMEOUT = 1_000;
+    private static final long TIMEOUT = 60_000;
+
+    /** The default between two checks. */
+    private static final long INTERVAL = 30_000;
 
     private final List<TxnID> inDoubt = new ArrayList<>();
     private final List<TxnMeta> unfinished = new ArrayList<>();
-    private final GivenUpEnd guard = new GivenUpEnd();
+    private long nanos;
+    private GivenUpEnd guard = new GivenUpEnd(Duration.ofSeconds(3), () -> nanos);
 
     @Test
     void aTransactionThatTheBrokerHasGivenUpIsReturnedAfterPausesThatDouble() {
         add(TxnStatus.ABORTING);
         List<Integer> returned = new ArrayList<>();
-        for (int check = 1; check <= 20; check++) {
-            if (!givenUp(TIMEOUT).isEmpty()) {
+        for (int check = 0; check <= 20; check++) {
+            if (!givenUp(check * INTERVAL).isEmpty()) {
                 returned.add(check);
             }
         }
         assertThat(returned).containsExactly(1, 2, 4, 8, 16);
     }
 
-    @Test
-    void aTransactionThatIsOpenOrThatTheBrokerStillTriesToEndIsNotReturned() {
-        add(TxnStatus.OPEN);
+    @ParameterizedTest
+    @CsvSource({
+        "100, 3, 30000",
+        "29990, 3, 29990",
+        "29000, 3, 58000",
+        "86400000, 3, 86400000",
+        "100, 0, 30000",
+        "30000, 45, 90000"
+    })
+    void anAttemptHasItsTimeHoweverOftenTheChecksCome(long interval, long requestSeconds, long firstReturned) {
+        guard = new GivenUpEnd(Duration.ofSeconds(requestSeconds), () -> nanos);
         TxnID ending = add(TxnStatus.COMMITTING);
-        for (int i = 0; i < 5; i++) {
-            guard.onRead(ending);
-            assertThat(givenUp(TIMEOUT)).isEmpty();
+        for (long now = 0; now < firstReturned; now += interval) {
+            assertThat(givenUp(now)).isEmpty();
         }
-        assertThat(givenUp(TIMEOUT)).extracting(TxnMeta::id).containsExactly(ending);
+        assertThat(givenUp(firstReturned)).extracting(TxnMeta::id).containsExactly(ending);
     }
 
     @Test
-    void aTransactionThatIsStillOpenOneCheckAfterItsTimeoutIsReturnedUnlessItIsInDoubt() {
+    void aTransactionThatTheBrokerStillTriesToEndIsNotReturned() {
+        TxnID ending = add(TxnStatus.COMMITTING);
+        for (int check = 0; check < 5; check++) {
+            guard.onRead(ending);
+            assertThat(givenUp(check * INTERVAL)).isEmpty();
+        }
+        assertThat(givenUp(4 * INTERVAL + 100)).isEmpty();
+        assertThat(givenUp(5 * INTERVAL)).extracting(TxnMeta::id).containsExactly(ending);
+    }
+
+    @Test
+    void anOpenTransactionIsReturnedOneIntervalAfterItsTimeoutUnlessItIsInDoubt() {
         TxnID timedOut = add(TxnStatus.OPEN);
         inDoubt.add(add(TxnStatus.OPEN));
+        assertThat(givenUp(0)).isEmpty();
+        assertThat(givenUp(TIMEOUT)).isEmpty();
         assertThat(givenUp(TIMEOUT + 1)).isEmpty();
-        assertThat(givenUp(TIMEOUT + 2)).extracting(TxnMeta::id).containsExactly(timedOut);
+        assertThat(givenUp(TIMEOUT + 1 + INTERVAL)).extracting(TxnMeta::id).containsExactly(timedOut);
+    }
+
+    @Test
+    void aStepOfTheWallClockNeitherShortensNorExtendsTheWait() {
+        TxnID ending = add(TxnStatus.COMMITTING);
+        assertThat(guard.check(unfinished, 10 * INTERVAL, inDoubt::contains)).isEmpty();
+        assertThat(guard.check(unfinished, 20 * INTERVAL, inDoubt::contains)).isEmpty();
+        nanos = Duration.ofMillis(INTERVAL).toNanos();
+        assertThat(guard.check(unfinished, 0, inDoubt::contains))
+                .extracting(TxnMeta::id)
+                .containsExactly(ending);
     }
 
     private List<TxnMeta> givenUp(long now) {
+        nanos = Duration.ofMillis(now).toNanos();
         return guard.check(unfinished, now, inDoubt::contains);
     }
 

@@ -21,6 +21,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.pulsar.broker.TransactionMetadataStoreService;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.transaction.Transaction;
 import org.apache.pulsar.client.api.transaction.TxnID;
@@ -334,6 +336,7 @@ class CoordinatorIT {
             recovery.skip();
             recovery.awaitRecovered();
             coordinators.loadEventually(id);
+            coordinators.shortenPatience(id, Duration.ofMillis(200));
 
             Interception.wrapField(
                     MLTransactionMetadataStore.class,
@@ -352,7 +355,10 @@ class CoordinatorIT {
         }
     }
 
-    /** As after a failure that it does not retry, for example if a topic needs too long to load. */
+    /**
+     * As after a failure that it does not retry, for example if a topic needs too long to load. This is the one test
+     * that leaves the guard its whole wait of half a minute.
+     */
     @Test
     @Tag("slow")
     void aTransactionIsCommittedAlthoughTheBrokerHasGivenUp() throws Exception {
@@ -373,6 +379,40 @@ class CoordinatorIT {
             try (Consumer<Integer> consumer = running.client().subscribe(topic)) {
                 assertThat(TransactionClient.delivered(consumer)).containsExactly(1);
             }
+        }
+    }
+
+    /** A second attempt would end the transaction, and the client's own would then not find it. */
+    @Test
+    @Tag("slow")
+    void aCommitThatOutlastsManyChecksIsNotOvertaken() throws Exception {
+        String topic = "persistent://public/default/slow-commit";
+        try (BrokerCluster cluster = new BrokerCluster();
+                RunningBroker running = runWithFastHousekeeping(cluster);
+                Consumer<Integer> consumer = running.client().subscribe(topic)) {
+            Transaction transaction = running.client().begin();
+            running.client().produce(topic, transaction, 0, 1);
+            CompletableFuture<Void> answered = new CompletableFuture<>();
+            AtomicBoolean isSent = new AtomicBoolean();
+            Interception.wrapField(
+                    TransactionMetadataStoreService.class,
+                    "tbClient",
+                    running.broker().getTransactionMetadataStoreService(),
+                    (real, method, arguments) -> {
+                        Object answer = Interception.proceed(real, method, arguments);
+                        return method.getName().equals("commitTxnOnTopic") && !isSent.getAndSet(true)
+                                ? answered.thenCompose(late -> (CompletableFuture<?>) answer)
+                                : answer;
+                    });
+
+            CompletableFuture<Void> commit = transaction.commit();
+            Pause.until(isSent::get);
+            // Ten checks.
+            Pause.of(Duration.ofSeconds(2));
+            answered.complete(null);
+
+            assertThat(commit).succeedsWithin(Pause.TIMEOUT);
+            assertThat(running.client().deliveredBeforeNext(consumer)).containsExactly(0);
         }
     }
 

@@ -224,6 +224,8 @@ record LiveDefects(RunningBroker broker, String prefix) {
         Transaction transaction = broker.client().begin();
         broker.client().produce(topic, transaction, 5, 1);
         TransactionMetadataStoreService coordinators = broker.broker().getTransactionMetadataStoreService();
+        Coordinators.of(broker.broker())
+                .shortenPatience(transaction.getTxnID().getMostSigBits(), INTERVAL.multipliedBy(4));
         AtomicBoolean hasFailed = new AtomicBoolean();
         Interception.wrapField(
                 TransactionMetadataStoreService.class,

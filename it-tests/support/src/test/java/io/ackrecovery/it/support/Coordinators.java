@@ -1,6 +1,8 @@
 package io.ackrecovery.it.support;
 
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -13,6 +15,7 @@ import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.transaction.coordinator.TransactionCoordinatorID;
 import org.apache.pulsar.transaction.coordinator.TransactionMetadataStore;
 import org.apache.pulsar.transaction.coordinator.impl.MLTransactionLogImpl;
+import org.apache.pulsar.transaction.coordinator.impl.MLTransactionMetadataStore;
 import org.apache.pulsar.transaction.coordinator.impl.MLTransactionMetadataStoreProvider;
 import org.apache.pulsar.transaction.coordinator.proto.TxnStatus;
 
@@ -111,6 +114,19 @@ public final class Coordinators {
 
     public TxnStatus status(TxnID transaction) throws Exception {
         return get(service.getTxnMeta(transaction)).status();
+    }
+
+    /** Spares a test the half minute for which the guard {@code given-up-end} waits, if the loaded coordinator has it. */
+    public void shortenPatience(long id, Duration patience) throws ReflectiveOperationException {
+        Object log = Interception.field(
+                MLTransactionMetadataStore.class,
+                "transactionLog",
+                service.getStores().get(TransactionCoordinatorID.get(id)));
+        if (log.getClass() != MLTransactionLogImpl.class
+                && Interception.field(log.getClass(), "givenUp", log) instanceof Optional<?> guard
+                && guard.isPresent()) {
+            Interception.setField(guard.get().getClass(), "patience", guard.get(), patience);
+        }
     }
 
     /** The ledgers of a coordinator that is loaded. */
