@@ -1,13 +1,11 @@
 package io.ackrecovery.log.bookkeeper;
 
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.bookkeeper.mledger.AsyncCallbacks.CloseCallback;
 import org.apache.bookkeeper.mledger.AsyncCallbacks.MarkDeleteCallback;
 import org.apache.bookkeeper.mledger.AsyncCallbacks.OpenCursorCallback;
 import org.apache.bookkeeper.mledger.AsyncCallbacks.OpenLedgerCallback;
-import org.apache.bookkeeper.mledger.AsyncCallbacks.UpdatePropertiesCallback;
 import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.bookkeeper.mledger.ManagedLedger;
 import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
@@ -65,13 +63,6 @@ final class Callbacks {
         return done;
     }
 
-    /** Durable when completed. The managed ledger serializes this with its own metadata updates. */
-    static CompletableFuture<Void> setProperty(ManagedLedger managedLedger, String key, String value) {
-        Done done = new Done();
-        managedLedger.asyncSetProperty(key, value, done, null);
-        return done;
-    }
-
     static CompletableFuture<Void> close(ManagedCursor cursor) {
         Done done = new Done();
         cursor.asyncClose(done, null);
@@ -85,8 +76,7 @@ final class Callbacks {
     }
 
     /** For calls without a result. */
-    private static final class Done extends CompletableFuture<Void>
-            implements MarkDeleteCallback, UpdatePropertiesCallback, CloseCallback {
+    private static final class Done extends CompletableFuture<Void> implements MarkDeleteCallback, CloseCallback {
 
         @Override
         public void markDeleteComplete(Object ctx) {
@@ -95,16 +85,6 @@ final class Callbacks {
 
         @Override
         public void markDeleteFailed(ManagedLedgerException exception, Object ctx) {
-            completeExceptionally(exception);
-        }
-
-        @Override
-        public void updatePropertiesComplete(Map<String, String> properties, Object ctx) {
-            complete(null);
-        }
-
-        @Override
-        public void updatePropertiesFailed(ManagedLedgerException exception, Object ctx) {
             completeExceptionally(exception);
         }
 

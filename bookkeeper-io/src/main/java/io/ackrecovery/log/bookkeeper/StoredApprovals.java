@@ -2,6 +2,7 @@ package io.ackrecovery.log.bookkeeper;
 
 import io.ackrecovery.log.ApprovedGaps;
 import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.log.internal.writes.LogProperties;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.bookkeeper.mledger.ManagedLedger;
@@ -32,6 +33,6 @@ final class StoredApprovals {
     }
 
     static CompletableFuture<Void> write(ManagedLedger managedLedger, ApprovedGaps gaps) {
-        return Callbacks.setProperty(managedLedger, PROPERTY, gaps.toText());
+        return LogProperties.set(managedLedger, PROPERTY, gaps.toText());
     }
 }

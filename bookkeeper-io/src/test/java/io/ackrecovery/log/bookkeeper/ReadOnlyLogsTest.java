@@ -11,6 +11,7 @@ import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.LogRefused;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.bookkeeper.SnapshotTopics.Partitioning;
+import io.ackrecovery.log.internal.writes.LogProperties;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Cursor;
 import io.netty.buffer.ByteBufUtil;
 import java.lang.reflect.InvocationHandler;
@@ -116,7 +117,7 @@ class ReadOnlyLogsTest {
     void ignoresMalformedApprovedGaps() {
         try (Writer owner = logs.writer("malformed")) {
             owner.append(1);
-            Answers.of(Callbacks.setProperty(owner.managedLedger(), StoredApprovals.PROPERTY, "of a later version"));
+            Answers.of(LogProperties.set(owner.managedLedger(), StoredApprovals.PROPERTY, "of a later version"));
 
             assertThat(open("malformed").approved()).isEqualTo(ApprovedGaps.NONE);
             assertThat(logs.over(owner).approved()).isEqualTo(ApprovedGaps.NONE);

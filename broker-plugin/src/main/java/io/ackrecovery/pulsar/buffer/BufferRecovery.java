@@ -3,19 +3,17 @@ package io.ackrecovery.pulsar.buffer;
 import static io.ackrecovery.log.bookkeeper.BufferSnapshots.HAD_TRANSACTIONS;
 
 import io.ackrecovery.log.bookkeeper.TopicApprovals;
+import io.ackrecovery.log.internal.writes.LogProperties;
 import io.ackrecovery.pulsar.buffer.BufferStart.Source;
 import io.ackrecovery.pulsar.runtime.BrokerSupervision;
 import io.ackrecovery.pulsar.runtime.BrokerSupervisions;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
-import org.apache.bookkeeper.mledger.AsyncCallbacks.UpdatePropertiesCallback;
-import org.apache.bookkeeper.mledger.ManagedLedgerException;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.bookkeeper.mledger.PositionFactory;
 import org.apache.pulsar.broker.service.BrokerServiceException.ServiceUnitNotReadyException;
@@ -204,24 +202,15 @@ final class BufferRecovery implements AbortedTxnProcessor {
                 || marked.getAndSet(true)) {
             return;
         }
-        topic.getManagedLedger()
-                .asyncSetProperty(
-                        HAD_TRANSACTIONS,
-                        "true",
-                        new UpdatePropertiesCallback() {
-                            @Override
-                            public void updatePropertiesComplete(Map<String, String> properties, Object context) {}
-
-                            @Override
-                            public void updatePropertiesFailed(ManagedLedgerException failure, Object context) {
-                                LOG.warn(
-                                        "Cannot mark topic {} as one with transactions: if it loses its snapshot, that will not be noticed: {}",
-                                        topic.getName(),
-                                        Causes.text(failure));
-                                marked.set(false);
-                            }
-                        },
-                        null);
+        LogProperties.set(topic.getManagedLedger(), HAD_TRANSACTIONS, "true").whenComplete((none, failure) -> {
+            if (failure != null) {
+                LOG.warn(
+                        "Cannot mark topic {} as one with transactions: if it loses its snapshot, that will not be noticed: {}",
+                        topic.getName(),
+                        Causes.text(failure));
+                marked.set(false);
+            }
+        });
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.ackrecovery.pulsar.pendingack;
 
 import io.ackrecovery.log.LogNaming;
-import io.ackrecovery.pulsar.logs.LogProperties;
+import io.ackrecovery.log.internal.writes.LogProperties;
 import io.ackrecovery.pulsar.logs.LogUsers;
 import io.ackrecovery.pulsar.logs.SubscriptionName;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.ackrecovery.pulsar.operations.hanging.ending;
 import static org.apache.pulsar.transaction.coordinator.impl.MLTransactionSequenceIdGenerator.MAX_LOCAL_TXN_ID;
 
 import io.ackrecovery.admin.recoveries.Refusal;
-import io.ackrecovery.pulsar.logs.LogProperties;
+import io.ackrecovery.log.internal.writes.LogProperties;
 import io.ackrecovery.pulsar.operations.hanging.access.Calls;
 import io.ackrecovery.pulsar.operations.hanging.access.Coordinators;
 import io.ackrecovery.store.hanging.Fact;

@@ -1,4 +1,4 @@
-package io.ackrecovery.pulsar.logs;
+package io.ackrecovery.log.internal.writes;
 
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -11,7 +11,10 @@ public final class LogProperties {
 
     private LogProperties() {}
 
-    /** Durable when completed. Fails if another broker has opened the log. */
+    /**
+     * Durable when completed. If another broker has opened the log, or the answer is lost, this fails and Pulsar fences
+     * the log. The caller must then see that its owner is loaded again, because Pulsar may not notice.
+     */
     public static CompletableFuture<Void> set(ManagedLedger log, String key, String value) {
         CompletableFuture<Void> stored = new CompletableFuture<>();
         UpdatePropertiesCallback callback = new UpdatePropertiesCallback() {
