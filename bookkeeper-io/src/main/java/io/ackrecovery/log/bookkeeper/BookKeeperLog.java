@@ -93,7 +93,7 @@ abstract class BookKeeperLog implements PendingAckLog, Budgeted.View {
         this.markDelete = markDelete;
         this.abandoned = Set.copyOf(abandoned);
         first = chain.nextValid(markDelete.next());
-        lane = opener.lane(chain.log(), chain.count(first));
+        lane = opener.lane(chain.log(), chain.bytes(first));
         account = opener.batches().budget().newAccount(lane.priority());
     }
 

@@ -13,11 +13,22 @@ import org.apache.bookkeeper.mledger.ManagedLedger;
  */
 final class LedgerChain {
 
+    /** Only for a log of which no size is known at all. */
+    private static final long ASSUMED_ENTRY_BYTES = 1 << 10;
+
     private final NavigableMap<Long, Ledger> ledgers = new TreeMap<>();
     private final String log;
     private final LogPosition end;
 
+    /** An estimate for the ledger at the end, if the list has no size for it; 0 if unknown. */
+    private final long unlistedBytes;
+
     LedgerChain(String log, LogPosition end, List<Ledger> ledgers) {
+        this(log, end, ledgers, 0);
+    }
+
+    private LedgerChain(String log, LogPosition end, List<Ledger> ledgers, long unlistedBytes) {
+        this.unlistedBytes = unlistedBytes;
         this.log = log;
         this.end = end;
         ledgers.stream().filter(ledger -> ledger.id() <= end.ledgerId()).forEach(this::add);
@@ -26,7 +37,14 @@ final class LedgerChain {
     /** Reads the end before the ledger list, so that entries appended in between are excluded. */
     static LedgerChain of(ManagedLedger managedLedger) {
         LogPosition end = Positions.fromManagedLedger(managedLedger.getLastConfirmedEntry());
-        return new LedgerChain(managedLedger.getName(), end, StoredMetadata.FORMAT.ledgers(managedLedger));
+        return of(managedLedger, end, StoredMetadata.FORMAT.ledgers(managedLedger));
+    }
+
+    /** The list has no size for the ledger that is being written, but the total of the managed ledger includes it. */
+    static LedgerChain of(ManagedLedger managedLedger, LogPosition end, List<Ledger> ledgers) {
+        long listed = ledgers.stream().mapToLong(Ledger::bytes).sum();
+        return new LedgerChain(
+                managedLedger.getName(), end, ledgers, Math.max(0, managedLedger.getTotalSize() - listed));
     }
 
     private void add(Ledger ledger) {
@@ -94,5 +112,32 @@ final class LedgerChain {
             entries += ledger.entries() - (ledger.id() == first.ledgerId() ? first.entryId() : 0);
         }
         return Math.max(0, entries);
+    }
+
+    /** Estimates the size of the entries from this one on. A ledger of unknown size counts with the log's average. */
+    long bytes(LogPosition first) {
+        double average = averageEntryBytes();
+        double bytes = 0;
+        for (Ledger ledger : ledgers.tailMap(first.ledgerId(), true).values()) {
+            long entries = ledger.entries() - (ledger.id() == first.ledgerId() ? first.entryId() : 0);
+            if (entries > 0) {
+                bytes += entries * (sizeOf(ledger) > 0 ? (double) sizeOf(ledger) / ledger.entries() : average);
+            }
+        }
+        return Math.round(bytes);
+    }
+
+    private double averageEntryBytes() {
+        List<Ledger> sized =
+                ledgers.values().stream().filter(ledger -> sizeOf(ledger) > 0).toList();
+        long entries = sized.stream().mapToLong(Ledger::entries).sum();
+        return entries == 0
+                ? ASSUMED_ENTRY_BYTES
+                : (double) sized.stream().mapToLong(this::sizeOf).sum() / entries;
+    }
+
+    /** 0 if unknown. */
+    private long sizeOf(Ledger ledger) {
+        return ledger.bytes() == 0 && ledger.id() == end.ledgerId() ? unlistedBytes : ledger.bytes();
     }
 }

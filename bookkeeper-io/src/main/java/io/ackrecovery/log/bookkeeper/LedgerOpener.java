@@ -63,12 +63,11 @@ record LedgerOpener(BookKeeper client, ManagedLedgerConfig config, BatchReads ba
         return at >= 0 && entry.writerIndex() - at >= Integer.BYTES ? entry.getInt(at) : 0;
     }
 
-    /** How the reads of a log with this many entries pass the windows of its client. */
-    Lane lane(String log, long entries) {
+    /** How the reads of a log with this many bytes pass the windows of its client. */
+    Lane lane(String log, long bytes) {
         ReadWindows windows = ReadWindows.of(client, batches.timing());
         windows.matchBudget(batches.budget().shared());
-        return new Lane(
-                windows, windows.priority(LogKind.of(log) == LogKind.COORDINATOR, entries), batches.hedgeAfter());
+        return new Lane(windows, windows.priority(LogKind.of(log) == LogKind.COORDINATOR, bytes), batches.hedgeAfter());
     }
 
     CompletableFuture<LedgerReader> open(Ledger ledger, Lane lane) {

@@ -182,9 +182,9 @@ public final class ReadOnlyLogs implements PendingAckLogs {
             return CompletableFuture.completedFuture(ledgers);
         }
         Ledger last = ledgers.get(ledgers.size() - 1);
-        return stored.entries(last.id()).thenApply(entries -> {
+        return stored.counted(last.id()).thenApply(counted -> {
             List<Ledger> all = new ArrayList<>(ledgers.subList(0, ledgers.size() - 1));
-            entries.ifPresent(count -> all.add(new Ledger(last.id(), count, 0, 0, Optional.empty())));
+            counted.ifPresent(all::add);
             return all;
         });
     }

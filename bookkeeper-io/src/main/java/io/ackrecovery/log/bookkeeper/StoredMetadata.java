@@ -179,10 +179,17 @@ public record StoredMetadata(MetaStore metaStore, BookKeeper client, ManagedLedg
 
     /** The current number of entries in a ledger, open or closed; empty if the ledger does not exist. */
     CompletableFuture<Optional<Long>> entries(long ledger) {
+        return counted(ledger).thenApply(found -> found.map(Ledger::entries));
+    }
+
+    /** Like {@link #entries}, with the size. That of an open ledger can lack its latest entries. */
+    CompletableFuture<Optional<Ledger>> counted(long ledger) {
         return Stages.orElse(
                 withHandle(
                         new LogPosition(ledger, -1),
-                        handle -> LastEntry.of(client, handle).thenApply(last -> Optional.of(last + 1))),
+                        handle -> LastEntry.of(client, handle)
+                                .thenApply(last -> Optional.of(
+                                        new Ledger(ledger, last + 1, handle.getLength(), 0, Optional.empty())))),
                 StoredMetadata::isLedgerLost,
                 Optional.empty());
     }

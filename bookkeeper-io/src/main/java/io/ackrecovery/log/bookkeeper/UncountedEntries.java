@@ -27,7 +27,7 @@ record UncountedEntries(ManagedLedger topic, LedgerOpener opener) {
                         ledger -> ledger.id() >= firstLedger && ledger.id() < lastLedger && isOnBookies(ledger)
                                 ? recount(ledger)
                                 : CompletableFuture.completedFuture(ledger))
-                .thenApply(ledgers -> new LedgerChain(topic.getName(), end(ledgers, confirmed), ledgers));
+                .thenApply(ledgers -> LedgerChain.of(topic, end(ledgers, confirmed), ledgers));
     }
 
     private boolean isOnBookies(Ledger ledger) {

@@ -101,7 +101,7 @@ final class Interleaving {
         for (Priority other : placed.keySet()) {
             ahead += order.compare(other, log) < 0 ? 1 : 0;
         }
-        long readAhead = Math.min(READ_AHEAD_ENTRIES, log.entries()) * turn.request.bytes() / turn.entries();
+        long readAhead = Math.min(log.bytes(), READ_AHEAD_ENTRIES * turn.request.bytes() / turn.entries());
         return ahead < Math.max(places, readAhead <= SHORT_READ_AHEAD_BYTES ? 2 : 1);
     }
 
@@ -123,7 +123,8 @@ final class Interleaving {
         return !log.urgent()
                 && !turn.isHedge
                 && !turn.ticket.read.isStriped()
-                && turn.entries() < Math.min(log.entries(), ReadWindows.STOCK_ENTRIES_PER_THREAD)
+                && turn.entries() < ReadWindows.STOCK_ENTRIES_PER_THREAD
+                && turn.request.bytes() < log.bytes()
                 && turn.request.bytes() > turn.entries() * LARGE_ENTRY_BYTES;
     }
 

@@ -94,9 +94,15 @@ public final class ReadWindows {
         return OF_CLIENT.computeIfAbsent(client, first -> new ReadWindows(timing));
     }
 
-    /** The heap that the logs share for their reads. The smallest counts, because tools use the client without a budget. */
+    /**
+     * Sets the heap that the logs share for their reads.
+     *
+     * @param bytes {@link Long#MAX_VALUE} changes nothing, because tools without a budget use the client of the replays
+     */
     public synchronized void matchBudget(long bytes) {
-        budgetBytes = Math.min(budgetBytes, bytes);
+        if (bytes != Long.MAX_VALUE) {
+            budgetBytes = bytes;
+        }
     }
 
     /** Lets the windows together begin with the load of a stock broker that has so many replay threads. */
@@ -115,8 +121,8 @@ public final class ReadWindows {
     }
 
     /** For a log that is being opened. */
-    public synchronized Priority priority(boolean urgent, long entries) {
-        return new Priority(urgent, entries, ++lastNumber);
+    public synchronized Priority priority(boolean urgent, long bytes) {
+        return new Priority(urgent, bytes, ++lastNumber);
     }
 
     /** How many entries a read of these copies should have at most. A larger one would hold up other readers. */

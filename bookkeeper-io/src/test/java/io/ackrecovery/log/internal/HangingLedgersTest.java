@@ -129,7 +129,7 @@ class HangingLedgersTest {
                 return new Request(1, 100_000, 1, onResponse -> send(copy, 1, onResponse));
             }
         };
-        return windows.submit(read, windows.priority(false, 50), true, ofMillis(500));
+        return windows.submit(read, windows.priority(false, 5_000_000), true, ofMillis(500));
     }
 
     @Test

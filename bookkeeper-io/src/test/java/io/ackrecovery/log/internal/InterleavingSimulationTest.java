@@ -175,7 +175,7 @@ class InterleavingSimulationTest {
                         .limit(copies)
                         .mapToObj(Integer::toString)
                         .toList();
-                new LogRead(log, windows.priority(false, ENTRIES), 0, ensemble).submit();
+                new LogRead(log, windows.priority(false, (long) ENTRIES * ENTRY_BYTES), 0, ensemble).submit();
             }
             while (healthyDone < LOGS - delays.size()) {
                 assertThat(time.nanos()).isLessThan(Duration.ofHours(1).toNanos());

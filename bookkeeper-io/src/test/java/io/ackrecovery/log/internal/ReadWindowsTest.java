@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ReadWindowsTest {
     private static final Duration HEDGE_AFTER = ofMillis(500);
     private static final int STOCK_LOAD = 800;
+    private static final long LARGE_LOG_BYTES = 10_000_000;
 
     private final VirtualTiming time = new VirtualTiming();
     private final ReadWindows windows = new ReadWindows(time);
@@ -106,8 +107,9 @@ class ReadWindowsTest {
 
     /** As many logs as may read large entries at once. Each has a read at bookie "a". */
     private List<Priority> largeLogs() {
-        List<Priority> logs =
-                Stream.generate(() -> windows.priority(false, 100)).limit(8).toList();
+        List<Priority> logs = Stream.generate(() -> windows.priority(false, LARGE_LOG_BYTES))
+                .limit(8)
+                .toList();
         logs.forEach(log -> submitLargeEntry(log, "a"));
         return logs;
     }
@@ -115,7 +117,7 @@ class ReadWindowsTest {
     @Test
     void aLogWithLargeEntriesWaitsUntilAnEarlierOneEnds() {
         List<Priority> earlier = largeLogs();
-        Ticket later = submitLargeEntry(windows.priority(false, 100), "a");
+        Ticket later = submitLargeEntry(windows.priority(false, LARGE_LOG_BYTES), "a");
         for (int round = 0; round < 10; round++) {
             answer("a", ofMillis(100), Result.COMPLETE);
             earlier.forEach(log -> submitLargeEntry(log, "a"));
@@ -130,7 +132,7 @@ class ReadWindowsTest {
     void aLogWithLargeEntriesDoesNotWaitForLogsAtOtherBookies() {
         largeLogs();
 
-        submitLargeEntry(windows.priority(false, 100), "b");
+        submitLargeEntry(windows.priority(false, LARGE_LOG_BYTES), "b");
 
         assertThat(unanswered("b")).hasSize(1);
     }
@@ -157,7 +159,7 @@ class ReadWindowsTest {
         submit(1, "b");
 
         for (int log = 0; log < 50; log++) {
-            submitLargeEntry(windows.priority(false, entries), "a");
+            submitLargeEntry(windows.priority(false, entries * 100_000L), "a");
         }
 
         assertThat(unanswered("a")).hasSize(places);
@@ -170,10 +172,23 @@ class ReadWindowsTest {
         windows.matchBudget(Long.MAX_VALUE);
 
         for (int log = 0; log < 50; log++) {
-            submitLargeEntry(windows.priority(false, 100), "a");
+            submitLargeEntry(windows.priority(false, LARGE_LOG_BYTES), "a");
         }
 
         assertThat(unanswered("a")).hasSize(2);
+    }
+
+    @Test
+    void aLargerBudgetAddsPlaces() {
+        windows.matchStockThreads(64);
+        windows.matchBudget(8 << 20);
+        windows.matchBudget(64 << 20);
+
+        for (int log = 0; log < 50; log++) {
+            submitLargeEntry(windows.priority(false, LARGE_LOG_BYTES), "a");
+        }
+
+        assertThat(unanswered("a")).hasSize(8);
     }
 
     @Test
@@ -182,7 +197,7 @@ class ReadWindowsTest {
         answer("a", Duration.ZERO, Result.UNREACHABLE);
         largeLogs();
 
-        Ticket later = submitLargeEntry(windows.priority(false, 100), "a");
+        Ticket later = submitLargeEntry(windows.priority(false, LARGE_LOG_BYTES), "a");
 
         assertThat(later.isUnsent()).isFalse();
     }
@@ -192,8 +207,8 @@ class ReadWindowsTest {
         largeLogs();
 
         List<Ticket> others = List.of(
-                submitLargeEntry(windows.priority(false, 99), "a"),
-                submitLargeEntry(windows.priority(true, 1_000), "a"),
+                submitLargeEntry(windows.priority(false, LARGE_LOG_BYTES - 1), "a"),
+                submitLargeEntry(windows.priority(true, 10 * LARGE_LOG_BYTES), "a"),
                 submit(new TestRead(10, 1_000, 1, "a")));
 
         assertThat(others).noneMatch(Ticket::isUnsent);
@@ -203,7 +218,7 @@ class ReadWindowsTest {
     @CsvSource({"bookie hangs, , 600", "target hangs, COMPLETE, 600", "entry is lost, INCOMPLETE, 100"})
     void sickLogsWithLargeEntriesLetOthersRead(String fault, Result answer, int millis) {
         largeLogs();
-        Ticket later = submitLargeEntry(windows.priority(false, 100), "a");
+        Ticket later = submitLargeEntry(windows.priority(false, LARGE_LOG_BYTES), "a");
         assertThat(later.isUnsent()).isTrue();
 
         if (answer != null) {

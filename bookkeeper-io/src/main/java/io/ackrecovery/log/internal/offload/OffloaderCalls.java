@@ -58,7 +58,7 @@ public final class OffloaderCalls {
     private final long maxBytes;
     private final NavigableSet<Call<?>> waiting = new TreeSet<>(Comparator.<Call<?>, Boolean>comparing(
                     call -> !call.request.priority().urgent())
-            .thenComparingLong(call -> call.request.priority().entries())
+            .thenComparingLong(call -> call.request.priority().bytes())
             .thenComparing(BY_AGE));
     private final NavigableSet<Call<?>> waitingByAge = new TreeSet<>(BY_AGE);
 

@@ -47,6 +47,7 @@ final class NodeReads implements Timing {
 
     /** Completes with {@link SimulatedRead#outcome}. */
     CompletionStage<Reply> send(CallSite site) {
+        // Simulated entries have no size, so their number stands for it.
         Priority priority = priorities.computeIfAbsent(site.log(), log -> windows.priority(false, log.size()));
         SimulatedRead read = new SimulatedRead(world, site);
         Ticket ticket = windows.submit(read, priority, true, HEDGE_AFTER);
