@@ -23,15 +23,15 @@ import io.ackrecovery.pulsar.operations.hanging.access.ParticipantLocks;
 import io.ackrecovery.pulsar.operations.hanging.access.Participants;
 import io.ackrecovery.pulsar.operations.hanging.access.Requests;
 import io.ackrecovery.pulsar.operations.hanging.access.UnloadedLogs;
-import io.ackrecovery.pulsar.operations.hanging.check.HangingCheck;
+import io.ackrecovery.pulsar.operations.hanging.check.BrokerCheck;
 import io.ackrecovery.pulsar.operations.hanging.check.LongTransactions;
 import io.ackrecovery.pulsar.operations.hanging.check.OnDemandCheck;
 import io.ackrecovery.pulsar.operations.hanging.ending.Ending;
 import io.ackrecovery.pulsar.operations.hanging.ending.InDoubtCommands;
-import io.ackrecovery.pulsar.operations.hanging.evidence.Evidence;
 import io.ackrecovery.pulsar.operations.hanging.evidence.EvidenceSearch;
 import io.ackrecovery.pulsar.operations.hanging.evidence.Examination;
 import io.ackrecovery.pulsar.operations.hanging.evidence.FullSearches;
+import io.ackrecovery.pulsar.operations.hanging.evidence.TransactionEvidence;
 import io.ackrecovery.pulsar.operations.hanging.evidence.TransactionLookup;
 import io.ackrecovery.pulsar.runtime.HangingSettings;
 import io.ackrecovery.store.hanging.Decision;
@@ -88,7 +88,7 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
     private final Coordinators coordinators;
     private final EvidenceSearch search;
     private final FullSearches searches;
-    private final HangingCheck check;
+    private final BrokerCheck check;
     private final BrokerDirectory directory;
     private final List<ObservableDoubleGauge> gauges = new CopyOnWriteArrayList<>();
     private volatile HangingReport report = HangingReport.EMPTY;
@@ -139,7 +139,7 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
                 coordinators::find,
                 settings.maxSearchEntries());
         searches = new FullSearches(unloaded, clock);
-        check = new HangingCheck(
+        check = new BrokerCheck(
                 settings, clock, coordinators, search, new LongTransactions(broker.getLocalMetadataStore(), calls));
         directory = new BrokerDirectory(broker.getLocalMetadataStore());
     }
@@ -357,7 +357,7 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
     /** A client of an earlier version sends no facts, and cannot ask for a search. */
     private CompletableFuture<Examination> searchIfNeeded(
             Examination found, TransactionRequest request, Decision decision) {
-        Predicate<Evidence> allows =
+        Predicate<TransactionEvidence> allows =
                 evidence -> evidence.ruling().end(decision).refusal().isEmpty();
         if (allows.test(found.evidence()) || !allows.test(found.evidence().and(Set.of(Fact.SEARCHED_ALL)))) {
             return CompletableFuture.completedFuture(found);

@@ -22,7 +22,7 @@ import org.apache.pulsar.client.api.transaction.TxnID;
 import org.jspecify.annotations.Nullable;
 
 /** The check that an operator asks for. Runs on the thread of {@link Calls}, and never during a periodic check. */
-public record OnDemandCheck(HangingCheck check, Coordinators coordinators, EvidenceSearch search, InstantSource clock) {
+public record OnDemandCheck(BrokerCheck check, Coordinators coordinators, EvidenceSearch search, InstantSource clock) {
 
     /** Before each pass. A healthy end of a transaction takes less. */
     private static final Duration PAUSE = Duration.ofSeconds(1);

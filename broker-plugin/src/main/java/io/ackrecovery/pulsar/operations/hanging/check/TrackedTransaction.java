@@ -5,7 +5,7 @@ import io.ackrecovery.admin.hanging.Participant;
 import io.ackrecovery.pulsar.logs.TxnIds;
 import io.ackrecovery.pulsar.operations.hanging.access.CoordinatorAnswer;
 import io.ackrecovery.pulsar.operations.hanging.access.LoadedParticipant;
-import io.ackrecovery.pulsar.operations.hanging.evidence.Evidence;
+import io.ackrecovery.pulsar.operations.hanging.evidence.TransactionEvidence;
 import io.ackrecovery.pulsar.runtime.HangingSettings;
 import io.ackrecovery.store.hanging.Decision;
 import io.ackrecovery.store.hanging.Fact;
@@ -39,7 +39,7 @@ final class TrackedTransaction {
     private boolean isListed;
     private boolean isInDoubt;
     private long answeredAt = Long.MIN_VALUE;
-    private Evidence evidence = Evidence.of(Set.of());
+    private TransactionEvidence evidence = TransactionEvidence.of(Set.of());
     private boolean isSearched;
     private long searchAt;
     private long knownAt;
@@ -66,7 +66,7 @@ final class TrackedTransaction {
         if (!isSecondLook) {
             kindSince = now;
             // Until the search, nothing shows that it is not in doubt.
-            evidence = Evidence.of(answer.facts(true, now));
+            evidence = TransactionEvidence.of(answer.facts(true, now));
             isSearched = false;
             searchAt = 0;
         }
@@ -172,13 +172,13 @@ final class TrackedTransaction {
     }
 
     /** Empty until its logs were searched. The state of the participants changes more often than the markers. */
-    Optional<Evidence> searched() {
+    Optional<TransactionEvidence> searched() {
         return isSearched && !is(CoordinatorAnswer.Forgotten.class) && !mayStillBeDecided()
                 ? Optional.of(evidence)
                 : Optional.empty();
     }
 
-    void onEvidence(Evidence found, long now) {
+    void onEvidence(TransactionEvidence found, long now) {
         evidence = found;
         isSearched = true;
         searchAt = is(CoordinatorAnswer.Forgotten.class)
@@ -236,7 +236,7 @@ final class TrackedTransaction {
                 .filter(TopicName::isValid)
                 .toList();
         boolean giveUp = participants.stream().anyMatch(Participant::deleted);
-        Evidence all = evidence.andOpenIn(holders);
+        TransactionEvidence all = evidence.andOpenIn(holders);
         Ruling ruling = all.ruling();
         boolean isBeforeTimeout =
                 coordinatorAnswer.orElse(null) instanceof CoordinatorAnswer.Here here && here.isRunning(now);

@@ -11,10 +11,10 @@ import io.ackrecovery.pulsar.logs.TxnIds;
 import io.ackrecovery.pulsar.operations.hanging.access.CoordinatorAnswer;
 import io.ackrecovery.pulsar.operations.hanging.access.Coordinators;
 import io.ackrecovery.pulsar.operations.hanging.access.Requests;
-import io.ackrecovery.pulsar.operations.hanging.evidence.Evidence;
 import io.ackrecovery.pulsar.operations.hanging.evidence.EvidenceSearch;
 import io.ackrecovery.pulsar.operations.hanging.evidence.Examination;
 import io.ackrecovery.pulsar.operations.hanging.evidence.FullSearches;
+import io.ackrecovery.pulsar.operations.hanging.evidence.TransactionEvidence;
 import io.ackrecovery.store.hanging.Decision;
 import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.hanging.Ruling;
@@ -138,7 +138,7 @@ public record InDoubtCommands(
             facts.add(Fact.IN_DOUBT);
         }
         Ending ending = ending(
-                new Examination(found.transaction(), found.coordinatorAnswer(), Evidence.of(facts)),
+                new Examination(found.transaction(), found.coordinatorAnswer(), TransactionEvidence.of(facts)),
                 List.of(),
                 decision);
         ending.refuseIfRuledOut();

@@ -33,7 +33,7 @@ import java.util.stream.Collectors;
 import org.apache.pulsar.client.api.transaction.TxnID;
 
 /**
- * Collects the {@link Evidence} of a transaction from what this broker has loaded, and from the last entries of
+ * Collects the {@link TransactionEvidence} of a transaction from what this broker has loaded, and from the last entries of
  * the other participants that its coordinator lists.
  *
  * @param doubts knows the transactions of a coordinator that a skip has left in doubt
@@ -52,7 +52,7 @@ public record EvidenceSearch(
     private static final int LOGS_AT_ONCE = 4;
 
     /** Searches the logs in the given order. They must be ready. */
-    public CompletableFuture<Evidence> run(
+    public CompletableFuture<TransactionEvidence> run(
             TxnID transaction, CoordinatorAnswer coordinatorAnswer, List<LoadedParticipant> logs, long now) {
         return inScalableCoordinator(transaction)
                 .thenCompose(scalable -> inLogs(transaction, counterToVerify(coordinatorAnswer, scalable), logs)
@@ -82,7 +82,8 @@ public record EvidenceSearch(
     }
 
     /** Asks the participants for their current state. Reads no log. */
-    public CompletableFuture<Evidence> withParticipants(Evidence found, CoordinatorAnswer coordinatorAnswer) {
+    public CompletableFuture<TransactionEvidence> withParticipants(
+            TransactionEvidence found, CoordinatorAnswer coordinatorAnswer) {
         return coordinatorAnswer instanceof CoordinatorAnswer.Here here
                 ? participants.of(here.transaction()).thenApply(found::with)
                 : CompletableFuture.completedFuture(found);
@@ -100,7 +101,7 @@ public record EvidenceSearch(
     }
 
     /** After a failure, omits the remaining logs, each of which could take a timeout. */
-    private CompletableFuture<Evidence> inLogs(
+    private CompletableFuture<TransactionEvidence> inLogs(
             TxnID transaction, Optional<TransactionCounter> counter, List<LoadedParticipant> logs) {
         AtomicInteger left = new AtomicInteger(MAX_LOGS);
         return Stages.forEach(logs, LOGS_AT_ONCE, log -> {
@@ -113,7 +114,7 @@ public record EvidenceSearch(
                                 return search.omit();
                             });
                 })
-                .thenApply(searches -> new Evidence(
+                .thenApply(searches -> new TransactionEvidence(
                         searches.stream()
                                 .flatMap(search -> search.facts().stream())
                                 .collect(Collectors.toSet()),
@@ -122,7 +123,7 @@ public record EvidenceSearch(
     }
 
     /** Returns what it has found within one timeout. */
-    CompletableFuture<Set<Fact>> inListed(TxnID transaction, Evidence found) {
+    CompletableFuture<Set<Fact>> inListed(TxnID transaction, TransactionEvidence found) {
         List<Participant> others = found.listed().stream()
                 .filter(each -> !each.deleted() && found.logs(search -> true).noneMatch(each::hasNameOf))
                 .toList();

@@ -33,7 +33,7 @@ public record Examination(
         NamedTopics topics,
         List<LoadedParticipant> holders,
         List<LoadedParticipant> stuck,
-        Evidence evidence) {
+        TransactionEvidence evidence) {
 
     /** The search is limited, and most subscriptions of a topic have no part in the transaction. */
     private static final Comparator<LoadedParticipant> TOPICS_FIRST =
@@ -65,7 +65,7 @@ public record Examination(
     }
 
     /** Without a look at the topics of this broker. */
-    public Examination(TxnID transaction, CoordinatorAnswer coordinatorAnswer, Evidence evidence) {
+    public Examination(TxnID transaction, CoordinatorAnswer coordinatorAnswer, TransactionEvidence evidence) {
         this(transaction, coordinatorAnswer, NamedTopics.NONE, List.of(), List.of(), evidence);
     }
 

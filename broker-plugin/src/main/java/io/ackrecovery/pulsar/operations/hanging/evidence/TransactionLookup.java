@@ -111,7 +111,7 @@ public final class TransactionLookup {
     /** The stored decisions, and what the last entries of these logs record. Reads from the bookies. */
     public CompletableFuture<Set<Fact>> recorded(TxnId transaction, List<Participant> logs) {
         TxnID id = TxnIds.toPulsar(transaction);
-        Evidence listed = Evidence.of(Set.of()).with(logs);
+        TransactionEvidence listed = TransactionEvidence.of(Set.of()).with(logs);
         return search.inListed(id, listed)
                 .thenCombine(search.inScalableCoordinator(id), Fact::union)
                 .thenCombine(

@@ -16,9 +16,9 @@ import io.ackrecovery.pulsar.operations.hanging.access.Calls;
 import io.ackrecovery.pulsar.operations.hanging.access.CoordinatorAnswer;
 import io.ackrecovery.pulsar.operations.hanging.access.Coordinators;
 import io.ackrecovery.pulsar.operations.hanging.access.Participants;
-import io.ackrecovery.pulsar.operations.hanging.evidence.Evidence;
 import io.ackrecovery.pulsar.operations.hanging.evidence.EvidenceSearch;
 import io.ackrecovery.pulsar.operations.hanging.evidence.Examination;
+import io.ackrecovery.pulsar.operations.hanging.evidence.TransactionEvidence;
 import io.ackrecovery.store.hanging.Decision;
 import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.internal.TransactionCounter;
@@ -157,7 +157,7 @@ class EndingTest {
 
     /** Returns the steps, and the status of a refusal. */
     private String run(CoordinatorAnswer answer, String facts, Decision decision) {
-        Evidence evidence = new Evidence(
+        TransactionEvidence evidence = new TransactionEvidence(
                 Stream.of(facts.split(" ")).map(Fact::valueOf).collect(Collectors.toSet()),
                 List.copyOf(listed),
                 List.of());

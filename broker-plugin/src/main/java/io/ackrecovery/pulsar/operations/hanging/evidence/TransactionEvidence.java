@@ -22,27 +22,27 @@ import org.apache.pulsar.client.api.transaction.TxnID;
  * @param listed the participants that its coordinator has, if that is in this broker
  * @param searches one for each log that was to be searched
  */
-public record Evidence(Set<Fact> facts, List<Participant> listed, List<MarkerSearch.Result> searches) {
+public record TransactionEvidence(Set<Fact> facts, List<Participant> listed, List<MarkerSearch.Result> searches) {
 
-    public static Evidence of(Set<Fact> facts) {
-        return new Evidence(facts, List.of(), List.of());
+    public static TransactionEvidence of(Set<Fact> facts) {
+        return new TransactionEvidence(facts, List.of(), List.of());
     }
 
     public Ruling ruling() {
         return Ruling.of(facts);
     }
 
-    public Evidence and(Collection<Fact> more) {
-        return new Evidence(Fact.union(facts, more), listed, searches);
+    public TransactionEvidence and(Collection<Fact> more) {
+        return new TransactionEvidence(Fact.union(facts, more), listed, searches);
     }
 
-    Evidence with(List<Participant> participants) {
-        return new Evidence(facts, participants, searches)
+    TransactionEvidence with(List<Participant> participants) {
+        return new TransactionEvidence(facts, participants, searches)
                 .and(participants.stream().anyMatch(Participant::terminated) ? Set.of(Fact.TERMINATED) : Set.of());
     }
 
     /** Adds the holders whose logs were not searched. */
-    public Evidence andOpenIn(List<LoadedParticipant> holders) {
+    public TransactionEvidence andOpenIn(List<LoadedParticipant> holders) {
         return and(holders.stream()
                 .filter(holder -> logs(search -> true).noneMatch(holder.describe("holds it")::hasNameOf))
                 .flatMap(holder -> holder.facts(new Trace(true, Set.of())).stream())

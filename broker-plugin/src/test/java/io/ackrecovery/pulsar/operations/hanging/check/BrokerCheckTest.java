@@ -15,8 +15,8 @@ import io.ackrecovery.pulsar.operations.hanging.access.Calls;
 import io.ackrecovery.pulsar.operations.hanging.access.CoordinatorAnswer;
 import io.ackrecovery.pulsar.operations.hanging.access.Coordinators;
 import io.ackrecovery.pulsar.operations.hanging.access.LoadedParticipant;
-import io.ackrecovery.pulsar.operations.hanging.evidence.Evidence;
 import io.ackrecovery.pulsar.operations.hanging.evidence.EvidenceSearch;
+import io.ackrecovery.pulsar.operations.hanging.evidence.TransactionEvidence;
 import io.ackrecovery.pulsar.runtime.HangingSettings;
 import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.internal.TransactionCounter;
@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class HangingCheckTest {
+class BrokerCheckTest {
 
     private static final Duration INTERVAL = Duration.ofSeconds(15);
     private static final HangingSettings SETTINGS =
@@ -53,7 +53,7 @@ class HangingCheckTest {
     private static final TxnID ID = new TxnID(0, 5);
     private static final CoordinatorAnswer FORGOTTEN =
             new CoordinatorAnswer.Forgotten(Fact.FORGOTTEN, new TransactionCounter(1_000_000));
-    private static final Evidence UNDECIDED = Evidence.of(Set.of(Fact.FORGOTTEN));
+    private static final TransactionEvidence UNDECIDED = TransactionEvidence.of(Set.of(Fact.FORGOTTEN));
 
     private final Coordinators coordinators = mock(Coordinators.class);
     private final EvidenceSearch evidence = mock(EvidenceSearch.class);
@@ -63,9 +63,9 @@ class HangingCheckTest {
     private final MetadataStore store = MetadataStoreFactory.create(
             "memory:local", MetadataStoreConfig.builder().build());
     private final LongTransactions lists = new LongTransactions(store, new Calls(Runnable::run, Duration.ofMinutes(1)));
-    private final HangingCheck check = new HangingCheck(SETTINGS, () -> now, coordinators, evidence, lists);
+    private final BrokerCheck check = new BrokerCheck(SETTINGS, () -> now, coordinators, evidence, lists);
 
-    HangingCheckTest() throws MetadataStoreException {}
+    BrokerCheckTest() throws MetadataStoreException {}
 
     @AfterEach
     void closeStore() throws Exception {

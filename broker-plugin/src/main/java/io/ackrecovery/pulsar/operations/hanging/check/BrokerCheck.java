@@ -33,9 +33,9 @@ import org.slf4j.LoggerFactory;
  * Compares the open transactions of this broker's topics and subscriptions with their coordinators, and examines the
  * coordinators of this broker. Loads no topic, and ends nothing. Runs on the thread of {@link Calls}.
  */
-public final class HangingCheck {
+public final class BrokerCheck {
 
-    private static final Logger LOG = LoggerFactory.getLogger(HangingCheck.class);
+    private static final Logger LOG = LoggerFactory.getLogger(BrokerCheck.class);
     private static final int MAX_LISTED = 1000;
     private static final Comparator<TxnID> BY_ID =
             Comparator.comparingLong(TxnID::getMostSigBits).thenComparingLong(TxnID::getLeastSigBits);
@@ -53,7 +53,7 @@ public final class HangingCheck {
     private boolean hadLongUnknown;
     private boolean incomplete;
 
-    public HangingCheck(
+    public BrokerCheck(
             HangingSettings settings,
             InstantSource clock,
             Coordinators coordinators,
