@@ -5,50 +5,63 @@ import io.ackrecovery.supervisor.policy.Causes;
 import io.ackrecovery.supervisor.policy.FailurePolicy;
 import io.ackrecovery.supervisor.policy.Rule;
 import io.ackrecovery.supervisor.policy.Verdict;
+import java.util.EnumSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
 /**
  * The facts about a failure that its verdict depends on, whether the actor has reported or thrown it, or the target has
- * returned it. The other components are those of {@link RecoveryReport.Failed}.
+ * returned it.
  *
  * @param cause the exception whose class selects the rule
  * @param own the exception without our wrappers; empty if there is none, as after a timeout
  * @param obstacle why the recovery can neither continue nor complete; empty if it can
  * @param batchInDoubt the failure as reported, if the target has not said how much of its batch it has applied
- * @param unlistedCrash whether the actor has ended, and no row applies
+ * @param storage the servers whose return may let a retry succeed
  */
 record Failure(
         Throwable cause,
         Optional<Throwable> own,
         Optional<String> obstacle,
         Optional<TargetFailure> batchInDoubt,
-        boolean unlistedCrash,
-        boolean progressed,
-        boolean skippable,
-        boolean approved,
+        Set<Trait> traits,
         Set<String> storage) {
 
+    enum Trait {
+        /** The actor has ended, and no row of the policy applies. */
+        UNLISTED_CRASH,
+        /** The attempt got further than all earlier ones. */
+        PROGRESSED,
+        /** The recovery can continue without the data that it failed to read. */
+        SKIPPABLE,
+        /** An operator has approved the skip of exactly this data. */
+        APPROVED
+    }
+
     static Failure reported(RecoveryReport.Failed report, boolean progressed, FailurePolicy policy) {
+        Set<Trait> traits = progressed ? EnumSet.of(Trait.PROGRESSED) : EnumSet.noneOf(Trait.class);
+        if (report.skippable()) {
+            traits.add(Trait.SKIPPABLE);
+        }
+        if (report.approved()) {
+            traits.add(Trait.APPROVED);
+        }
         if (report.cause() instanceof TargetFailure target) {
-            return returned(report, target, progressed, policy);
+            return returned(report, target, traits, policy);
         }
         return new Failure(
                 report.cause(),
                 Optional.ofNullable(report.cause()),
                 Optional.empty(),
                 Optional.empty(),
-                false,
-                progressed,
-                report.skippable(),
-                report.approved(),
+                traits,
                 report.storage());
     }
 
     /** Only a row for the wrapper's own class lets a recovery go on at an unknown position; a catch-all does not. */
     private static Failure returned(
-            RecoveryReport.Failed report, TargetFailure target, boolean progressed, FailurePolicy policy) {
+            RecoveryReport.Failed report, TargetFailure target, Set<Trait> traits, FailurePolicy policy) {
         Throwable wrapper = report.cause();
         Throwable own = Objects.requireNonNullElse(wrapper.getCause(), wrapper);
         boolean wrapperListed = policy.listedClassOf(wrapper).equals(Optional.of(wrapper.getClass()));
@@ -64,22 +77,23 @@ record Failure(
                 Optional.ofNullable(wrapper.getCause()),
                 mayGoOn ? Optional.empty() : Optional.of("the target did not say how much of its batch it had applied"),
                 target.isPositionKnown() ? Optional.empty() : Optional.of(target),
-                false,
-                progressed,
-                ownRuleApplies && report.skippable(),
-                ownRuleApplies && report.approved(),
+                ownRuleApplies ? traits : withoutSkip(traits),
                 report.storage());
+    }
+
+    private static Set<Trait> withoutSkip(Set<Trait> traits) {
+        return traits.contains(Trait.PROGRESSED) ? Set.of(Trait.PROGRESSED) : Set.of();
     }
 
     static Failure thrown(Throwable thrown, Optional<String> obstacle, FailurePolicy policy) {
         Throwable own = thrown instanceof FatalErrorGuard.Caught caught ? caught.error() : thrown;
         if (policy.listedClassOf(own).isPresent()) {
-            return crash(own, Optional.of(own), obstacle, false);
+            return crash(own, Optional.of(own), obstacle, Set.of());
         }
         Throwable shown = thrown instanceof FatalErrorGuard.Caught
                 ? new IllegalStateException("the recovery's actor failed: " + Causes.text(own), own)
                 : thrown;
-        return crash(shown, Optional.of(own), obstacle, true);
+        return crash(shown, Optional.of(own), obstacle, Set.of(Trait.UNLISTED_CRASH));
     }
 
     static Failure actorStopped(Optional<String> obstacle) {
@@ -87,12 +101,28 @@ record Failure(
                 new IllegalStateException("the recovery's actor stopped unexpectedly"),
                 Optional.empty(),
                 obstacle,
-                true);
+                Set.of(Trait.UNLISTED_CRASH));
     }
 
     private static Failure crash(
-            Throwable cause, Optional<Throwable> own, Optional<String> obstacle, boolean unlisted) {
-        return new Failure(cause, own, obstacle, Optional.empty(), unlisted, false, false, false, Set.of());
+            Throwable cause, Optional<Throwable> own, Optional<String> obstacle, Set<Trait> traits) {
+        return new Failure(cause, own, obstacle, Optional.empty(), traits, Set.of());
+    }
+
+    boolean unlistedCrash() {
+        return traits.contains(Trait.UNLISTED_CRASH);
+    }
+
+    boolean progressed() {
+        return traits.contains(Trait.PROGRESSED);
+    }
+
+    boolean skippable() {
+        return traits.contains(Trait.SKIPPABLE);
+    }
+
+    boolean approved() {
+        return traits.contains(Trait.APPROVED);
     }
 
     /** Returns the cause with which the recovery stops if it cannot carry out this verdict; empty if it can. */
