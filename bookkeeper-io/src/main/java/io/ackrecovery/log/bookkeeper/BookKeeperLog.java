@@ -94,7 +94,7 @@ abstract class BookKeeperLog implements PendingAckLog, Budgeted.View {
         this.abandoned = Set.copyOf(abandoned);
         first = chain.nextValid(markDelete.next());
         lane = opener.lane(chain.log(), chain.bytes(first));
-        account = opener.batches().budget().newAccount(lane.priority());
+        account = opener.batches().budget().newAccount(lane.priority(), this::releaseOffloaded);
     }
 
     /** The ledger as currently listed; empty if it was trimmed or has no entries after the mark-delete position. */
@@ -249,10 +249,6 @@ abstract class BookKeeperLog implements PendingAckLog, Budgeted.View {
 
     @Override
     public final long reserve(long bytes) {
-        if (bytes == 0 && account.isOverdrawn() && !account.claim().isOpen()) {
-            // The attempt has ended. Other logs must not wait for its backoff.
-            releaseOffloaded();
-        }
         return account.reserve(bytes);
     }
 

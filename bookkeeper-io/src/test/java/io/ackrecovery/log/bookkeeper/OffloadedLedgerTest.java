@@ -137,7 +137,7 @@ class OffloadedLedgerTest {
     void callsAreSmallerWhileOthersHaveTheBudget() {
         IntStream.range(0, 100)
                 .forEach(other -> batches.budget()
-                        .newAccount(new Priority(false, 0, other))
+                        .newAccount(new Priority(false, 0, other), () -> {})
                         .reserve(PLENTY));
         OffloadedLedger ledger = ledger(Long.MAX_VALUE, 200_000, false);
 

@@ -28,7 +28,7 @@ final class TestReaders {
 
     /** The read of a tool, which keeps all entries. */
     static Claim claimIn(ReadBudget budget) {
-        return budget.newAccount(new Priority(false, 0, 0)).claim();
+        return budget.newAccount(new Priority(false, 0, 0), () -> {}).claim();
     }
 
     static Room anyRoom() {

@@ -2,15 +2,12 @@ package io.ackrecovery.store.replay;
 
 import com.google.common.collect.Sets;
 import io.ackrecovery.log.LogBatch;
-import io.ackrecovery.log.PendingAckLog;
-import io.ackrecovery.log.internal.budget.Account;
-import io.ackrecovery.log.internal.budget.Budgeted;
 import io.ackrecovery.log.internal.budget.ReadBudget;
+import io.ackrecovery.log.internal.budget.ReplayMemory;
 import io.ackrecovery.supervisor.policy.AttemptGivenUp;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.IdentityHashMap;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -33,8 +30,7 @@ final class BatchMemory {
 
     private final Setup setup;
     private final Replay replay;
-    private final PendingAckLog log;
-    private final Optional<Account> account;
+    private final ReplayMemory memory;
 
     /** The heap of each batch that is not applied yet, in bytes. */
     private final IdentityHashMap<LogBatch, Long> batches = new IdentityHashMap<>(4);
@@ -46,9 +42,7 @@ final class BatchMemory {
     BatchMemory(Setup setup, Replay replay) {
         this.setup = setup;
         this.replay = replay;
-        log = replay.slot().log();
-        account = Budgeted.accountOf(log);
-        account.ifPresent(own -> own.setParked(false));
+        memory = ReplayMemory.beginAttempt(replay.slot().log());
     }
 
     /**
@@ -63,11 +57,11 @@ final class BatchMemory {
         long entries = Math.max(1, Math.min(settings.maxBatchEntries(), settings.maxBatchBytes() / payloadPerEntry));
         long each = payloadPerEntry + ReadBudget.ENTRY_BYTES + (recordsPerEntry - 1) * ReadBudget.RECORD_BYTES;
         long held = held();
-        long fitting = (log.reserve(held + entries * each) - held) / each;
+        long fitting = (memory.reserve(held + entries * each) - held) / each;
         if (fitting < entries && !batches.isEmpty()) {
             return OptionalInt.empty();
         }
-        account.ifPresent(Account::beginRead);
+        memory.beginRead();
         return OptionalInt.of(
                 fitting >= entries ? settings.maxBatchBytes() : (int) Math.max(1, fitting * payloadPerEntry));
     }
@@ -101,7 +95,7 @@ final class BatchMemory {
     void keep(ReadAhead<?> reads, CurrentBatch<?> target) {
         Stream<LogBatch> kept = Stream.concat(reads.held(), target.held());
         batches.keySet().retainAll(kept.collect(Collectors.toCollection(Sets::newIdentityHashSet)));
-        account.ifPresent(own -> own.hold(held(), reads.isReading()));
+        memory.hold(held(), reads.isReading());
     }
 
     private long held() {
@@ -114,7 +108,11 @@ final class BatchMemory {
 
     /** Returns to the budget what no batch uses. */
     void releaseUnused() {
-        log.reserve(held());
+        memory.reserve(held());
+    }
+
+    void endAttempt() {
+        memory.endAttempt();
     }
 
     /** Other logs can use the room of a read that takes long. Its answer must then find new room. */
@@ -123,25 +121,24 @@ final class BatchMemory {
             releaseUnused();
         }
         if (wait == ReadDeadline.Wait.PARKED) {
-            account.ifPresent(own -> own.setParked(true));
+            memory.park();
         }
     }
 
     /** While the target has a batch. A blocked thread must not keep the logs of other threads from their large entries. */
     void watchOverdraft() {
-        if (account.filter(Account::isOverdrawn).isPresent()
-                && !setup.timers().isTimerActive(Message.Awaited.OVERDRAFT)) {
+        if (memory.isOverdrawn() && !setup.timers().isTimerActive(Message.Awaited.OVERDRAFT)) {
             setup.startDeadline(Message.Awaited.OVERDRAFT, PATIENCE.multipliedBy(1L + replay.yields()));
         }
     }
 
     boolean blocksOthers() {
-        return account.filter(Account::blocksOthers).isPresent();
+        return memory.blocksOthers();
     }
 
     /** The batch was withdrawn for other replays. Returns why the attempt ends, which is no failure. */
     AttemptGivenUp yieldToOthers() {
-        account.ifPresent(own -> own.yieldFor(PATIENCE.multipliedBy(1L << Math.min(MAX_DOUBLINGS, replay.yields()))));
+        memory.yieldFor(PATIENCE.multipliedBy(1L << Math.min(MAX_DOUBLINGS, replay.yields())));
         replay.onYielded();
         String why = "the target of log " + setup.logName() + " is busy, and other replays need its memory";
         AttemptGivenUp cause = new AttemptGivenUp(why);

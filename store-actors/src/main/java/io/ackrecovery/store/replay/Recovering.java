@@ -60,6 +60,7 @@ final class Recovering<R> extends ReplayPhase {
         if (target.isApplying() || reads.isReading()) {
             return this;
         }
+        memory.endAttempt();
         return failure == null
                 ? ConfirmingOwnership.atEnd(setup, replay, attempt)
                 : Gaps.afterFailure(this, failure, reads, deadline.wasHeldBack());

@@ -1,122 +1,69 @@
 package io.ackrecovery.log.internal.budget;
 
-import com.google.common.math.LongMath;
 import io.ackrecovery.log.internal.Priority;
+import io.ackrecovery.log.internal.budget.Parts.Charge;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** What one open log has of the {@link ReadBudget}, in bytes. Thread-safe. */
+/**
+ * What one open log has of the {@link ReadBudget}, in bytes. The public methods are for that log; its replay goes through
+ * {@link ReplayMemory}. Thread-safe.
+ */
 public final class Account {
 
-    final ReadBudget budget;
-    final Priority priority;
+    private final ReadBudget budget;
+    private final Parts parts;
+    private final Priority priority;
+    private final Runnable dropKeptEntries;
 
-    /** For what the replay holds or is about to read. */
+    /** What the replay was granted for the batches that it holds or is about to read. */
     private long reserved;
 
-    /** By the replay. */
-    private long held;
+    /** The batches that the replay has received and not yet applied. */
+    private long heldByReplay;
 
-    /** In the log's {@link Room}s, beyond what those have paid for. */
-    private long arrived;
+    /** The entries that have arrived in the log's {@link Room}s, beyond what those have prepaid. */
+    private long heldInRooms;
 
-    /** These three cover the reservation, or else what is held and has arrived. */
-    private long own;
+    /** Covers the reservation, or what is held if that is more. */
+    private Charge charge = Charge.NONE;
 
-    private long taken;
-    private long overdraft;
-
+    /** The read that the replay waits for. */
     private @Nullable Claim claim;
-    private long yieldsUntil;
-    boolean hasYielded;
+
+    private long yieldsUntilNanos;
+    private boolean hasYielded;
     private boolean isParked;
     private boolean isClosed;
 
-    Account(ReadBudget budget, Priority priority) {
+    Account(ReadBudget budget, Priority priority, Runnable dropKeptEntries) {
         this.budget = budget;
         this.priority = priority;
-        yieldsUntil = budget.timing.nanos();
+        this.dropKeptEntries = dropKeptEntries;
+        parts = budget.parts();
+        yieldsUntilNanos = budget.nanos();
     }
 
     /** Replaces the reservation, and returns how many of the bytes it has. Asking for more never loses any. */
     public long reserve(long bytes) {
         synchronized (budget) {
-            reserved = Math.min(bytes, capacity());
+            reserved = Math.min(bytes, parts.capacity(charge, isParked));
             settle();
             return reserved;
         }
     }
 
-    /** The replay is about to read. That read returns only what fits, and may wait for room. */
-    public void beginRead() {
-        synchronized (budget) {
-            claim = new Claim(this, true);
-        }
-    }
-
-    /** For a read of the log that begins now. Without {@link #beginRead}, it never waits, and keeps all entries. */
+    /** For a read of the log that begins now. One that no replay has announced never waits, and keeps all entries. */
     public Claim claim() {
         synchronized (budget) {
             return claim == null ? new Claim(this, false) : claim;
         }
     }
 
-    /**
-     * Records what the replay holds, whether it fits or not.
-     *
-     * @param isReading false if the bytes include the result of the latest read, or that read was given up
-     */
-    public void hold(long bytes, boolean isReading) {
-        Claim ended = null;
-        synchronized (budget) {
-            held = bytes;
-            if (!isReading && claim != null) {
-                ended = claim;
-                claim = null;
-                // What the read has paid for passes to the replay.
-                long paid = ended.leave();
-                taken += paid;
-                budget.used += paid;
-            }
-            settle();
-        }
-        if (ended != null) {
-            ended.cancelWait();
-        }
-        budget.resume();
-    }
-
-    /** Whether the attempt has given up its permit. Permits no longer bound the sum of the guaranteed parts then. */
-    public void setParked(boolean parked) {
-        synchronized (budget) {
-            isParked = parked;
-        }
-    }
-
+    /** Whether the replay's read waits for room. */
     public boolean isWaiting() {
         synchronized (budget) {
-            return claim != null && !claim.room.isDone();
-        }
-    }
-
-    public boolean isOverdrawn() {
-        synchronized (budget) {
-            return overdraft > 0;
-        }
-    }
-
-    /** Whether a read waits for the overdraft that this log has. */
-    public boolean blocksOthers() {
-        synchronized (budget) {
-            return overdraft > 0 && budget.isAwaited();
-        }
-    }
-
-    /** Leaves the overdraft to other logs for this time, unless none uses it. */
-    public void yieldFor(Duration pause) {
-        synchronized (budget) {
-            yieldsUntil = budget.timing.nanos() + pause.toNanos();
-            hasYielded = true;
+            return claim != null && claim.isWaiting();
         }
     }
 
@@ -128,55 +75,125 @@ public final class Account {
         hold(0, false);
     }
 
+    // ReplayMemory calls and explains the following methods.
+
+    void beginRead() {
+        synchronized (budget) {
+            claim = new Claim(this, true);
+        }
+    }
+
+    void hold(long bytes, boolean isReading) {
+        Claim ended = null;
+        synchronized (budget) {
+            heldByReplay = bytes;
+            if (!isReading && claim != null) {
+                ended = claim;
+                claim = null;
+                // What the read has prepaid passes to the replay, which now holds its entries.
+                charge = parts.takeOver(charge, ended.leave());
+            }
+            settle();
+        }
+        if (ended != null) {
+            ended.cancelWait();
+        }
+        budget.resume();
+    }
+
+    void park() {
+        synchronized (budget) {
+            isParked = true;
+        }
+    }
+
+    void unpark() {
+        synchronized (budget) {
+            isParked = false;
+        }
+    }
+
+    boolean isOverdrawn() {
+        synchronized (budget) {
+            return charge.overdraft() > 0;
+        }
+    }
+
+    boolean blocksOthers() {
+        synchronized (budget) {
+            return isOverdrawn() && budget.isOverdraftAwaited();
+        }
+    }
+
+    void yieldFor(Duration pause) {
+        synchronized (budget) {
+            yieldsUntilNanos = budget.nanos() + pause.toNanos();
+            hasYielded = true;
+        }
+    }
+
+    void returnOverdraft() {
+        if (isOverdrawn()) {
+            dropKeptEntries.run();
+        }
+    }
+
+    // The callers of the following methods hold the budget's monitor.
+
+    ReadBudget budget() {
+        return budget;
+    }
+
+    Priority priority() {
+        return priority;
+    }
+
+    boolean hasYielded() {
+        return hasYielded;
+    }
+
     boolean awaits(@Nullable Claim read) {
         return read != null && read == claim;
     }
 
     /** Whether the log leaves the overdraft to others: after it has yielded, or while its target still has entries. */
     boolean standsBack() {
-        return held > 0 || (budget.overdraft > 0 && yieldsUntil - budget.timing.nanos() > 0);
+        return heldByReplay > 0 || (parts.overdraftInUse() > 0 && yieldsUntilNanos - budget.nanos() > 0);
     }
 
     boolean mayOverdraw() {
-        return budget.overdraft < ReadBudget.MAX_OVERDRAFT && !standsBack();
+        return parts.overdraftInUse() < ReadBudget.MAX_OVERDRAFT && !standsBack();
     }
 
+    /** Whether the log can hold this much more without an overdraft. */
     boolean fits(long more) {
-        return held + arrived + more <= capacity();
+        return held() + more <= parts.capacity(charge, isParked);
     }
 
     boolean tryReserveMore(long bytes) {
         boolean fits = fits(bytes);
         if (fits) {
-            reserve(held + arrived + bytes);
+            reserve(held() + bytes);
         }
         return fits;
     }
 
+    void cancelReservation() {
+        reserved = 0;
+        settle();
+    }
+
     /** The caller must {@link #settle}. */
-    void addArrived(long bytes) {
-        arrived += bytes;
+    void changeHeldInRooms(long difference) {
+        heldInRooms += difference;
     }
 
-    private long capacity() {
-        return LongMath.saturatedAdd(guaranteed(), budget.shareFor(taken));
-    }
-
-    private long guaranteed() {
-        return isParked && budget.usedOfGuaranteed >= budget.shared() ? own : budget.guaranteed;
-    }
-
-    /** Divides what the log needs among the three parts. */
+    /** Brings the charge up to date with what the log has reserved and holds. */
     void settle() {
-        long needed = isClosed ? 0 : Math.max(reserved, held + arrived);
-        long newOwn = Math.min(needed, guaranteed());
-        long newTaken = Math.min(needed - newOwn, budget.shareFor(taken));
-        long newOverdraft = needed - newOwn - newTaken;
-        budget.usedOfGuaranteed += newOwn - own;
-        budget.used += newTaken - taken;
-        budget.overdraft += newOverdraft - overdraft;
-        own = newOwn;
-        taken = newTaken;
-        overdraft = newOverdraft;
+        charge = parts.recharge(charge, isClosed ? 0 : Math.max(reserved, held()), isParked);
+    }
+
+    private long held() {
+        return heldByReplay + heldInRooms;
     }
 }

@@ -1,6 +1,8 @@
 package io.ackrecovery.log.internal.budget;
 
+import io.ackrecovery.log.internal.Priority;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -9,19 +11,24 @@ import java.util.concurrent.RejectedExecutionException;
 /** One read of a log, until its replay has the result or has given it up. Thread-safe. */
 public final class Claim {
 
-    final Account account;
-    final long number;
+    /** The order in which waiting reads get room. */
+    static final Comparator<Claim> ORDER = Comparator.<Claim, Boolean>comparing(claim -> claim.hasYielded)
+            .thenComparing(claim -> claim.account.priority(), Priority.ORDER)
+            .thenComparingLong(claim -> claim.number);
+
+    private final Account account;
+    private final long number;
 
     /** False for a read that no replay has announced, such as that of a tool. */
-    final boolean isLimited;
+    private final boolean isLimited;
 
     /** The log's target may be blocked, so its reads come last. */
-    final boolean hasYielded;
+    private final boolean hasYielded;
 
-    /** Not done while the read waits for so many bytes. */
-    volatile CompletableFuture<Void> room = CompletableFuture.completedFuture(null);
+    /** Completes when the read has room for {@link #awaitedBytes}. Done unless the read waits. */
+    private volatile CompletableFuture<Void> resumption = CompletableFuture.completedFuture(null);
 
-    long wanted;
+    private long awaitedBytes;
 
     private final ReadBudget budget;
     private final List<Room> rooms = new ArrayList<>(1);
@@ -29,9 +36,9 @@ public final class Claim {
     Claim(Account account, boolean isLimited) {
         this.account = account;
         this.isLimited = isLimited;
-        budget = account.budget;
-        hasYielded = account.hasYielded;
-        number = ++budget.lastClaim;
+        budget = account.budget();
+        hasYielded = account.hasYielded();
+        number = budget.nextClaimNumber();
     }
 
     /** Whether a replay waits for this read. */
@@ -51,12 +58,12 @@ public final class Claim {
     /**
      * For a request in advance; empty if the bytes do not fit.
      *
-     * @param held what the log has in advance already
+     * @param hasInAdvance what the log has in advance already
      */
-    public Optional<Room> roomInAdvance(long bytes, long held) {
+    public Optional<Room> roomInAdvance(long bytes, long hasInAdvance) {
         synchronized (budget) {
             Room created = new Room(account, isLimited, true);
-            return created.tryPayInAdvance(bytes, held) ? Optional.of(created) : Optional.empty();
+            return created.tryPrepayInAdvance(bytes, hasInAdvance) ? Optional.of(created) : Optional.empty();
         }
     }
 
@@ -73,7 +80,7 @@ public final class Claim {
     public CompletableFuture<Void> awaitRoomFor(long payloadBytes) {
         long bytes = payloadBytes + ReadBudget.ENTRY_BYTES;
         synchronized (budget) {
-            if (account.fits(bytes) || (account.mayOverdraw() && !budget.isAwaited())) {
+            if (account.fits(bytes) || (account.mayOverdraw() && !budget.isOverdraftAwaited())) {
                 return CompletableFuture.completedFuture(null);
             }
         }
@@ -99,13 +106,29 @@ public final class Claim {
                 return CompletableFuture.failedFuture(abandoned());
             }
             leave();
-            account.reserve(0);
-            wanted = bytes;
-            room = awaited;
+            account.cancelReservation();
+            awaitedBytes = bytes;
+            resumption = awaited;
             budget.enqueue(this);
         }
         budget.resume();
         return awaited;
+    }
+
+    Account account() {
+        return account;
+    }
+
+    long awaitedBytes() {
+        return awaitedBytes;
+    }
+
+    CompletableFuture<Void> resumption() {
+        return resumption;
+    }
+
+    boolean isWaiting() {
+        return !resumption.isDone();
     }
 
     /** Leaves the queue and the rooms. Returns how much of the shared part that has freed. The caller must settle. */
@@ -121,8 +144,8 @@ public final class Claim {
 
     /** Call this without the monitor. */
     void cancelWait() {
-        if (!room.isDone()) {
-            room.completeExceptionally(abandoned());
+        if (isWaiting()) {
+            resumption.completeExceptionally(abandoned());
         }
     }
 

@@ -3,7 +3,6 @@ package io.ackrecovery.log.internal.budget;
 import io.ackrecovery.log.internal.Priority;
 import io.ackrecovery.log.internal.Timing;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
@@ -23,7 +22,8 @@ import java.util.concurrent.TimeUnit;
  *       have arrived, so it empties without any help from storage.
  * </ul>
  *
- * <p>The queue is bounded by the logs, each of which has one read. Thread-safe, and calls nothing under its monitor.
+ * <p>{@link Parts} counts them, and this class has the queue of the reads that wait. It is bounded by the logs, each
+ * of which has one read. Thread-safe, and calls nothing under its monitor.
  */
 public final class ReadBudget {
 
@@ -44,62 +44,52 @@ public final class ReadBudget {
 
     private static final long TICK = TimeUnit.MILLISECONDS.toNanos(200);
 
-    final Timing timing;
-    final long guaranteed;
-    private final long shared;
-    private final long maxInAdvance;
-
-    private final NavigableSet<Claim> waiting =
-            new TreeSet<>(Comparator.<Claim, Boolean>comparing(claim -> claim.hasYielded)
-                    .thenComparing(claim -> claim.account.priority, Priority.ORDER)
-                    .thenComparingLong(claim -> claim.number));
+    private final Timing timing;
+    private final Parts parts;
+    private final NavigableSet<Claim> waiting = new TreeSet<>(Claim.ORDER);
 
     /** The reads that were resumed for the overdraft. They hold back others only until the next tick, since they may hang. */
     private final Set<Claim> resumed = new HashSet<>();
 
-    /** Of the shared part, like {@link #inAdvance}, which it includes. */
-    long used;
-
-    long inAdvance;
-    long usedOfGuaranteed;
-    long overdraft;
-    long lastClaim;
+    private long lastClaimNumber;
     private boolean ticking;
 
     /** See {@code ReadSettings} for the sizes. */
     public ReadBudget(long maxInAdvance, long shared, long guaranteed, Timing timing) {
-        this.maxInAdvance = maxInAdvance;
-        this.shared = shared;
-        this.guaranteed = guaranteed;
         this.timing = timing;
+        parts = new Parts(guaranteed, shared, maxInAdvance);
     }
 
-    public Account newAccount(Priority log) {
-        return new Account(this, log);
+    /** @param dropKeptEntries releases the entries that the log keeps for its next read; runs without the monitor */
+    public Account newAccount(Priority log, Runnable dropKeptEntries) {
+        return new Account(this, log, dropKeptEntries);
     }
 
+    /** The size of the shared part. */
     public long shared() {
-        return shared;
+        return parts.sharedSize();
     }
 
     /** What is held or reserved, in all three parts. */
     public synchronized long total() {
-        return usedOfGuaranteed + used + overdraft;
+        return parts.totalInUse();
     }
 
-    /** How much of the shared part a holder can have, if it has this much now. */
-    long shareFor(long taken) {
-        return Math.max(taken, (shared - used + taken) / 2);
+    Parts parts() {
+        return parts;
     }
 
-    /** @param held what the log has in advance already */
-    boolean fitsInAdvance(long bytes, long held) {
-        return held + bytes <= Math.min(maxInAdvance - inAdvance, shared - used) - bytes;
+    long nanos() {
+        return timing.nanos();
+    }
+
+    long nextClaimNumber() {
+        return ++lastClaimNumber;
     }
 
     /** Whether a read would be resumed if the overdraft had room. */
-    boolean isAwaited() {
-        return waiting.stream().anyMatch(claim -> !claim.account.standsBack());
+    boolean isOverdraftAwaited() {
+        return waiting.stream().anyMatch(claim -> !claim.account().standsBack());
     }
 
     void enqueue(Claim claim) {
@@ -127,10 +117,10 @@ public final class ReadBudget {
             }
             for (Iterator<Claim> queue = waiting.iterator(); queue.hasNext(); ) {
                 Claim claim = queue.next();
-                if (claim.account.tryReserveMore(claim.wanted) || tryResumeForOverdraft(claim)) {
+                if (claim.account().tryReserveMore(claim.awaitedBytes()) || tryResumeForOverdraft(claim)) {
                     queue.remove();
-                    ready.add(claim.room);
-                } else if (!isTick && !claim.account.standsBack()) {
+                    ready.add(claim.resumption());
+                } else if (!isTick && !claim.account().standsBack()) {
                     break;
                 }
             }
@@ -144,8 +134,12 @@ public final class ReadBudget {
     }
 
     private boolean tryResumeForOverdraft(Claim claim) {
-        return claim.account.mayOverdraw()
-                && overdraft + resumed.stream().mapToLong(other -> other.wanted).sum() < MAX_OVERDRAFT
+        return claim.account().mayOverdraw()
+                && parts.overdraftInUse()
+                                + resumed.stream()
+                                        .mapToLong(Claim::awaitedBytes)
+                                        .sum()
+                        < MAX_OVERDRAFT
                 && resumed.add(claim);
     }
 }

@@ -16,29 +16,34 @@ public final class Room {
     /** The latest read that has waited for the request. */
     private @Nullable Claim claim;
 
-    /** From the shared part. */
-    private long paid;
+    /** What the room itself has taken from the shared part. */
+    private long prepaid;
 
-    /** To the account. */
-    private long charged;
+    /** What the entries take beyond that. It counts towards the log's account. */
+    private long chargedToAccount;
 
+    /** The heap of the entries that were added. */
     private long filled;
+
     private long largestDropped;
+
+    /** The creator until it releases the room, and each read that has waited for it and not ended. */
     private int holders = 1;
+
     private boolean isReleased;
 
     Room(Account account, boolean isLimited, boolean isInAdvance) {
         this.account = account;
         this.isLimited = isLimited;
         this.isInAdvance = isInAdvance;
-        budget = account.budget;
+        budget = account.budget();
     }
 
     /** Takes up to this many bytes of the shared part, and returns how many. Only once, before the request is sent. */
     public long reserve(long bytes) {
         synchronized (budget) {
-            pay(holders == 0 ? 0 : Math.min(bytes, budget.shareFor(0)));
-            return paid;
+            prepay(holders == 0 ? 0 : Math.min(bytes, budget.parts().sharedLimit(0)));
+            return prepaid;
         }
     }
 
@@ -53,7 +58,7 @@ public final class Room {
         }
         long bytes = (long) payloadBytes + ReadBudget.ENTRY_BYTES;
         synchronized (budget) {
-            long lacking = filled + bytes - paid - charged;
+            long lacking = filled + bytes - prepaid - chargedToAccount;
             if (holders > 0 && (lacking <= 0 || tryGrow(lacking, mayOverdraw))) {
                 filled += bytes;
                 return true;
@@ -65,13 +70,13 @@ public final class Room {
 
     private boolean tryGrow(long bytes, boolean mayOverdraw) {
         if (isInAdvance && claim == null) {
-            return tryPayInAdvance(bytes, paid);
+            return tryPrepayInAdvance(bytes, prepaid);
         }
         if (!account.fits(bytes) && !(mayOverdraw && account.awaits(claim) && account.mayOverdraw())) {
             return false;
         }
-        charged += bytes;
-        account.addArrived(bytes);
+        chargedToAccount += bytes;
+        account.changeHeldInRooms(bytes);
         account.settle();
         return true;
     }
@@ -87,18 +92,17 @@ public final class Room {
         }
     }
 
-    boolean tryPayInAdvance(long bytes, long held) {
-        boolean fits = budget.fitsInAdvance(bytes, held);
+    boolean tryPrepayInAdvance(long bytes, long hasInAdvance) {
+        boolean fits = budget.parts().fitsInAdvance(bytes, hasInAdvance);
         if (fits) {
-            pay(bytes);
+            prepay(bytes);
         }
         return fits;
     }
 
-    private void pay(long bytes) {
-        paid += bytes;
-        budget.used += bytes;
-        budget.inAdvance += isInAdvance ? bytes : 0;
+    private void prepay(long bytes) {
+        prepaid += bytes;
+        budget.parts().prepay(bytes, isInAdvance);
     }
 
     boolean tryRetainFor(Claim read) {
@@ -115,9 +119,10 @@ public final class Room {
         if (--holders > 0) {
             return 0;
         }
-        long freed = paid;
-        pay(-paid);
-        account.addArrived(-charged);
+        long freed = prepaid;
+        prepaid = 0;
+        budget.parts().refund(freed, isInAdvance);
+        account.changeHeldInRooms(-chargedToAccount);
         return freed;
     }
 

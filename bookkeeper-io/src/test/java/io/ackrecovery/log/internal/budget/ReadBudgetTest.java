@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ackrecovery.log.internal.Priority;
 import io.ackrecovery.log.internal.VirtualTiming;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
@@ -22,7 +23,7 @@ class ReadBudgetTest {
     private long logs;
 
     private Account account() {
-        return budget.newAccount(new Priority(false, 100, ++logs));
+        return budget.newAccount(new Priority(false, 100, ++logs), () -> {});
     }
 
     private Account reading() {
@@ -96,6 +97,50 @@ class ReadBudgetTest {
     }
 
     @Test
+    void onlyTheEndOfAnAttemptDropsTheEntriesThatItsLogKeepsInTheOverdraft() {
+        List<Room> kept = new ArrayList<>();
+        Account account = budget.newAccount(new Priority(false, 0, 0), () -> kept.forEach(Room::release));
+        account.beginRead();
+        kept.add(account.claim().newRoom());
+        assertThat(kept.get(0).tryAdd(LARGE, true)).isTrue();
+        account.hold(0, false);
+        account.reserve(0);
+        assertThat(account.isOverdrawn()).isTrue();
+
+        account.returnOverdraft();
+
+        assertThat(budget.total()).isZero();
+    }
+
+    /** The example in docs/development/reading.md. */
+    @Test
+    void eachLogGetsHalfOfWhatIsFreeAndALargeEntryTheOverdraft() {
+        int kib = 1 << 10;
+        ReadBudget node = new ReadBudget(0, 8192 * kib, 64 * kib, time);
+        List<Account> accounts = LongStream.range(0, 5)
+                .mapToObj(log -> node.newAccount(new Priority(false, 0, log), () -> {}))
+                .toList();
+        assertThat(accounts.subList(0, 2))
+                .extracting(account -> account.reserve(3136 * kib) / kib)
+                .containsExactly(3136L, 2624L);
+
+        accounts.subList(2, 5).forEach(Account::beginRead);
+        int entry = 5120 * kib - ReadBudget.ENTRY_BYTES;
+        assertThat(receive(accounts.get(2), entry)).isTrue();
+        assertThat(node.parts().overdraftInUse() / kib).isEqualTo(3776);
+        assertThat(receive(accounts.get(3), entry)).isTrue();
+        assertThat(node.parts().overdraftInUse() / kib).isEqualTo(8192);
+        assertThat(receive(accounts.get(4), entry)).isFalse();
+        CompletableFuture<Void> wait = accounts.get(4).claim().awaitRoomForDropped();
+        assertThat(wait).isNotDone();
+
+        accounts.get(2).hold(0, false);
+
+        assertThat(wait).isCompleted();
+        assertThat(node.parts().overdraftInUse() / kib).isEqualTo(4416);
+    }
+
+    @Test
     void aToolNeverWaits() {
         fillOverdraft();
         Account tool = account();
@@ -141,7 +186,7 @@ class ReadBudgetTest {
     void logsWithoutPermitsDoNotMultiplyTheGuaranteedParts() {
         for (int log = 0; log < 1_000; log++) {
             Account parked = account();
-            parked.setParked(true);
+            parked.park();
             parked.reserve(GUARANTEED);
         }
 
@@ -191,7 +236,7 @@ class ReadBudgetTest {
     @Test
     void withoutALimitEverythingIsGranted() {
         assertThat(new ReadBudget(0, Long.MAX_VALUE, Long.MAX_VALUE, time)
-                        .newAccount(new Priority(false, 0, 0))
+                        .newAccount(new Priority(false, 0, 0), () -> {})
                         .reserve(1L << 40))
                 .isEqualTo(1L << 40);
     }
