@@ -115,7 +115,7 @@ class ReadBudgetTest {
     /** The example in docs/development/reading.md. */
     @Test
     void eachLogGetsHalfOfWhatIsFreeAndALargeEntryTheOverdraft() {
-        int kib = 1 << 10;
+        long kib = 1 << 10;
         ReadBudget node = new ReadBudget(0, 8192 * kib, 64 * kib, time);
         List<Account> accounts = LongStream.range(0, 5)
                 .mapToObj(log -> node.newAccount(new Priority(false, 0, log), () -> {}))
@@ -125,7 +125,7 @@ class ReadBudgetTest {
                 .containsExactly(3136L, 2624L);
 
         accounts.subList(2, 5).forEach(Account::beginRead);
-        int entry = 5120 * kib - ReadBudget.ENTRY_BYTES;
+        int entry = (5120 << 10) - ReadBudget.ENTRY_BYTES;
         assertThat(receive(accounts.get(2), entry)).isTrue();
         assertThat(node.parts().overdraftInUse() / kib).isEqualTo(3776);
         assertThat(receive(accounts.get(3), entry)).isTrue();
