@@ -15,12 +15,12 @@ import io.ackrecovery.pulsar.brokers.WebLink;
 import io.ackrecovery.pulsar.compat.StockInternals;
 import io.ackrecovery.pulsar.logs.StoredDecisions;
 import io.ackrecovery.pulsar.logs.TxnIds;
-import io.ackrecovery.pulsar.operations.hanging.access.Calls;
 import io.ackrecovery.pulsar.operations.hanging.access.CoordinatorLoader;
 import io.ackrecovery.pulsar.operations.hanging.access.Coordinators;
 import io.ackrecovery.pulsar.operations.hanging.access.LoadedParticipant;
 import io.ackrecovery.pulsar.operations.hanging.access.ParticipantLocks;
 import io.ackrecovery.pulsar.operations.hanging.access.Participants;
+import io.ackrecovery.pulsar.operations.hanging.access.PulsarCalls;
 import io.ackrecovery.pulsar.operations.hanging.access.Requests;
 import io.ackrecovery.pulsar.operations.hanging.access.UnloadedLogs;
 import io.ackrecovery.pulsar.operations.hanging.check.BrokerCheck;
@@ -127,7 +127,7 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
         this.clock = clock;
         this.apiBase = apiBase;
         this.usesTls = usesTls;
-        Calls calls = new Calls(thread, settings.timeout());
+        PulsarCalls calls = new PulsarCalls(thread, settings.timeout());
         UnloadedLogs unloaded = new UnloadedLogs(broker, calls);
         coordinators = new Coordinators(broker, calls, new CoordinatorLoader(broker, calls, unloaded, link));
         search = new EvidenceSearch(

@@ -37,7 +37,7 @@ import org.apache.pulsar.compaction.Compactor;
  * has Pulsar's format, and may repeat keys until the next compaction. One write of the compactor's cursor puts it in
  * use, and no ledger with data is deleted, so this can end anywhere and be repeated.
  */
-record CompactedRepair(Survey survey, AllBrokers brokers, Account account) {
+record CompactedRepair(Survey survey, AllBrokers brokers, RepairJournal journal) {
 
     /** The password and digest of every compacted ledger. */
     static final ManagedLedgerConfig COMPACTOR =
@@ -70,9 +70,9 @@ record CompactedRepair(Survey survey, AllBrokers brokers, Account account) {
             Work.await(survey.client().newDeleteLedgerOp().withLedgerId(copy).execute());
             throw new CompletionException(new IOException("the topic was trimmed meanwhile"));
         }
-        old.ifPresent(new LedgerRepair(survey, brokers, account)::save);
+        old.ifPresent(new LedgerRepair(survey, brokers, journal)::save);
         link(damage, copy, horizon);
-        account.replaced(damage);
+        journal.replaced(damage);
     }
 
     /** Points the compactor's cursor to a ledger. Fails if a broker that has loaded the topic meanwhile undoes that. */
@@ -90,7 +90,7 @@ record CompactedRepair(Survey survey, AllBrokers brokers, Account account) {
         if (Work.await(stored.compactedLedger(damage.managedLedger())).orElse(-1L) < ledger) {
             throw new CompletionException(new IOException("a broker has overwritten the cursor of the compaction"));
         }
-        account.did(damage, "put compacted ledger " + ledger + " in use up to " + horizon);
+        journal.did(damage, "put compacted ledger " + ledger + " in use up to " + horizon);
     }
 
     /** A deleted ledger has no entries. */

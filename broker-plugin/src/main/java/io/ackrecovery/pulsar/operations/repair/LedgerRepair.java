@@ -32,7 +32,7 @@ import org.apache.pulsar.compaction.Compactor;
  * cannot recover is fenced and closed after the last entry that any bookie has. Each write is conditional, and the loss
  * is recorded before the ledger is closed, so the repair can end anywhere and be repeated.
  */
-record LedgerRepair(Survey survey, AllBrokers brokers, Account account) {
+record LedgerRepair(Survey survey, AllBrokers brokers, RepairJournal journal) {
 
     static final String SAVED = "/ack-recovery/saved-ledgers/";
 
@@ -59,7 +59,7 @@ record LedgerRepair(Survey survey, AllBrokers brokers, Account account) {
     private void mendCursors(Damage damage) {
         damage.compacted()
                 .filter(Compacted::isUnlinked)
-                .ifPresent(compacted -> new CompactedRepair(survey, brokers, account)
+                .ifPresent(compacted -> new CompactedRepair(survey, brokers, journal)
                         .link(damage, compacted.ledger().ledger(), compacted.horizon()));
         // A later stage replaces the compactor's cursor together with a lost compacted ledger. The topic of snapshot
         // segments needs its cursor now, because Pulsar must load that topic to delete it.
@@ -67,10 +67,10 @@ record LedgerRepair(Survey survey, AllBrokers brokers, Account account) {
         damage.cursors().forEach((cursor, loss) -> {
             Damage part = Damage.none(damage.log()).withCursor(cursor, loss);
             if (isReplaced && cursor.equals(Compactor.COMPACTION_SUBSCRIPTION)) {
-                account.gaveUp(part, "gave up the state of cursor " + cursor);
+                journal.gaveUp(part, "gave up the state of cursor " + cursor);
             } else {
                 rewindCursor(damage, cursor, loss.ledger());
-                account.gaveUp(part, "returned cursor " + cursor + " to its last state with a copy");
+                journal.gaveUp(part, "returned cursor " + cursor + " to its last state with a copy");
             }
         });
     }
@@ -141,7 +141,7 @@ record LedgerRepair(Survey survey, AllBrokers brokers, Account account) {
                 Optional.empty());
         Work.await(stored.format()
                 .rollOver(stored.metaStore(), damage.managedLedger(), counted, empty.getId(), properties));
-        account.did(damage, "appended the empty ledger " + empty.getId());
+        journal.did(damage, "appended the empty ledger " + empty.getId());
     }
 
     /** Returns a cursor to its last state that has a copy, in its ledger or else in the metadata store. */
@@ -164,7 +164,7 @@ record LedgerRepair(Survey survey, AllBrokers brokers, Account account) {
 
         lost.schemas().forEach(this::save);
         Work.await(SchemaLedgers.drop(survey.store(), lost.managedLedger(), lost.schemas()));
-        account.gaveUp(lost, "dropped the versions of the schema in the ledgers " + lost.schemas());
+        journal.gaveUp(lost, "dropped the versions of the schema in the ledgers " + lost.schemas());
         lost.schemas()
                 .forEach(ledger -> Work.await(
                         survey.client().newDeleteLedgerOp().withLedgerId(ledger).execute()));
@@ -177,7 +177,7 @@ record LedgerRepair(Survey survey, AllBrokers brokers, Account account) {
     private void record(Damage damage, LedgerLoss loss, long firstLedger) {
         if (damage.kind().isSystemTopic()) {
             // Its entries stay missing until a new compacted ledger replaces them.
-            account.gaveUp(damage.log(), new LedgerLoss(loss.ledger(), new BitSet(), loss.lastEntry(), loss.end()));
+            journal.gaveUp(damage.log(), new LedgerLoss(loss.ledger(), new BitSet(), loss.lastEntry(), loss.end()));
             return;
         }
         if (!loss.losesEntries()) {
@@ -187,7 +187,7 @@ record LedgerRepair(Survey survey, AllBrokers brokers, Account account) {
             Losses after = before.from(firstLedger).withGone(loss.ledger(), loss.gone());
             return loss.end() == End.LOST ? after.withEnd(loss.ledger(), loss.lastEntry() + 1) : after;
         }));
-        account.gaveUp(damage.log(), loss);
+        journal.gaveUp(damage.log(), loss);
     }
 
     /** Afterwards a writer can neither change the ensemble nor add to a running bookie. */
@@ -214,7 +214,7 @@ record LedgerRepair(Survey survey, AllBrokers brokers, Account account) {
         LedgerMetadata ledger = fenced.getValue();
         Versioned<LedgerMetadata> closed =
                 Work.await(LedgerEnd.close(survey.client(), fenced, lastEntry, lengthUpTo(ledger, lastEntry)));
-        account.did(damage, "closed ledger " + ledger.getLedgerId() + " with " + (lastEntry + 1) + " entries");
+        journal.did(damage, "closed ledger " + ledger.getLedgerId() + " with " + (lastEntry + 1) + " entries");
         return closed.getValue();
     }
 

@@ -7,7 +7,7 @@ import io.ackrecovery.log.bookkeeper.StoredMetadata;
 import io.ackrecovery.log.internal.loss.RegisteredBookies;
 import io.ackrecovery.log.survey.FoundLog;
 import io.ackrecovery.pulsar.operations.diagnose.BookieFacts;
-import io.ackrecovery.pulsar.operations.hanging.access.Calls;
+import io.ackrecovery.pulsar.operations.hanging.access.PulsarCalls;
 import io.ackrecovery.pulsar.operations.hanging.access.UnloadedLogs;
 import io.ackrecovery.pulsar.operations.repair.Damage.Trait;
 import io.ackrecovery.pulsar.operations.repair.RepairReport.State;
@@ -46,7 +46,7 @@ final class Repair {
     private final List<String> problems = new ArrayList<>();
     private List<FoundLog> scope = List.of();
     private Plan plan = new Plan(List.of());
-    private final Account account;
+    private final RepairJournal journal;
 
     /** The damage that remained when the logs were last examined. */
     private Plan rest = plan;
@@ -76,7 +76,7 @@ final class Repair {
         this.brokers = brokers;
         this.coordinatorLoader = coordinatorLoader;
         this.work = work;
-        account = new Account(brokers.operator());
+        journal = new RepairJournal(brokers.operator());
     }
 
     RepairReport run(String id) {
@@ -87,7 +87,7 @@ final class Repair {
             } else if (problems.isEmpty()) {
                 state = State.INCOMPLETE;
                 RepairSteps steps =
-                        new RepairSteps(survey, brokers, broker.getAdminClient(), coordinatorLoader, account);
+                        new RepairSteps(survey, brokers, broker.getAdminClient(), coordinatorLoader, journal);
                 problems.addAll(steps.run(plan, scope));
                 check(survey, steps.loaded());
                 state = problems.isEmpty() ? State.REPAIRED : State.INCOMPLETE;
@@ -106,14 +106,14 @@ final class Repair {
     /** A preview or refusal reports the planned losses and steps. Once the repair has begun, it reports the actual ones. */
     private RepairReport report(String id) {
         boolean hasBegun = state == State.INCOMPLETE || state == State.REPAIRED;
-        Plan lost = hasBegun ? new Plan(account.losses()) : plan;
+        Plan lost = hasBegun ? new Plan(journal.losses()) : plan;
         List<String> consequences = new ArrayList<>(lost.consequences());
         named.filter(bookies -> !bookies.running().isEmpty())
                 .ifPresent(bookies -> consequences.add(0, RepairAdvice.mayBeCut(bookies.running())));
         List<Advice.Step> next = new ArrayList<>(rest.decisions());
         next.addAll(plan.checks());
         next.addAll(plan.ignored(request.compacted()));
-        new Plan(account.losses())
+        new Plan(journal.losses())
                 .topicsThatAre(Trait.SEVERAL_SCHEMAS)
                 .forEach(topic -> next.add(RepairAdvice.forSchema(TopicNames.withoutPartition(topic))));
         next.addAll(unchecked.values());
@@ -132,7 +132,7 @@ final class Repair {
                 plan.topicsThatAre(Trait.REPAIRED),
                 candidates(hasBegun),
                 consequences,
-                (hasBegun ? account.steps() : plan.steps())
+                (hasBegun ? journal.steps() : plan.steps())
                         .stream().map(step -> step + ".").toList(),
                 unrepaired(),
                 problems,
@@ -158,7 +158,7 @@ final class Repair {
     }
 
     private Survey examine() {
-        UnloadedLogs unloaded = new UnloadedLogs(broker, new Calls(work.reader(), Work.TIMEOUT));
+        UnloadedLogs unloaded = new UnloadedLogs(broker, new PulsarCalls(work.reader(), Work.TIMEOUT));
         // First, because the brokers report a payload processor only as a provider that has no effect.
         unloaded.blindSpot().ifPresent(reason -> {
             throw new RepairStopped("The repair cannot examine every ledger: " + reason + ".");

@@ -37,7 +37,7 @@ final class RepairSteps {
     private final AllBrokers brokers;
     private final PulsarAdmin admin;
     private final LongFunction<CompletionStage<Void>> coordinatorLoader;
-    private final Account account;
+    private final RepairJournal journal;
     private final Work work;
     private final LedgerRepair ledgers;
     private final TransactionProtection protection;
@@ -53,15 +53,15 @@ final class RepairSteps {
             AllBrokers brokers,
             PulsarAdmin admin,
             LongFunction<CompletionStage<Void>> coordinatorLoader,
-            Account account) {
+            RepairJournal journal) {
         this.survey = survey;
         this.brokers = brokers;
         this.admin = admin;
         this.coordinatorLoader = coordinatorLoader;
-        this.account = account;
+        this.journal = journal;
         work = survey.work();
-        ledgers = new LedgerRepair(survey, brokers, account);
-        protection = new TransactionProtection(survey, account);
+        ledgers = new LedgerRepair(survey, brokers, journal);
+        protection = new TransactionProtection(survey, journal);
     }
 
     /** Returns what has not loaded, as sentences. */
@@ -76,7 +76,7 @@ final class RepairSteps {
         for (Stage stage : Stage.values()) {
             Step step = stage == Stage.LOAD ? toLoad(plan, scope) : plan.step(stage);
             if (!step.targets().isEmpty() && carryOut(step)) {
-                account.finished(step);
+                journal.finished(step);
             }
             if (stage == Stage.LEDGERS) {
                 // An unload may have closed an idle ledger, and a cursor that opens again shows its compacted ledger.
@@ -102,14 +102,14 @@ final class RepairSteps {
                 requireClientsStopped(new Plan(step.logs()));
                 forEach(
                         step,
-                        logs -> new CompactedRepair(survey, brokers, account)
+                        logs -> new CompactedRepair(survey, brokers, journal)
                                 .replace(Stage.COMPACTED, logs.get(0).log()));
             }
             case SNAPSHOTS ->
                 step.targets().forEach((namespace, logs) -> {
                     requireClientsStopped(new Plan(logs));
                     work.report(step.toString());
-                    new SnapshotRepair(survey, brokers, admin, account)
+                    new SnapshotRepair(survey, brokers, admin, journal)
                             .run(namespace)
                             .forEach(this::touch);
                 });

@@ -15,7 +15,7 @@ import org.apache.pulsar.client.admin.PulsarAdmin;
  * crash. No reader can pass a lost segment, so the system topic with segments is replaced by an empty one. A topic
  * whose snapshot has segments is then read whole.
  */
-record SnapshotRepair(Survey survey, AllBrokers brokers, PulsarAdmin admin, Account account) {
+record SnapshotRepair(Survey survey, AllBrokers brokers, PulsarAdmin admin, RepairJournal journal) {
 
     /** Returns the topics that may have lost a snapshot, which are unloaded. */
     List<FoundLog> run(String namespace) {
@@ -46,8 +46,8 @@ record SnapshotRepair(Survey survey, AllBrokers brokers, PulsarAdmin admin, Acco
                     } else {
                         brokers.unload(each.topic());
                         survey.ifPermitted(
-                                Stage.LEDGERS, each.log(), new LedgerRepair(survey, brokers, account)::giveUpEntries);
-                        new CompactedRepair(survey, brokers, account).replace(Stage.SNAPSHOTS, each.log());
+                                Stage.LEDGERS, each.log(), new LedgerRepair(survey, brokers, journal)::giveUpEntries);
+                        new CompactedRepair(survey, brokers, journal).replace(Stage.SNAPSHOTS, each.log());
                     }
                 }));
         return topics;
@@ -56,7 +56,7 @@ record SnapshotRepair(Survey survey, AllBrokers brokers, PulsarAdmin admin, Acco
     private void empty(Damage topic) {
 
         String name = topic.managedLedger();
-        LedgerRepair ledgers = new LedgerRepair(survey, brokers, account);
+        LedgerRepair ledgers = new LedgerRepair(survey, brokers, journal);
         survey.ledgers(name).forEach(ledger -> ledgers.save(ledger.id()));
         survey.cursors(name)
                 .forEach(cursor ->
@@ -64,8 +64,8 @@ record SnapshotRepair(Survey survey, AllBrokers brokers, PulsarAdmin admin, Acco
         topic.compactedId().ifPresent(ledgers::save);
         Work.await(SchemaLedgers.of(survey.store(), name)).forEach(ledgers::save);
         RepairSteps.awaitUnlessDeleted(admin.topics().deleteAsync(topic.topic(), true));
-        account.replaced(topic);
-        account.did(topic, "deleted the segments of snapshots");
+        journal.replaced(topic);
+        journal.did(topic, "deleted the segments of snapshots");
         // Pulsar loads no snapshot without this topic, not even one that has no segments. A broker may create it first.
         Work.await(admin.topics().createNonPartitionedTopicAsync(topic.topic()).exceptionally(exists -> null));
     }

@@ -27,13 +27,13 @@ import java.util.stream.Collectors;
 final class TransactionProtection {
 
     private final Survey survey;
-    private final Account account;
+    private final RepairJournal journal;
     private final Map<FoundLog, Set<TxnId>> open = new ConcurrentHashMap<>();
     private Set<Long> coordinators = Set.of();
 
-    TransactionProtection(Survey survey, Account account) {
+    TransactionProtection(Survey survey, RepairJournal journal) {
         this.survey = survey;
-        this.account = account;
+        this.journal = journal;
     }
 
     /**
@@ -43,7 +43,7 @@ final class TransactionProtection {
         coordinators = step.logs().stream().map(Damage::coordinator).collect(Collectors.toSet());
         Set<TxnId> found = search(Work.await(survey.logs().participants()));
         coordinators.forEach(id -> Work.await(new ForgottenTransactions(survey.store(), id).add(found)));
-        found.forEach(transaction -> account.did(transaction, "protected the open transaction"));
+        found.forEach(transaction -> journal.did(transaction, "protected the open transaction"));
         return Set.copyOf(open.keySet());
     }
 

@@ -281,12 +281,12 @@ class PlanTest {
 
     @Test
     void reportsEveryTopicWithUnknownLossesFirst() {
-        Account account = new Account(new Operator("test"));
+        RepairJournal journal = new RepairJournal(new Operator("test"));
         IntStream.range(0, 1_001)
-                .forEach(i -> account.gaveUp(topic("t/n", "a" + i).log(), HOLES));
-        account.gaveUp(TOPIC.log(), END);
-        account.gaveUp(SNAPSHOTS.log(), INTACT.withEnd(End.UNRECOVERABLE));
-        Plan done = new Plan(account.losses());
+                .forEach(i -> journal.gaveUp(topic("t/n", "a" + i).log(), HOLES));
+        journal.gaveUp(TOPIC.log(), END);
+        journal.gaveUp(SNAPSHOTS.log(), INTACT.withEnd(End.UNRECOVERABLE));
+        Plan done = new Plan(journal.losses());
 
         assertThat(RepairReport.byTopic(done))
                 .hasSize(1_002)

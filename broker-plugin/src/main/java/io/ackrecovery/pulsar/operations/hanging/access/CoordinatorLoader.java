@@ -27,13 +27,13 @@ public final class CoordinatorLoader implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final PulsarService broker;
-    private final Calls calls;
+    private final PulsarCalls calls;
     private final UnloadedLogs unloaded;
     private final WebLink link;
-    /** Created on the thread of {@link Calls}. Runs on the broker's threads. */
+    /** Created on the thread of {@link PulsarCalls}. Runs on the broker's threads. */
     private volatile @Nullable PulsarClientImpl client;
 
-    public CoordinatorLoader(PulsarService broker, Calls calls, UnloadedLogs unloaded, WebLink link) {
+    public CoordinatorLoader(PulsarService broker, PulsarCalls calls, UnloadedLogs unloaded, WebLink link) {
         this.broker = broker;
         this.calls = calls;
         this.unloaded = unloaded;

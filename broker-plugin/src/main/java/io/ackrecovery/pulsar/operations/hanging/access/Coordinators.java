@@ -19,7 +19,7 @@ import org.apache.pulsar.transaction.coordinator.TxnMeta;
 import org.apache.pulsar.transaction.coordinator.impl.MLTransactionMetadataStore;
 
 /** Reads the coordinators of this broker, and asks and loads all with the broker's own credentials. */
-public record Coordinators(PulsarService broker, Calls calls, CoordinatorLoader loader) {
+public record Coordinators(PulsarService broker, PulsarCalls calls, CoordinatorLoader loader) {
 
     private static final String READY = "Ready";
 

@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 
 /**
  * Makes the calls that take the lock of a transaction buffer or pending-ack handle. A lock that is never released costs
- * one thread of a pool, and not the thread of {@link Calls}, which serves all topics. Thread-safe.
+ * one thread of a pool, and not the thread of {@link PulsarCalls}, which serves all topics. Thread-safe.
  */
 public final class ParticipantLocks implements AutoCloseable {
 
@@ -33,7 +33,7 @@ public final class ParticipantLocks implements AutoCloseable {
 
     private static final int MAX_WAITING = 100_000;
 
-    private final Calls calls;
+    private final PulsarCalls calls;
     private final ThreadPoolExecutor threads;
 
     /**
@@ -41,14 +41,14 @@ public final class ParticipantLocks implements AutoCloseable {
      */
     private final Map<LoadedParticipant, CompletableFuture<Void>> waiting = new ConcurrentHashMap<>();
 
-    public ParticipantLocks(Calls calls, ThreadFactory factory) {
+    public ParticipantLocks(PulsarCalls calls, ThreadFactory factory) {
         this.calls = calls;
         threads = new ThreadPoolExecutor(
                 THREADS, THREADS, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(MAX_WAITING), factory);
         threads.allowCoreThreadTimeOut(true);
     }
 
-    /** Those of the holders whose lock is not free within two seconds. Completes on the thread of {@link Calls}. */
+    /** Those of the holders whose lock is not free within two seconds. Completes on the thread of {@link PulsarCalls}. */
     public CompletableFuture<List<LoadedParticipant>> stuck(Collection<LoadedParticipant> holders) {
         Map<LoadedParticipant, CompletableFuture<Void>> taken = new LinkedHashMap<>();
         holders.forEach(holder -> taken.computeIfAbsent(holder, this::awaitLock));
@@ -62,7 +62,7 @@ public final class ParticipantLocks implements AutoCloseable {
                         calls.thread());
     }
 
-    /** Fails, and does not make the call, if the holder is stuck. Completes as {@link Calls#make} does. */
+    /** Fails, and does not make the call, if the holder is stuck. Completes as {@link PulsarCalls#make} does. */
     public <T> CompletableFuture<T> call(LoadedParticipant holder, Supplier<? extends CompletionStage<T>> call) {
         return stuck(List.of(holder))
                 .thenCompose(stuck -> stuck.isEmpty()

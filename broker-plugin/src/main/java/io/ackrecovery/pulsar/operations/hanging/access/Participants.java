@@ -23,7 +23,7 @@ import org.apache.pulsar.transaction.coordinator.TxnMeta;
 import org.jspecify.annotations.Nullable;
 
 /** The topics and subscriptions that a coordinator lists for a transaction, on whichever broker they are. */
-public record Participants(PulsarService broker, Calls calls, UnloadedLogs unloaded) {
+public record Participants(PulsarService broker, PulsarCalls calls, UnloadedLogs unloaded) {
 
     static final String TERMINATED =
             "is terminated, so it cannot end the transaction or deliver its messages and later ones";
@@ -51,7 +51,7 @@ public record Participants(PulsarService broker, Calls calls, UnloadedLogs unloa
                 .toList();
         return Stages.forEach(
                 IntStream.range(0, all.size()).boxed().toList(),
-                Calls.AT_ONCE,
+                PulsarCalls.AT_ONCE,
                 index -> describe(transaction.id(), all.get(index), index < maxAsked));
     }
 

@@ -43,7 +43,7 @@ import org.apache.pulsar.common.naming.SystemTopicNames;
 import org.apache.pulsar.common.naming.TopicName;
 
 /** Reads topics, subscriptions and coordinators from the bookies, whether or not a broker has loaded them. */
-public record UnloadedLogs(PulsarService broker, Calls calls) {
+public record UnloadedLogs(PulsarService broker, PulsarCalls calls) {
 
     /** Without the policies of a topic, whose lookup would load system topics. Has no offloader. */
     public CompletableFuture<StoredLogs> open() {
@@ -188,7 +188,7 @@ public record UnloadedLogs(PulsarService broker, Calls calls) {
     public CompletableFuture<List<TxnId>> openAt(
             String coordinator, LogGap gap, Set<LogPosition> scattered, Duration timeout) {
         LogPosition end = scattered.isEmpty() ? gap.first() : gap.resumeAt();
-        return new Calls(calls.thread(), timeout)
+        return new PulsarCalls(calls.thread(), timeout)
                 .read(isAwaited -> open().thenCompose(logs -> logs.open(coordinator, Set.of(end.ledgerId()))
                         .thenCompose(log -> {
                             log.omit(scattered);

@@ -2,11 +2,11 @@ package io.ackrecovery.pulsar.operations.hanging.check;
 
 import io.ackrecovery.admin.hanging.HangingReport;
 import io.ackrecovery.pulsar.logs.TxnIds;
-import io.ackrecovery.pulsar.operations.hanging.access.Calls;
 import io.ackrecovery.pulsar.operations.hanging.access.CoordinatorAnswer;
 import io.ackrecovery.pulsar.operations.hanging.access.Coordinators;
 import io.ackrecovery.pulsar.operations.hanging.access.LoadedParticipant;
 import io.ackrecovery.pulsar.operations.hanging.access.Participants;
+import io.ackrecovery.pulsar.operations.hanging.access.PulsarCalls;
 import io.ackrecovery.pulsar.operations.hanging.evidence.EvidenceSearch;
 import io.ackrecovery.pulsar.runtime.HangingSettings;
 import io.ackrecovery.supervisor.policy.Causes;
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Compares the open transactions of this broker's topics and subscriptions with their coordinators, and examines the
- * coordinators of this broker. Loads no topic, and ends nothing. Runs on the thread of {@link Calls}.
+ * coordinators of this broker. Loads no topic, and ends nothing. Runs on the thread of {@link PulsarCalls}.
  */
 public final class BrokerCheck {
 

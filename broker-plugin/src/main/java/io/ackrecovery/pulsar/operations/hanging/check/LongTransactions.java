@@ -1,8 +1,8 @@
 package io.ackrecovery.pulsar.operations.hanging.check;
 
 import io.ackrecovery.log.bookkeeper.Stages;
-import io.ackrecovery.pulsar.operations.hanging.access.Calls;
 import io.ackrecovery.pulsar.operations.hanging.access.Coordinators;
+import io.ackrecovery.pulsar.operations.hanging.access.PulsarCalls;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;
@@ -25,10 +25,10 @@ public final class LongTransactions {
     private static final int MAX_BYTES = 256 << 10;
 
     private final MetadataStore store;
-    private final Calls calls;
+    private final PulsarCalls calls;
     private final Map<Long, String> written = new ConcurrentHashMap<>();
 
-    public LongTransactions(MetadataStore store, Calls calls) {
+    public LongTransactions(MetadataStore store, PulsarCalls calls) {
         this.store = store;
         this.calls = calls;
     }
@@ -36,7 +36,7 @@ public final class LongTransactions {
     /** Writes only what has changed, and nothing for a coordinator that has had no long transaction. Never fails. */
     CompletableFuture<?> publish(Map<Long, Coordinators.Local> local, long begunBefore) {
         written.keySet().retainAll(local.keySet());
-        return Stages.forEach(List.copyOf(local.entrySet()), Calls.AT_ONCE, each -> {
+        return Stages.forEach(List.copyOf(local.entrySet()), PulsarCalls.AT_ONCE, each -> {
                     String text = encode(each.getValue(), begunBefore);
                     return text.equals(written.getOrDefault(
                                     each.getKey(), header(each.getValue().stats())))

@@ -2,10 +2,10 @@ package io.ackrecovery.pulsar.operations.hanging.check;
 
 import io.ackrecovery.admin.hanging.HangingReport;
 import io.ackrecovery.log.bookkeeper.Stages;
-import io.ackrecovery.pulsar.operations.hanging.access.Calls;
 import io.ackrecovery.pulsar.operations.hanging.access.Coordinators;
 import io.ackrecovery.pulsar.operations.hanging.access.LoadedParticipant;
 import io.ackrecovery.pulsar.operations.hanging.access.ParticipantLocks;
+import io.ackrecovery.pulsar.operations.hanging.access.PulsarCalls;
 import io.ackrecovery.pulsar.operations.hanging.access.Requests;
 import io.ackrecovery.pulsar.operations.hanging.evidence.EvidenceSearch;
 import java.time.Duration;
@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.jspecify.annotations.Nullable;
 
-/** The check that an operator asks for. Runs on the thread of {@link Calls}, and never during a periodic check. */
+/** The check that an operator asks for. Runs on the thread of {@link PulsarCalls}, and never during a periodic check. */
 public record OnDemandCheck(BrokerCheck check, Coordinators coordinators, EvidenceSearch search, InstantSource clock) {
 
     /** Before each pass. A healthy end of a transaction takes less. */
@@ -37,7 +37,7 @@ public record OnDemandCheck(BrokerCheck check, Coordinators coordinators, Eviden
     }
 
     private CompletableFuture<List<String>> inDoubt() {
-        return Stages.forEach(List.copyOf(coordinators.local().keySet()), Calls.AT_ONCE, search::inDoubt)
+        return Stages.forEach(List.copyOf(coordinators.local().keySet()), PulsarCalls.AT_ONCE, search::inDoubt)
                 .thenApplyAsync(
                         all -> all.stream().flatMap(List::stream).toList(),
                         search.calls().thread());

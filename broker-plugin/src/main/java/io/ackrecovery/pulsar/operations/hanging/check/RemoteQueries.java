@@ -1,9 +1,9 @@
 package io.ackrecovery.pulsar.operations.hanging.check;
 
 import io.ackrecovery.log.bookkeeper.Stages;
-import io.ackrecovery.pulsar.operations.hanging.access.Calls;
 import io.ackrecovery.pulsar.operations.hanging.access.CoordinatorAnswer;
 import io.ackrecovery.pulsar.operations.hanging.access.Coordinators;
+import io.ackrecovery.pulsar.operations.hanging.access.PulsarCalls;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -74,7 +74,7 @@ final class RemoteQueries {
         };
         return Stages.forEach(
                         List.copyOf(byCoordinator.entrySet()),
-                        Calls.AT_ONCE,
+                        PulsarCalls.AT_ONCE,
                         each -> stats(each.getKey(), each.getValue(), now, isPeriodic)
                                 .thenCompose(loaded -> loaded.isPresent()
                                         ? sort(each.getKey(), loaded.get(), each.getValue(), enqueue)

@@ -6,12 +6,12 @@ import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.guard.GuardedSubscription;
 import io.ackrecovery.pulsar.logs.StoredDecisions;
-import io.ackrecovery.pulsar.operations.hanging.access.Calls;
 import io.ackrecovery.pulsar.operations.hanging.access.CoordinatorAnswer;
 import io.ackrecovery.pulsar.operations.hanging.access.Coordinators;
 import io.ackrecovery.pulsar.operations.hanging.access.LoadedBuffer;
 import io.ackrecovery.pulsar.operations.hanging.access.LoadedParticipant;
 import io.ackrecovery.pulsar.operations.hanging.access.LoadedSubscription;
+import io.ackrecovery.pulsar.operations.hanging.access.PulsarCalls;
 import io.ackrecovery.pulsar.operations.hanging.evidence.EvidenceSearch;
 import io.ackrecovery.pulsar.operations.hanging.evidence.Examination;
 import io.ackrecovery.store.hanging.Decision;
@@ -184,14 +184,14 @@ public record Ending(
     private CompletableFuture<List<Void>> sendToTopics(List<Participant> all) {
         return Stages.forEach(
                 all.stream().filter(each -> each.subscription() == null).toList(),
-                Calls.AT_ONCE,
+                PulsarCalls.AT_ONCE,
                 topic -> send(topic, decision));
     }
 
     private CompletableFuture<List<Void>> sendToSubscriptions(List<Participant> all) {
         return Stages.forEach(
                 all.stream().filter(each -> each.subscription() != null).toList(),
-                Calls.AT_ONCE,
+                PulsarCalls.AT_ONCE,
                 subscription -> send(subscription, plan().acknowledgements()));
     }
 
@@ -209,7 +209,7 @@ public record Ending(
                 .filter(holder ->
                         kind.isInstance(holder) && !holder.describe("holds it").cannotEnd())
                 .toList();
-        return Stages.forEach(holders, Calls.AT_ONCE, holder -> endIn(holder, end));
+        return Stages.forEach(holders, PulsarCalls.AT_ONCE, holder -> endIn(holder, end));
     }
 
     /** Pulsar reports success for some ends that it has ignored. */
@@ -270,7 +270,7 @@ public record Ending(
         return found.transaction();
     }
 
-    private Calls calls() {
+    private PulsarCalls calls() {
         return search.calls();
     }
 }

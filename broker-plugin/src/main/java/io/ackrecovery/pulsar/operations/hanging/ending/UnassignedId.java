@@ -4,8 +4,8 @@ import static org.apache.pulsar.transaction.coordinator.impl.MLTransactionSequen
 
 import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.log.internal.writes.LogProperties;
-import io.ackrecovery.pulsar.operations.hanging.access.Calls;
 import io.ackrecovery.pulsar.operations.hanging.access.Coordinators;
+import io.ackrecovery.pulsar.operations.hanging.access.PulsarCalls;
 import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.internal.TransactionCounter;
 import java.util.Map;
@@ -28,7 +28,7 @@ record UnassignedId(Coordinators coordinators, TxnID id) {
 
     /**
      * Makes sure that no future transaction gets this id, unless its coordinator does not exist. Durable on success.
-     * Call it on the thread of {@link Calls}, which keeps two jumps apart.
+     * Call it on the thread of {@link PulsarCalls}, which keeps two jumps apart.
      *
      * @param now chooses the length of a jump
      */
@@ -86,7 +86,7 @@ record UnassignedId(Coordinators coordinators, TxnID id) {
      * earlier command has failed to. The write fails if another broker has taken over the coordinator.
      */
     private CompletableFuture<Void> storeCounter(MLTransactionMetadataStore store) {
-        Calls calls = coordinators.calls();
+        PulsarCalls calls = coordinators.calls();
         return calls.make(() -> service()
                 .newTransaction(coordinator(), calls.timeout().toMillis(), null)
                 .thenCompose(empty -> {

@@ -7,11 +7,11 @@ import io.ackrecovery.log.survey.ParticipantLog;
 import io.ackrecovery.log.survey.StoredLogs;
 import io.ackrecovery.pulsar.logs.StoredDecisions;
 import io.ackrecovery.pulsar.logs.TxnIds;
-import io.ackrecovery.pulsar.operations.hanging.access.Calls;
 import io.ackrecovery.pulsar.operations.hanging.access.CoordinatorAnswer;
 import io.ackrecovery.pulsar.operations.hanging.access.LoadedParticipant;
 import io.ackrecovery.pulsar.operations.hanging.access.ParticipantLocks;
 import io.ackrecovery.pulsar.operations.hanging.access.Participants;
+import io.ackrecovery.pulsar.operations.hanging.access.PulsarCalls;
 import io.ackrecovery.pulsar.operations.hanging.access.UnloadedLogs;
 import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.internal.ScalableRecords;
@@ -40,7 +40,7 @@ import org.apache.pulsar.client.api.transaction.TxnID;
  * @param askAgain asks the coordinator of an unassigned id after a loaded log was read; never fails
  */
 public record EvidenceSearch(
-        Calls calls,
+        PulsarCalls calls,
         ParticipantLocks locks,
         Participants participants,
         StoredDecisions decisions,

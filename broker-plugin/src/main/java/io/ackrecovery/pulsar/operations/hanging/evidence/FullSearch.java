@@ -8,7 +8,7 @@ import io.ackrecovery.log.internal.offload.TieredStorage;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Offloaded;
 import io.ackrecovery.log.survey.FoundLog;
 import io.ackrecovery.log.survey.StoredLogs;
-import io.ackrecovery.pulsar.operations.hanging.access.Calls;
+import io.ackrecovery.pulsar.operations.hanging.access.PulsarCalls;
 import io.ackrecovery.pulsar.operations.hanging.access.UnloadedLogs;
 import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.internal.TieredStorageAdvice;
@@ -32,7 +32,7 @@ import java.util.function.Predicate;
 
 /**
  * Reads all topics and pending-ack logs of the Pulsar cluster for some transactions, one log at a time. Used once, on
- * the thread of {@link Calls}.
+ * the thread of {@link PulsarCalls}.
  */
 final class FullSearch {
 

@@ -2,7 +2,7 @@ package io.ackrecovery.pulsar.operations.hanging.evidence;
 
 import io.ackrecovery.admin.hanging.SearchProgress;
 import io.ackrecovery.admin.recoveries.Refusal;
-import io.ackrecovery.pulsar.operations.hanging.access.Calls;
+import io.ackrecovery.pulsar.operations.hanging.access.PulsarCalls;
 import io.ackrecovery.pulsar.operations.hanging.access.UnloadedLogs;
 import io.ackrecovery.store.record.TxnId;
 import java.time.Duration;
@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The searches that continue between the requests for their progress. Used on the thread of {@link Calls}. */
+/** The searches that continue between the requests for their progress. Used on the thread of {@link PulsarCalls}. */
 public final class FullSearches {
 
     private static final int MAX_SEARCHES = 8;

@@ -7,11 +7,11 @@ import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.bookkeeper.Positions;
 import io.ackrecovery.log.survey.StoredLogs;
 import io.ackrecovery.pulsar.logs.TxnIds;
-import io.ackrecovery.pulsar.operations.hanging.access.Calls;
 import io.ackrecovery.pulsar.operations.hanging.access.CoordinatorAnswer;
 import io.ackrecovery.pulsar.operations.hanging.access.LoadedBuffer;
 import io.ackrecovery.pulsar.operations.hanging.access.LoadedParticipant;
 import io.ackrecovery.pulsar.operations.hanging.access.ParticipantLocks;
+import io.ackrecovery.pulsar.operations.hanging.access.PulsarCalls;
 import io.ackrecovery.pulsar.operations.hanging.access.UnloadedLogs;
 import io.ackrecovery.store.hanging.Decision;
 import io.ackrecovery.store.hanging.Fact;
@@ -69,7 +69,7 @@ record MarkerSearch(
         if (holder instanceof LoadedBuffer && !unloaded.canDecodeTopics()) {
             return omit();
         }
-        Calls calls = unloaded.calls();
+        PulsarCalls calls = unloaded.calls();
         return calls.read(isAwaited ->
                         holder.log().thenComposeAsync(log -> search(log, maxEntries, isAwaited), calls.thread()))
                 .thenCompose(markers -> result("was searched", markers));

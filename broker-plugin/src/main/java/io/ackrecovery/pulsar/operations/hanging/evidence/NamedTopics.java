@@ -2,9 +2,9 @@ package io.ackrecovery.pulsar.operations.hanging.evidence;
 
 import io.ackrecovery.admin.hanging.Participant;
 import io.ackrecovery.log.bookkeeper.Stages;
-import io.ackrecovery.pulsar.operations.hanging.access.Calls;
 import io.ackrecovery.pulsar.operations.hanging.access.LoadedParticipant;
 import io.ackrecovery.pulsar.operations.hanging.access.Participants;
+import io.ackrecovery.pulsar.operations.hanging.access.PulsarCalls;
 import io.ackrecovery.supervisor.policy.Causes;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +32,7 @@ public record NamedTopics(
                 new NamedTopics(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
         return Stages.forEach(
                         names,
-                        Calls.AT_ONCE,
+                        PulsarCalls.AT_ONCE,
                         name -> participants.exists(name).thenCompose(exists -> {
                             if (exists) {
                                 return topics.loadIfOwned(participants.broker(), participants.calls(), name);
@@ -44,7 +44,7 @@ public record NamedTopics(
     }
 
     /** The lookup gives the topic an owner if it has none. */
-    private CompletableFuture<Void> loadIfOwned(PulsarService broker, Calls calls, String name) {
+    private CompletableFuture<Void> loadIfOwned(PulsarService broker, PulsarCalls calls, String name) {
         return calls.make(() -> broker.getAdminClient()
                         .lookups()
                         .lookupTopicAsync(name)
@@ -60,7 +60,7 @@ public record NamedTopics(
                 });
     }
 
-    private CompletableFuture<Void> awaitRecovery(Calls calls, LoadedParticipant holder) {
+    private CompletableFuture<Void> awaitRecovery(PulsarCalls calls, LoadedParticipant holder) {
         return calls.make(() -> holder.recovered().thenApply(recovered -> holder.isReady()))
                 .handle((isReady, failure) -> {
                     if (failure != null) {

@@ -6,11 +6,11 @@ import io.ackrecovery.log.bookkeeper.StoredMetadata;
 import io.ackrecovery.log.survey.StoredLogs;
 import io.ackrecovery.pulsar.logs.StoredDecisions;
 import io.ackrecovery.pulsar.logs.TxnIds;
-import io.ackrecovery.pulsar.operations.hanging.access.Calls;
 import io.ackrecovery.pulsar.operations.hanging.access.CoordinatorAnswer;
 import io.ackrecovery.pulsar.operations.hanging.access.Coordinators;
 import io.ackrecovery.pulsar.operations.hanging.access.ParticipantLocks;
 import io.ackrecovery.pulsar.operations.hanging.access.Participants;
+import io.ackrecovery.pulsar.operations.hanging.access.PulsarCalls;
 import io.ackrecovery.pulsar.operations.hanging.access.Requests;
 import io.ackrecovery.pulsar.operations.hanging.access.UnloadedLogs;
 import io.ackrecovery.pulsar.runtime.HangingSettings;
@@ -51,7 +51,7 @@ public final class TransactionLookup {
     /** The executor must have one thread. */
     public TransactionLookup(PulsarService broker, HangingSettings settings, LossPreviews doubts, Executor thread) {
         this.broker = broker;
-        Calls calls = new Calls(thread, settings.timeout());
+        PulsarCalls calls = new PulsarCalls(thread, settings.timeout());
         // Examines no loaded log, so this starts no thread and asks no coordinator.
         search = new EvidenceSearch(
                 calls,
@@ -85,7 +85,7 @@ public final class TransactionLookup {
         }
         return Stages.forEach(
                 List.copyOf(answers.entrySet()),
-                Calls.AT_ONCE,
+                PulsarCalls.AT_ONCE,
                 answer -> describe(answer.getKey(), answer.getValue(), now));
     }
 

@@ -11,10 +11,10 @@ import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
 import io.ackrecovery.admin.hanging.HangingReport;
-import io.ackrecovery.pulsar.operations.hanging.access.Calls;
 import io.ackrecovery.pulsar.operations.hanging.access.CoordinatorAnswer;
 import io.ackrecovery.pulsar.operations.hanging.access.Coordinators;
 import io.ackrecovery.pulsar.operations.hanging.access.LoadedParticipant;
+import io.ackrecovery.pulsar.operations.hanging.access.PulsarCalls;
 import io.ackrecovery.pulsar.operations.hanging.evidence.EvidenceSearch;
 import io.ackrecovery.pulsar.operations.hanging.evidence.TransactionEvidence;
 import io.ackrecovery.pulsar.runtime.HangingSettings;
@@ -62,7 +62,8 @@ class BrokerCheckTest {
     private Instant now = Instant.parse("2026-01-01T00:00:00Z");
     private final MetadataStore store = MetadataStoreFactory.create(
             "memory:local", MetadataStoreConfig.builder().build());
-    private final LongTransactions lists = new LongTransactions(store, new Calls(Runnable::run, Duration.ofMinutes(1)));
+    private final LongTransactions lists =
+            new LongTransactions(store, new PulsarCalls(Runnable::run, Duration.ofMinutes(1)));
     private final BrokerCheck check = new BrokerCheck(SETTINGS, () -> now, coordinators, evidence, lists);
 
     BrokerCheckTest() throws MetadataStoreException {}

@@ -12,10 +12,10 @@ import io.ackrecovery.admin.hanging.Participant;
 import io.ackrecovery.admin.hanging.TransactionRequest;
 import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.pulsar.logs.StoredDecisions;
-import io.ackrecovery.pulsar.operations.hanging.access.Calls;
 import io.ackrecovery.pulsar.operations.hanging.access.CoordinatorAnswer;
 import io.ackrecovery.pulsar.operations.hanging.access.Coordinators;
 import io.ackrecovery.pulsar.operations.hanging.access.Participants;
+import io.ackrecovery.pulsar.operations.hanging.access.PulsarCalls;
 import io.ackrecovery.pulsar.operations.hanging.evidence.EvidenceSearch;
 import io.ackrecovery.pulsar.operations.hanging.evidence.Examination;
 import io.ackrecovery.pulsar.operations.hanging.evidence.TransactionEvidence;
@@ -162,7 +162,7 @@ class EndingTest {
                 List.copyOf(listed),
                 List.of());
         EvidenceSearch search = new EvidenceSearch(
-                new Calls(Runnable::run, Duration.ofMinutes(1)),
+                new PulsarCalls(Runnable::run, Duration.ofMinutes(1)),
                 null,
                 participants,
                 decisions,

@@ -15,7 +15,7 @@ import java.util.function.Function;
  * Makes calls into Pulsar. They start and complete on one thread of this package, which owns the state of the check and
  * holds up no actor or callback of the broker. Calls that take a lock of a topic go through {@link ParticipantLocks}.
  */
-public record Calls(Executor thread, Duration timeout) {
+public record PulsarCalls(Executor thread, Duration timeout) {
 
     /** For calls that need only the metadata store, or a topic each. */
     public static final int AT_ONCE = 16;

@@ -7,13 +7,13 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** What a repair has done so far. Each loss enters the result and the audit log in the same call. Thread-safe. */
-final class Account {
+final class RepairJournal {
 
     private final Operator operator;
     private final Queue<Damage> losses = new ConcurrentLinkedQueue<>();
     private final Queue<Plan.Step> steps = new ConcurrentLinkedQueue<>();
 
-    Account(Operator operator) {
+    RepairJournal(Operator operator) {
         this.operator = operator;
     }
 
