@@ -3,7 +3,7 @@
 
 # The releases whose public classes are compared, the oldest first.
 # shellcheck disable=SC2034
-releases=(89fa5b84 f582c965 efd829a0 d5b4ac4c f1e48707 868805d6 de3d2b25 b11722a0)
+releases=(89fa5b84 f582c965 efd829a0 d5b4ac4c f1e48707 868805d6 de3d2b25 b11722a0 3c8a1cea)
 
 # The releases of Pulsar on which the tests tagged "control" have passed. On any other, .ci/run has these tests.
 controlled=(4.0.8 4.2.4 5.0.2)
