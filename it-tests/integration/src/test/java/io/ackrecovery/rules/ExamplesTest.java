@@ -65,18 +65,19 @@ class ExamplesTest {
     /** The tests with brokers follow the manual. */
     @Test
     void theSetUpOfTheReadmeIsAPartOfTheManual() {
-        String manual = Project.read("docs/install.md") + Project.read("docs/cluster.md");
+        String manual = Project.read("docs/install.md");
 
         assertThat(Project.read("README.md").lines().filter(line -> line.matches("\\w+=\\S+|cp .*")))
-                .hasSizeGreaterThan(5)
+                .hasSizeGreaterThan(4)
                 .isSubsetOf(manual.lines().toList());
     }
 
     @Test
-    void theClusterOfTheReadmeHasTheLimitThatItPromises() throws IOException {
-        String readme = Project.read("README.md");
+    void theClusterOfTheManualHasTheLimitThatItPromises() throws IOException {
+        String page = Project.read("docs/cluster.md");
+        String section = page.substring(page.indexOf("### Fixed limits"));
         Properties lines = new Properties();
-        lines.load(new StringReader(readme.substring(readme.indexOf("ackRecoveryClusterEnabled"))));
+        lines.load(new StringReader(section.split("```", -1)[1]));
         Config reference = ConfigFactory.defaultReference();
         Map<String, String> given = reference.withOnlyPath("ack-recovery.cluster").entrySet().stream()
                 .map(Map.Entry::getKey)
@@ -88,9 +89,10 @@ class ExamplesTest {
                 .governor();
 
         assertThat(governor.fixedLimits()).isTrue();
-        assertThat(readme)
-                .containsIgnoringWhitespaces("allow %d retries at once on up to %d brokers"
-                        .formatted(governor.maxAttempts(), governor.maxAttempts() / governor.fallbackPermits()));
+        assertThat(section)
+                .containsIgnoringWhitespaces(
+                        "may run %d retries at once".formatted(governor.maxAttempts()),
+                        "suit %d nodes".formatted(governor.maxAttempts() / governor.fallbackPermits()));
     }
 
     @Test
