@@ -31,6 +31,7 @@ class DashboardIT {
     private static final String TAB = "\uE004";
     private static final String ENTER = "\uE007";
     private static final String HOME = "\uE011";
+    private static final String END = "\uE010";
     private static final String DOWN = "\uE015";
     private static final String ESCAPE = "\uE00C";
     private static final Config CONFIG =
@@ -68,6 +69,7 @@ class DashboardIT {
                 retriesEverythingThatASearchFinds(browser);
                 filtersAndSearches(browser);
                 checksOtherScreenSizes(browser);
+                scrollsThroughTheRowsWithThePage(browser);
                 assertThat(browser.consoleMessages())
                         .allMatch(line -> line.contains("/retry - Failed to load") && line.contains("401"));
             }
@@ -222,6 +224,24 @@ class DashboardIT {
         browser.screenshot(PICTURES.resolve("dashboard-phone.png"));
         assertThat(browser.script("return document.documentElement.scrollWidth").asInt())
                 .isLessThanOrEqualTo(390);
+    }
+
+    /** The window is so low that the page does not create all rows. */
+    private static void scrollsThroughTheRowsWithThePage(Browser browser) {
+        browser.show(1280, 250, false);
+        browser.script("scrollTo(0, 0)");
+        Pause.until(() -> browser.text(".row[aria-rowindex='25']:not([hidden])").isEmpty());
+        browser.script("scrollTo(0, document.body.scrollHeight)");
+        Pause.until(
+                () -> !browser.text(".row[aria-rowindex='25']:not([hidden])").isEmpty());
+
+        browser.script("document.querySelector(\".row[tabindex='0']\").focus()");
+        String visibleRow = "const row = document.activeElement, {x, y, height} = row.getBoundingClientRect();"
+                + " return row.contains(document.elementFromPoint(x + 20, y + height / 2)) ? +row.ariaRowIndex : 0";
+        browser.press(HOME);
+        Pause.until(() -> browser.script(visibleRow).asInt() == 2);
+        browser.press(END);
+        Pause.until(() -> browser.script(visibleRow).asInt() == 25);
     }
 
     private static int number(Browser browser, String phase) {

@@ -91,7 +91,7 @@ class HangingDashboardIT {
         assertThat(pixels(browser, "nodes", "clientHeight"))
                 .isPositive()
                 .isEqualTo(pixels(browser, "nodes", "scrollHeight"));
-        assertThat(pixels(browser, "scroll", "clientHeight")).isGreaterThan(100);
+        assertThat(browser.text("#scroll")).contains("coordinator 0");
         assertThat(browser.text("#hanging"))
                 .containsOnlyOnce("counter jumps")
                 .containsSubsequence("counter jumps", "end-transaction --transaction");

@@ -131,12 +131,12 @@ class HealthIT {
             stopRecovery(second, SECOND + "payments");
             Pause.until(() -> browser.text("#health").contains("1 recovery has stopped"));
             assertThat(browser.text("#health summary"))
-                    .isEqualTo("Consumers of sub on public/second/payments are blocked.");
+                    .startsWith("Consumers of sub on public/second/payments are blocked. Cause: ");
             Pause.until(() -> browser.text("#scroll").contains("coordinator 0"));
             browser.screenshot(Path.of("target/screenshots/health.png"));
-            String skip = browser.text("#health li:nth-child(2) code");
+            String skip = browser.text("#health li:nth-child(2) .command:last-child code");
             Pause.until(() -> browser.text("#retry-all").startsWith("Retry 1"));
-            browser.script("document.querySelector('#health button').click()");
+            browser.script("document.querySelector('#health p button').click()");
             Pause.until(() -> browser.text("#preview-gap").contains("ledger"));
             assertThat(browser.text("#details")).contains("payments are blocked", "processed twice");
             shell.paste(skip);

@@ -129,6 +129,13 @@ public final class Browser implements AutoCloseable {
         command("POST", "/element/" + find(selector) + "/value", Map.of("text", text));
     }
 
+    /** Replaces the text of an input with the clipboard, by Ctrl+A and Ctrl+V, and returns it. */
+    public String paste(String selector) {
+        type(selector, "\uE009av");
+        return script("return document.querySelector(" + quoted(selector) + ").value")
+                .asText();
+    }
+
     private String find(String selector) {
         return command("POST", "/element", Map.of("using", "css selector", "value", selector))
                 .get(ELEMENT)

@@ -14,6 +14,9 @@ import {missingText, scope} from "./scope.js";
 import {drawSparkline} from "./sparkline.js";
 import {Table} from "./table.js";
 
+/** More would push the findings out of view. The table of nodes lists them all. */
+const MAX_MISSING = 3;
+
 const byId = (id) => document.getElementById(id);
 
 // Another site could show the page in a frame and trick users into clicking a command. A broker sends no header that prevents it.
@@ -39,7 +42,7 @@ const feed = new Feed({
     draw();
   },
   loaded: (missing) => {
-    setText("incomplete", missingText(missing));
+    setText("incomplete", missingText(missing, MAX_MISSING));
     byId("incomplete").hidden = missing.size === 0;
     recoveries.endLoading();
     draw();
@@ -57,7 +60,12 @@ const feed = new Feed({
   state: showState,
 });
 const table = new Table(byId("table"), (recovery) => details.open(recovery));
-const details = new Details(access, (recovery) => table.focus(recovery.key));
+const details = new Details(access, (recovery) => {
+  // After a preview from a finding, the browser has returned the focus there.
+  if (!byId("health").contains(document.activeElement)) {
+    table.focus(recovery.key);
+  }
+});
 const retryAll = new RetryAll(access);
 const nodes = new Nodes(byId("nodes"), () => feed.headers(), () => {
   byId("table").dataset.scope = scope.name === "node" ? "node" : "cluster";

@@ -184,9 +184,11 @@ function effect(recovery) {
   if (!IS_BROKER || recovery.phase === "recovered" || recovery.phase === "closing") {
     return "";
   }
-  return recovery.kind === "transaction_coordinator"
-    ? "No client with transactions can start, and running ones can fail."
-    : `Consumers of ${shortName(recovery)} are blocked.`;
+  if (recovery.kind === "transaction_coordinator") {
+    return "No client with transactions can start, and running ones can fail.";
+  }
+  const mayBeNew = recovery.subscription && !recovery.skippable && recovery.progress.applied === 0;
+  return `Consumers of ${shortName(recovery)} are blocked${mayBeNew ? ", or only their transactions if the subscription had no log yet" : ""}.`;
 }
 
 function gapText(gap) {

@@ -1,20 +1,26 @@
 // Shows what is wrong in the Pulsar cluster, and on request why the consumers of a topic get nothing.
 
 import {element, groups, IS_BROKER, link, MORE, paragraphs, step} from "./finding.js";
+import {plural} from "./format.js";
 import {request} from "./requests.js";
 
 const POLL_MILLIS = 10_000;
+const CONTROLS = "summary, button";
 
 const byId = (id) => document.getElementById(id);
 
 const withoutLink = (details) => details.filter((line) => !line.startsWith(MORE));
 
-/** What findings with the same cause and steps have in common. */
-function explanation(same, details) {
+/**
+ * What findings with the same cause and steps have in common.
+ *
+ * @param buttons returns the buttons for a step's command
+ */
+function explanation(same, details, buttons = () => []) {
   const commands = (index) => same.map((found) => found.steps[index].command).filter((command) => command !== null);
   const links = new Set(same.flatMap((found) => found.details).filter((line) => line.startsWith(MORE)));
   return [...paragraphs(withoutLink(details)),
-    element("ul", ...same[0].steps.map(({text}, index) => step(text, commands(index)))),
+    element("ul", ...same[0].steps.map(({text, command}, index) => step(text, commands(index), buttons(command)))),
     ...[...links].map((line) => link(line.slice(MORE.length)))];
 }
 
@@ -27,9 +33,8 @@ function block(same) {
 }
 
 /** A button for the skip that a finding about the Pulsar cluster advises. Its steps are those for its first example. */
-function skipButtons({topics, details, steps}, previewSkip) {
-  const command = steps.find((each) => each.command?.includes(" ack-recovery skip "))?.command;
-  if (!command) {
+function skipButtons({topics, details}, command, previewSkip) {
+  if (!command?.includes(" ack-recovery skip ")) {
     return [];
   }
   const isExample = ({topic, subscription}) => topic === topics[0]
@@ -71,19 +76,27 @@ export function offerDiagnosis(access) {
   });
 }
 
-/** One line for each finding, which opens to its details. The first is open at first, and each then stays as it was. */
+/**
+ * A count, and a headline for each finding, which opens to its details. An open finding would push the next headline out
+ * of view, so only a single one is open at first. Each then stays as it was.
+ */
 function healthLines({findings, checked, incomplete}, open, previewSkip) {
-  const line = (key, summary, content) => {
-    const details = element("details", element("summary", summary), ...content);
+  const line = (key, headline, content) => {
+    const details = element("details", element("summary", ...headline), ...content);
     details.dataset.key = key;
-    details.open = open.get(key) ?? key === findings[0]?.cause;
+    details.open = open.get(key) ?? findings.length === 1;
     return details;
   };
   if (findings.length + incomplete.length === 0) {
-    return [line("healthy", "Found nothing wrong in what was examined.", paragraphs(checked))];
+    return [line("healthy", [element("b", "Found nothing wrong in what was examined.")], paragraphs(checked))];
   }
-  const content = (found) => [...explanation([found], found.details), ...skipButtons(found, previewSkip)];
-  return [...findings.map((found) => line(found.cause, found.summary, content(found))), ...paragraphs(incomplete)];
+  const lines = findings.map((found, index) => {
+    const [cause, ...details] = found.details;
+    const earlier = findings.slice(0, index).filter((each) => each.cause === found.cause);
+    return line(`${found.cause} ${earlier.length}`, [element("b", found.summary), " ", cause],
+      explanation([found], details, (command) => skipButtons(found, command, previewSkip)));
+  });
+  return [element("h2", `${plural(findings.length, "finding", "findings")} in the Pulsar cluster`), ...lines, ...paragraphs(incomplete)];
 }
 
 /**
@@ -108,14 +121,13 @@ export function watchHealth(access, previewSkip) {
     if (!selection.isCollapsed && section.contains(selection.anchorNode)) {
       return;
     }
-    const lines = [...section.querySelectorAll("details")];
-    const open = new Map(groups(lines, (each) => each.dataset.key).map((same) => [same[0].dataset.key, same.some((each) => each.open)]));
-    const focused = lines.findIndex((each) => each.contains(document.activeElement));
+    const open = new Map([...section.querySelectorAll("details")].map((each) => [each.dataset.key, each.open]));
+    const focused = [...section.querySelectorAll(CONTROLS)].indexOf(document.activeElement);
     // The page asks for a token.
     section.hidden = status === 401;
     section.dataset.state = ok && body.findings.length + body.incomplete.length === 0 ? "healthy" : "unhealthy";
     section.replaceChildren(...(ok ? healthLines(body, open, previewSkip) : paragraphs([`The health of the Pulsar cluster is not known: ${body.error}`])));
-    section.querySelectorAll("summary")[focused]?.focus({preventScroll: true});
+    section.querySelectorAll(CONTROLS)[focused]?.focus({preventScroll: true});
   }
   if (!IS_BROKER) {
     return () => {};

@@ -60,6 +60,7 @@ export function addMissing(answer, missing = new Map()) {
   return missing;
 }
 
-export function missingText(missing) {
-  return missing.size === 0 ? "" : `Incomplete: ${[...missing.values()].join("; ")}.`;
+export function missingText(missing, max = Infinity) {
+  const more = missing.size > max ? `; and ${missing.size - max} more` : "";
+  return missing.size === 0 ? "" : `Incomplete: ${[...missing.values()].slice(0, max).join("; ")}${more}.`;
 }

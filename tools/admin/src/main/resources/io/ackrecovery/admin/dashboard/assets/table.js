@@ -1,4 +1,4 @@
-// The table of recoveries. It only creates the rows that are visible.
+// The table of recoveries. It scrolls with the page, and only creates the rows that are visible.
 
 import {number, phase, progressText, share, shortCause, shortSubscriptionName, shortTopicName, span, subscriptionName, timeLeft, waiting} from "./format.js";
 
@@ -14,6 +14,8 @@ export class Table {
   #selected = null;
   #height;
   #fit;
+  /** The pixels of the rows that lie above the window; negative if the rows begin further down. */
+  #above;
 
   /** @param open called with a recovery when its row is clicked or Enter is pressed */
   constructor(grid, open) {
@@ -21,11 +23,12 @@ export class Table {
     this.#scroll = grid.querySelector(".scroll");
     this.#spacer = grid.querySelector(".spacer");
     this.#open = open;
-    this.#scroll.addEventListener("scroll", () => this.#draw(), {passive: true});
+    addEventListener("scroll", () => this.#measure(), {passive: true});
+    addEventListener("resize", () => this.#measure());
     this.#scroll.addEventListener("click", (event) => this.#onClick(event));
     this.#scroll.addEventListener("keydown", (event) => this.#onKey(event));
     this.#measure();
-    new ResizeObserver(() => this.#measure()).observe(this.#scroll);
+    new ResizeObserver(() => this.#measure()).observe(document.body);
   }
 
   /** @param shown entries with a recovery each, in display order */
@@ -41,8 +44,9 @@ export class Table {
   /** Reading sizes forces a layout, so this only runs when they may have changed. */
   #measure() {
     this.#height = parseFloat(getComputedStyle(this.#grid).getPropertyValue("--row-height"));
-    this.#fit = this.#scroll.clientHeight;
     this.#spacer.style.height = `${this.#shown.length * this.#height}px`;
+    this.#fit = document.documentElement.clientHeight;
+    this.#above = -this.#scroll.getBoundingClientRect().top;
     this.#draw();
   }
 
@@ -66,7 +70,7 @@ export class Table {
   }
 
   #draw() {
-    const first = Math.max(0, Math.floor(this.#scroll.scrollTop / this.#height) - OVERSCAN);
+    const first = Math.max(0, Math.floor(this.#above / this.#height) - OVERSCAN);
     const fit = Math.ceil(this.#fit / this.#height) + 2 * OVERSCAN;
     const visible = this.#shown.slice(first, first + fit).map(({recovery}) => recovery);
     const count = visible.length;
@@ -127,7 +131,7 @@ export class Table {
 
   #onKey(event) {
     const at = this.#shown.findIndex(({recovery}) => recovery.key === this.#selected);
-    const page = Math.max(1, Math.floor(this.#scroll.clientHeight / this.#height) - 1);
+    const page = Math.max(1, Math.floor(this.#fit / this.#height) - 2);
     const last = this.#shown.length - 1;
     const target = {
       ArrowDown: at + 1, ArrowUp: at - 1, PageDown: at + page, PageUp: at - page, Home: 0, End: last,
@@ -143,14 +147,14 @@ export class Table {
 
   #focus(index) {
     this.#selected = this.#shown[index]?.recovery.key ?? null;
-    const top = index * this.#height;
-    const {scrollTop, clientHeight} = this.#scroll;
-    if (top < scrollTop) {
-      this.#scroll.scrollTop = top;
-    } else if (top + this.#height > scrollTop + clientHeight) {
-      this.#scroll.scrollTop = top + this.#height - clientHeight;
+    const top = this.#scroll.getBoundingClientRect().top + index * this.#height;
+    // The headings stay at the top of the window, and are lower than a row.
+    if (top < this.#height) {
+      scrollBy(0, top - this.#height);
+    } else if (top + this.#height > this.#fit) {
+      scrollBy(0, top + this.#height - this.#fit);
     }
-    this.#draw();
+    this.#measure();
   }
 }
 
