@@ -108,8 +108,7 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
         givenUp = guards.contains(Guard.GIVEN_UP_END)
                 ? Optional.of(new GivenUpEnd(requestTimeout, Ticker.system()))
                 : Optional.empty();
-        store = new TransactionStore(
-                id, this, timeouts, ids, maxActive, commits, read -> givenUp.ifPresent(guard -> guard.onRead(read)));
+        store = new TransactionStore(id, this, timeouts, ids, maxActive, commits, givenUp);
         topics = guards.contains(Guard.SKIPPED_TOPIC) ? Optional.of(new SkippedTopic(broker, store)) : Optional.empty();
     }
 

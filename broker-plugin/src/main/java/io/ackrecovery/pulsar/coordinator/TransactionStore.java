@@ -1,11 +1,12 @@
 package io.ackrecovery.pulsar.coordinator;
 
+import io.ackrecovery.pulsar.guard.GivenUpEnd;
 import io.ackrecovery.pulsar.logs.StoredDecisions;
 import io.ackrecovery.pulsar.logs.TxnIds;
 import io.ackrecovery.store.hanging.Decision;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.transaction.coordinator.TransactionCoordinatorID;
 import org.apache.pulsar.transaction.coordinator.TransactionTimeoutTracker;
@@ -17,13 +18,13 @@ import org.apache.pulsar.transaction.coordinator.impl.MLTransactionSequenceIdGen
 import org.apache.pulsar.transaction.coordinator.proto.TxnStatus;
 
 /**
- * Pulsar's own store of a coordinator's transactions, which reports each one that the broker reads,
- * and aborts none of the {@link StoredCommits}.
+ * Pulsar's own store of a coordinator's transactions, whose answers pass through {@link GivenUpEnd},
+ * and which aborts none of the {@link StoredCommits}.
  */
 final class TransactionStore extends MLTransactionMetadataStore implements StoredDecisions.Listener {
 
     private final StoredCommits commits;
-    private final Consumer<TxnID> onRead;
+    private final Optional<GivenUpEnd> givenUp;
 
     TransactionStore(
             TransactionCoordinatorID id,
@@ -32,25 +33,27 @@ final class TransactionStore extends MLTransactionMetadataStore implements Store
             MLTransactionSequenceIdGenerator ids,
             long maxActive,
             StoredCommits commits,
-            Consumer<TxnID> onRead) {
+            Optional<GivenUpEnd> givenUp) {
         super(id, log, timeouts, ids, maxActive);
         this.commits = commits;
-        this.onRead = onRead;
+        this.givenUp = givenUp;
     }
 
     @Override
     public CompletableFuture<TxnMeta> getTxnMeta(TxnID transaction) {
-        onRead.accept(transaction);
-        return super.getTxnMeta(transaction);
+        CompletableFuture<TxnMeta> stored = super.getTxnMeta(transaction);
+        return givenUp.map(guard -> guard.onRead(transaction, stored)).orElse(stored);
     }
 
     @Override
     public CompletableFuture<Void> updateTxnStatus(
             TxnID transaction, TxnStatus next, TxnStatus expected, boolean isTimeout) {
-        return next == TxnStatus.ABORTING && commits.contains(TxnIds.fromPulsar(transaction))
-                ? CompletableFuture.failedFuture(new InvalidTxnStatusException(
-                        "An operator has committed transaction " + transaction + "; end it as find-hanging says"))
-                : super.updateTxnStatus(transaction, next, expected, isTimeout);
+        if (next == TxnStatus.ABORTING && commits.contains(TxnIds.fromPulsar(transaction))) {
+            return CompletableFuture.failedFuture(new InvalidTxnStatusException(
+                    "An operator has committed transaction " + transaction + "; end it as find-hanging says"));
+        }
+        CompletableFuture<Void> stored = super.updateTxnStatus(transaction, next, expected, isTimeout);
+        return givenUp.map(guard -> guard.onUpdate(transaction, next, stored)).orElse(stored);
     }
 
     @Override

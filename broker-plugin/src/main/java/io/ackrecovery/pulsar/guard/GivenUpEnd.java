@@ -6,21 +6,33 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
+import org.apache.commons.lang3.ObjectUtils;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.transaction.coordinator.TxnMeta;
 import org.apache.pulsar.transaction.coordinator.proto.TxnStatus;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The broker retries the end of a transaction only after some failures. If a topic needs too long to load, or the log
  * cannot be written at a timeout, the transaction stays until the coordinator is loaded again. This finds such
  * transactions, so that the coordinator ends them again.
  *
- * <p>An attempt that is only slow looks the same. If a second one overtakes it, it fails with "transaction not found".
- * So this waits as long as a client does by default, however often it is asked.
+ * <p>An attempt that is only slow looks the same, and nothing shows whether it or its client still waits. Once it is
+ * overtaken, Pulsar would fail it with "transaction not found". So this remembers each transaction that it has returned
+ * until the coordinator is unloaded, as long as a stock coordinator keeps one that it has given up. Every request to end
+ * it in the same way then succeeds, and queries find that it has ended.
  */
 public final class GivenUpEnd {
+
+    private static final Logger LOG = LoggerFactory.getLogger(GivenUpEnd.class);
+
+    /** About 12 MB. Forgetting a transaction could fail its commit, so the guard leaves further ones alone. */
+    static final int MAX_REMEMBERED = 100_000;
 
     /** A client's default operation timeout. */
     private static final Duration LEAST_PATIENCE = Duration.ofSeconds(30);
@@ -28,7 +40,11 @@ public final class GivenUpEnd {
     private final Duration patience;
     private final Ticker ticker;
 
+    /** Pulsar's own object until a check finds that the transaction has ended, and then a small copy. */
+    private final Map<TxnID, TxnMeta> remembered = new ConcurrentHashMap<>();
+
     private long lastCheckNanos;
+    private boolean hasWarned;
 
     /** The transactions that were ending at the last check. Replaced, never changed. */
     private volatile Map<TxnID, Silence> ending = Map.of();
@@ -37,12 +53,50 @@ public final class GivenUpEnd {
     public GivenUpEnd(Duration requestTimeout, Ticker ticker) {
         this.ticker = ticker;
         lastCheckNanos = ticker.nanos();
-        Duration twoRequests = requestTimeout.multipliedBy(2);
-        patience = twoRequests.compareTo(LEAST_PATIENCE) > 0 ? twoRequests : LEAST_PATIENCE;
+        patience = ObjectUtils.max(requestTimeout.multipliedBy(2), LEAST_PATIENCE);
     }
 
-    /** The broker reads a transaction each time it tries to end it. Thread-safe. */
-    public void onRead(TxnID transaction) {
+    /**
+     * Returns the answer to {@code getTxnMeta}, and must be called within it. Thread-safe.
+     *
+     * @param stored the answer of Pulsar's store
+     */
+    public CompletableFuture<TxnMeta> onRead(TxnID id, CompletableFuture<TxnMeta> stored) {
+        if (!ending.containsKey(id) && !remembered.containsKey(id)) {
+            return stored;
+        }
+        TransactionReader reader = TransactionReader.current();
+        if (reader == TransactionReader.QUERY) {
+            return stored;
+        }
+        if (reader == TransactionReader.ATTEMPT) {
+            onAttempt(id);
+        }
+        // Pulsar's own object can end between two looks of the broker at its status.
+        TxnMeta known = remembered.get(id);
+        return (known == null ? stored : CompletableFuture.completedFuture(known)).thenApply(TransactionCopy::of);
+    }
+
+    /**
+     * Returns the answer to {@code updateTxnStatus}, which succeeds if another attempt has made the same change. Pulsar
+     * logs no change of a transaction that it has forgotten, and deletes the record of one that comes second.
+     * Thread-safe.
+     *
+     * @param stored the answer of Pulsar's store
+     */
+    public CompletableFuture<Void> onUpdate(TxnID id, TxnStatus next, CompletableFuture<Void> stored) {
+        if (!TransactionCopy.isFinal(next)) {
+            onAttempt(id);
+        }
+        return stored.exceptionallyCompose(failure -> {
+            TxnMeta known = remembered.get(id);
+            return known != null && TransactionCopy.of(known).hasReached(next)
+                    ? CompletableFuture.completedFuture(null)
+                    : stored;
+        });
+    }
+
+    private void onAttempt(TxnID transaction) {
         Silence silence = ending.get(transaction);
         if (silence != null) {
             silence.isBroken.set(true);
@@ -70,13 +124,32 @@ public final class GivenUpEnd {
                     || status == TxnStatus.OPEN && hasTimedOut(transaction, now) && !inDoubt.test(transaction.id())) {
                 Silence silence = ending.getOrDefault(transaction.id(), new Silence(nanos));
                 found.put(transaction.id(), silence);
-                if (silence.isDue(nanos, enough)) {
+                if (silence.isDue(nanos, enough) && remember(transaction)) {
                     due.add(transaction);
                 }
             }
         }
+        ending.keySet().forEach(id -> remembered.computeIfPresent(id, (same, known) -> shrink(known)));
         ending = found;
         return due;
+    }
+
+    private boolean remember(TxnMeta transaction) {
+        if (remembered.size() < MAX_REMEMBERED) {
+            remembered.putIfAbsent(transaction.id(), transaction);
+        }
+        boolean isRemembered = remembered.containsKey(transaction.id());
+        if (!isRemembered && !hasWarned) {
+            hasWarned = true;
+            LOG.warn(
+                    "The guard given-up-end is full and ends no further transactions: coordinator={}",
+                    transaction.id().getMostSigBits());
+        }
+        return isRemembered;
+    }
+
+    private static TxnMeta shrink(TxnMeta transaction) {
+        return TransactionCopy.isFinal(transaction.status()) ? TransactionCopy.of(transaction) : transaction;
     }
 
     /** {@code getTimeoutAt} is a duration. */

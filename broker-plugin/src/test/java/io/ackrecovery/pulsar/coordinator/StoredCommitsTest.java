@@ -16,6 +16,7 @@ import io.ackrecovery.store.hanging.Decision;
 import io.ackrecovery.store.record.TxnId;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -78,7 +79,7 @@ class StoredCommitsTest {
                 new MLTransactionSequenceIdGenerator(),
                 0,
                 commits,
-                read -> {});
+                Optional.empty());
         TxnID id = TxnIds.toPulsar(RECORDED);
         try {
             store.onStored(id, Decision.COMMIT);

@@ -2,12 +2,19 @@ package io.ackrecovery.pulsar.guard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.lang.ref.WeakReference;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.transaction.coordinator.TxnMeta;
+import org.apache.pulsar.transaction.coordinator.exceptions.CoordinatorException.TransactionNotFoundException;
 import org.apache.pulsar.transaction.coordinator.proto.TxnStatus;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +30,7 @@ class GivenUpEndTest {
 
     private final List<TxnID> inDoubt = new ArrayList<>();
     private final List<TxnMeta> unfinished = new ArrayList<>();
+    private final Map<TxnID, TxnStatus> statuses = new HashMap<>();
     private long nanos;
     private GivenUpEnd guard = new GivenUpEnd(Duration.ofSeconds(3), () -> nanos);
 
@@ -60,7 +68,7 @@ class GivenUpEndTest {
     void aTransactionThatTheBrokerStillTriesToEndIsNotReturned() {
         TxnID ending = add(TxnStatus.COMMITTING);
         for (int check = 0; check < 5; check++) {
-            guard.onRead(ending);
+            guard.onUpdate(ending, TxnStatus.COMMITTING, new CompletableFuture<>());
             assertThat(givenUp(check * INTERVAL)).isEmpty();
         }
         assertThat(givenUp(4 * INTERVAL + 100)).isEmpty();
@@ -88,6 +96,65 @@ class GivenUpEndTest {
                 .containsExactly(ending);
     }
 
+    @Test
+    void aFullGuardOvertakesNoFurtherTransactionAndForgetsNone() {
+        TxnID first = add(TxnStatus.COMMITTING);
+        while (unfinished.size() < GivenUpEnd.MAX_REMEMBERED) {
+            add(TxnStatus.COMMITTING);
+        }
+        TxnID last = unfinished.get(unfinished.size() - 1).id();
+        TxnID tooMany = add(TxnStatus.COMMITTING);
+        givenUp(0);
+        assertThat(givenUp(INTERVAL).size()).isEqualTo(GivenUpEnd.MAX_REMEMBERED);
+
+        unfinished.subList(0, GivenUpEnd.MAX_REMEMBERED - 1).clear();
+        statuses.put(first, TxnStatus.COMMITTED);
+
+        assertThat(givenUp(2 * INTERVAL)).extracting(TxnMeta::id).containsExactly(last);
+        assertThat(overtaken(first, TxnStatus.COMMITTED)).isCompleted();
+        assertThat(overtaken(tooMany, TxnStatus.COMMITTING)).isCompletedExceptionally();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "OPEN, ''",
+        "COMMITTING, COMMITTING",
+        "COMMITTED, COMMITTING COMMITTED",
+        "ABORTING, ABORTING",
+        "ABORTED, ABORTING ABORTED"
+    })
+    void aRefusedChangeSucceedsOnlyIfAnotherAttemptHasMadeIt(TxnStatus actual, String succeeding) {
+        TxnID timedOut = add(TxnStatus.OPEN);
+        givenUp(TIMEOUT + 1);
+        assertThat(givenUp(TIMEOUT + 1 + INTERVAL)).hasSize(1);
+        statuses.put(timedOut, actual);
+
+        assertThat(Stream.of(TxnStatus.COMMITTING, TxnStatus.COMMITTED, TxnStatus.ABORTING, TxnStatus.ABORTED)
+                        .filter(next -> !overtaken(timedOut, next).isCompletedExceptionally())
+                        .map(TxnStatus::name)
+                        .collect(Collectors.joining(" ")))
+                .isEqualTo(succeeding);
+    }
+
+    @Test
+    void anEndedTransactionDoesNotKeepItsParticipantsInMemory() {
+        TxnID id = add(TxnStatus.COMMITTING);
+        givenUp(0);
+        assertThat(givenUp(INTERVAL)).hasSize(1);
+        statuses.put(id, TxnStatus.COMMITTED);
+        WeakReference<TxnMeta> ofPulsar = new WeakReference<>(unfinished.remove(0));
+
+        givenUp(2 * INTERVAL);
+
+        System.gc();
+        assertThat(ofPulsar.get()).isNull();
+        assertThat(overtaken(id, TxnStatus.COMMITTED)).isCompleted();
+    }
+
+    private CompletableFuture<Void> overtaken(TxnID id, TxnStatus next) {
+        return guard.onUpdate(id, next, CompletableFuture.failedFuture(new TransactionNotFoundException(id)));
+    }
+
     private List<TxnMeta> givenUp(long now) {
         nanos = Duration.ofMillis(now).toNanos();
         return guard.check(unfinished, now, inDoubt::contains);
@@ -96,6 +163,7 @@ class GivenUpEndTest {
     /** Pulsar's own class for the state of a transaction is not public. */
     private TxnID add(TxnStatus status) {
         TxnID id = new TxnID(0, unfinished.size());
+        statuses.put(id, status);
         unfinished.add((TxnMeta) Proxy.newProxyInstance(
                 TxnMeta.class.getClassLoader(),
                 new Class<?>[] {TxnMeta.class},
@@ -103,7 +171,9 @@ class GivenUpEndTest {
                     case "id" -> id;
                     case "getOpenTimestamp" -> 0L;
                     case "getTimeoutAt" -> TIMEOUT;
-                    default -> status;
+                    case "getOwner" -> null;
+                    case "producedPartitions", "ackedPartitions" -> List.of();
+                    default -> statuses.get(id);
                 }));
         return id;
     }

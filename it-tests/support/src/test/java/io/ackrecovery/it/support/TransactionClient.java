@@ -171,9 +171,14 @@ public final class TransactionClient implements AutoCloseable {
                 .create();
     }
 
+    /** Sends requests that a {@link Transaction} would refuse itself. */
+    public TransactionCoordinatorClient coordinators() {
+        return ((PulsarClientImpl) client).getTcClient();
+    }
+
     /** Ends a transaction that another client has begun. */
     public void end(TxnID transaction, boolean commit) throws Exception {
-        TransactionCoordinatorClient coordinators = ((PulsarClientImpl) client).getTcClient();
+        TransactionCoordinatorClient coordinators = coordinators();
         (commit ? coordinators.commitAsync(transaction) : coordinators.abortAsync(transaction))
                 .get(15, TimeUnit.SECONDS);
     }

@@ -32,7 +32,7 @@ public record Coordinators(PulsarService broker, PulsarCalls calls, CoordinatorL
         }
     }
 
-    /** The coordinators that are ready, by id. Does not call {@code getTxnMeta}, which a guard takes for an attempt to end. */
+    /** The coordinators that are ready, by id. */
     public Map<Long, Local> local() {
         return local(broker);
     }
