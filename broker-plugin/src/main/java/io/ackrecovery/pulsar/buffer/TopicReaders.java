@@ -90,7 +90,7 @@ record TopicReaders(PersistentTopic topic, Losses losses, Set<ManagedCursor> wat
 
     /** Turns off batch reads, with which Pulsar 5.0.2 also reads short runs of acknowledged entries. */
     private void readNoAcknowledgedEntries() {
-        StockBatchReads.turnOff(ledgers().getConfig());
+        StockBatchReads.turnOff(ledgers());
     }
 
     /**

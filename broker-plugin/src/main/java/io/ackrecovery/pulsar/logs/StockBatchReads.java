@@ -1,6 +1,9 @@
 package io.ackrecovery.pulsar.logs;
 
+import java.lang.reflect.Field;
+import org.apache.bookkeeper.mledger.ManagedLedger;
 import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
+import org.apache.bookkeeper.mledger.impl.ManagedLedgerImpl;
 import org.apache.pulsar.broker.ServiceConfiguration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,12 +25,19 @@ public final class StockBatchReads {
         }
     }
 
-    public static void turnOff(ManagedLedgerConfig config) {
+    /**
+     * For as long as the managed ledger is open. The public setting lasts only until the next update of policies, which
+     * replaces the configuration, so this also sets the private field that overrules it.
+     */
+    public static void turnOff(ManagedLedger log) {
         try {
             ManagedLedgerConfig.class
                     .getMethod("setBatchReadEnabled", boolean.class)
-                    .invoke(config, false);
-        } catch (ReflectiveOperationException absent) {
+                    .invoke(log.getConfig(), false);
+            Field supported = ManagedLedgerImpl.class.getDeclaredField("batchReadSupported");
+            supported.setAccessible(true);
+            supported.setBoolean(log, false);
+        } catch (ReflectiveOperationException | IllegalArgumentException absent) {
             LOG.debug("This version of Pulsar has no batch reads", absent);
         }
     }

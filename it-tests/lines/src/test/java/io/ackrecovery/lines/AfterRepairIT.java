@@ -16,6 +16,8 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.apache.bookkeeper.mledger.Entry;
+import org.apache.bookkeeper.mledger.ManagedLedger;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.Message;
 import org.apache.pulsar.client.api.MessageId;
@@ -86,6 +88,27 @@ class AfterRepairIT {
             bookies.admin().topics().trimTopic(topic.name());
             return !broker.ledgersOf(topic.name()).contains(lost);
         });
+    }
+
+    /** Deduplication and replicators read like this cursor. Pulsar 5 would read across its acknowledged entries. */
+    @Test
+    void aCursorWithoutADispatcherPassesALossAfterAnUpdateOfPolicies() throws Exception {
+        String namespace = "public/updated";
+        String topic = bookies.newTopic(namespace);
+        bookies.admin().namespaces().setPersistence(namespace, new PersistencePolicies(3, 2, 2, 0));
+        bookies.newLedgerOn(STRIPED, topic);
+        bookies.admin().topics().createSubscription(topic, "plain", MessageId.latest);
+        broker.client().produce(topic, 30);
+        bookies.stop(DOOMED);
+        bookies.repairOf(namespace).repair();
+        ManagedLedger ledgers = broker.loaded(topic).getManagedLedger();
+
+        bookies.admin().namespaces().setPersistence(namespace, new PersistencePolicies(2, 2, 2, 0));
+        Pause.until(() -> ledgers.getConfig().getEnsembleSize() == 2);
+
+        List<Entry> read = broker.loaded(topic).getSubscription("plain").getCursor().readEntries(20);
+        read.forEach(Entry::release);
+        assertThat(read).hasSize(20);
     }
 
     @Test
