@@ -39,6 +39,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
+import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
 
 /**
  * A log that reads its ledgers with the BookKeeper client. Keeps one ledger open, and opens the next one while the last
@@ -65,8 +66,8 @@ abstract class BookKeeperLog implements PendingAckLog, Budgeted.View {
     /** Offloaded copies of ledgers that the bookies have deleted since the log was opened. */
     private final Map<Long, Offloaded> offloadedSinceOpen = new ConcurrentHashMap<>();
 
-    /** Ledgers whose offloaded copy is lost, but which the bookies may still have. */
-    private final Set<Long> lostCopies = ConcurrentHashMap.newKeySet();
+    /** Ledgers whose offloaded copy is lost, but which the bookies may still have, with the settings that did not find it. */
+    private final Map<Long, Integer> lostCopies = new ConcurrentHashMap<>();
 
     private final AtomicReference<CompletableFuture<Void>> closed = new AtomicReference<>();
     private final AtomicLong reads = new AtomicLong();
@@ -109,6 +110,14 @@ abstract class BookKeeperLog implements PendingAckLog, Budgeted.View {
     Optional<Exception> closedReason() {
         return closedByCaller();
     }
+
+    /** Whether an update of policies reaches the open log, so that a missing offloader can still appear. */
+    boolean followsPolicies() {
+        return false;
+    }
+
+    /** How many entries a read has found in a ledger that has an offloaded copy. Called before that read completes. */
+    void onStoredCount(long ledger, long storedEntries) {}
 
     /** Parts to close after the ledgers. */
     List<Supplier<CompletableFuture<Void>>> partsToClose() {
@@ -323,7 +332,12 @@ abstract class BookKeeperLog implements PendingAckLog, Budgeted.View {
     private Optional<Offloaded> offloadedCopy(Ledger ledger) {
         return Optional.ofNullable(offloadedSinceOpen.get(ledger.id()))
                 .or(() -> TieredStorage.preferredCopy(ledger, opener.config())
-                        .filter(copy -> !lostCopies.contains(ledger.id())));
+                        .filter(copy -> !isCopyLost(ledger)));
+    }
+
+    private boolean isCopyLost(Ledger ledger) {
+        Integer settings = lostCopies.get(ledger.id());
+        return settings != null && settings == TieredStorage.settingsOf(opener.config());
     }
 
     /** Waits for room if necessary. An entry that has found none is read again, alone. */
@@ -361,7 +375,12 @@ abstract class BookKeeperLog implements PendingAckLog, Budgeted.View {
         }
         CompletableFuture<LedgerReader> reader = slot.reader(ledger.id(), () -> opener.open(ledger, lane));
         return Stages.classified(reader, FailureContext.openingLedger(name(), rest))
-                .thenCompose(open -> readEntries(open, start, rest, limits))
+                .thenCompose(open -> {
+                    if (ledger.offloaded().isPresent() && open.metadata() != null) {
+                        onStoredCount(ledger.id(), open.metadata().getLastEntryId() + 1);
+                    }
+                    return readEntries(open, start, rest, limits);
+                })
                 .whenComplete((batch, failure) -> {
                     // A later read may be using the reader.
                     if (failure != null && reads.get() == number) {
@@ -372,20 +391,12 @@ abstract class BookKeeperLog implements PendingAckLog, Budgeted.View {
 
     private CompletableFuture<LogBatch> readOffloaded(Ledger ledger, Offloaded copy, LogGap rest, Limits limits) {
         String storage = TieredStorage.nameOf(copy);
-        if (!TieredStorage.hasOffloader(opener.config())) {
-            return CompletableFuture.failedFuture(new LogRefused(
-                    "ledger " + ledger.id() + " is in tiered storage only, and there is no offloader here for "
-                            + storage,
-                    TieredStorage.cause(storage, null)));
+        ManagedLedgerConfig config = opener.config();
+        if (!TieredStorage.hasOffloader(config)) {
+            replaceOffloaded(null);
+            return CompletableFuture.failedFuture(lacksOffloader(ledger, storage));
         }
-        OffloadedLedger reader = offloaded.get();
-        if (reader == null || reader.id() != ledger.id()) {
-            reader = new OffloadedLedger(opener, name(), ledger, copy, lane.priority(), OffloaderCalls.OF_PROCESS);
-            replaceOffloaded(reader);
-            if (closed.get() != null) {
-                replaceOffloaded(null);
-            }
-        }
+        OffloadedLedger reader = readerOf(ledger, copy, TieredStorage.settingsOf(config));
         awaited.set(null);
         LogPosition start = rest.first();
         long end = Math.min(start.entryId() + rest.entries(), omitted.get().nextGone(start));
@@ -394,7 +405,29 @@ abstract class BookKeeperLog implements PendingAckLog, Budgeted.View {
         return read.entries()
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                         FailureClassifier.classifyOffloaded(failure, name(), storage, rest, requested)))
-                .thenApply(entries -> batchOf(start, entries));
+                .thenApply(entries -> {
+                    onStoredCount(ledger.id(), reader.storedEntries());
+                    return batchOf(start, entries);
+                });
+    }
+
+    /** The same reader as long as ledger and settings stay, so that a repeated read waits for the same call. */
+    private OffloadedLedger readerOf(Ledger ledger, Offloaded copy, int settings) {
+        OffloadedLedger reader = offloaded.get();
+        if (reader == null || !reader.reads(ledger, settings)) {
+            reader = new OffloadedLedger(opener, name(), ledger, copy, settings, lane.priority(), OffloaderCalls.OF_PROCESS);
+            replaceOffloaded(reader);
+            if (closed.get() != null) {
+                replaceOffloaded(null);
+            }
+        }
+        return reader;
+    }
+
+    private LogException lacksOffloader(Ledger ledger, String storage) {
+        String what = "ledger " + ledger.id() + " is in tiered storage only, and there is no offloader here for " + storage;
+        Throwable cause = TieredStorage.cause(storage, null);
+        return followsPolicies() ? new LogUnavailable(what, cause) : new LogRefused(what, cause);
     }
 
     /** @param next may be null */
@@ -480,7 +513,8 @@ abstract class BookKeeperLog implements PendingAckLog, Budgeted.View {
                 return read(chain.afterLedger(ledger.id()), limits);
             }
             Optional<Offloaded> copy = needed.get().offloaded();
-            if (wasOffloaded && copy.filter(Offloaded::only).isEmpty() && lostCopies.add(ledger.id())) {
+            if (wasOffloaded && copy.filter(Offloaded::only).isEmpty() && !isCopyLost(ledger)) {
+                lostCopies.put(ledger.id(), TieredStorage.settingsOf(opener.config()));
                 return read(start, limits);
             }
             if (copy.isEmpty() || wasOffloaded) {

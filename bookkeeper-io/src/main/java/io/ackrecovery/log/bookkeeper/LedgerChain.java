@@ -5,18 +5,18 @@ import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Ledger;
 import java.util.List;
 import java.util.NavigableMap;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import org.apache.bookkeeper.mledger.ManagedLedger;
 
 /**
- * The ledgers of a log up to its end, as they were when the log was opened.
+ * The ledgers of a log up to its end, as they were when the log was opened. Only {@link #extend} changes them. Thread-safe.
  */
 final class LedgerChain {
 
     /** Only for a log of which no size is known at all. */
     private static final long ASSUMED_ENTRY_BYTES = 1 << 10;
 
-    private final NavigableMap<Long, Ledger> ledgers = new TreeMap<>();
+    private final NavigableMap<Long, Ledger> ledgers = new ConcurrentSkipListMap<>();
     private final String log;
     private final LogPosition end;
 
@@ -51,6 +51,19 @@ final class LedgerChain {
         long entries = ledger.id() == end.ledgerId() ? end.entryId() + 1 : ledger.entries();
         long bytes = entries == ledger.entries() ? ledger.bytes() : 0;
         ledgers.put(ledger.id(), new Ledger(ledger.id(), entries, bytes, ledger.closedAt(), ledger.offloaded()));
+    }
+
+    /** Adds entries that a ledger has beyond its count. The end of the log stays, as in the replay of a stock broker. */
+    void extend(long id, long entries) {
+        if (id < end.ledgerId()) {
+            ledgers.computeIfPresent(id, (same, ledger) -> withAtLeast(entries, ledger));
+        }
+    }
+
+    static Ledger withAtLeast(long entries, Ledger ledger) {
+        return entries <= ledger.entries()
+                ? ledger
+                : new Ledger(ledger.id(), entries, ledger.bytes(), ledger.closedAt(), ledger.offloaded());
     }
 
     /** Whether the ledger has entries after the position. */

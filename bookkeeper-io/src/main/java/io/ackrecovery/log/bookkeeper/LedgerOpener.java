@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.apache.bookkeeper.client.api.BookKeeper;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.bookkeeper.client.api.OpenBuilder;
@@ -25,20 +26,25 @@ import org.apache.pulsar.common.protocol.Commands;
 /**
  * Opens ledgers for reading. Only {@link #recoverEntryCount} recovers one, which fences its writer.
  *
+ * @param currentConfig asked at each use, because an update of policies replaces the configuration of a topic
  * @param keepsHeaders whether the entries are messages, whose payloads are not copied
  */
-record LedgerOpener(BookKeeper client, ManagedLedgerConfig config, BatchReads batches, boolean keepsHeaders) {
+record LedgerOpener(BookKeeper client, Supplier<ManagedLedgerConfig> currentConfig, BatchReads batches, boolean keepsHeaders) {
 
     private static final String BOOKKEEPERS_HANDLE = "org.apache.bookkeeper.client.ReadOnlyLedgerHandle";
 
     /** Copies whole entries. */
     LedgerOpener(BookKeeper client, ManagedLedgerConfig config, BatchReads batches) {
-        this(client, config, batches, false);
+        this(client, () -> config, batches, false);
     }
 
     /** Copies messages without their payloads. */
-    static LedgerOpener ofMessages(BookKeeper client, ManagedLedgerConfig config, BatchReads batches) {
+    static LedgerOpener ofMessages(BookKeeper client, Supplier<ManagedLedgerConfig> config, BatchReads batches) {
         return new LedgerOpener(client, config, batches, true);
+    }
+
+    ManagedLedgerConfig config() {
+        return currentConfig.get();
     }
 
     /** The length of a message up to the end of its metadata; 0 if it has none. */
@@ -71,7 +77,7 @@ record LedgerOpener(BookKeeper client, ManagedLedgerConfig config, BatchReads ba
     }
 
     CompletableFuture<LedgerReader> open(Ledger ledger, Lane lane) {
-        return Stages.call(() -> handle(client, config, ledger.id()))
+        return Stages.call(() -> handle(client, config(), ledger.id()))
                 .thenApply(handle -> reader(ledger, handle, source(ledger, handle), lane));
     }
 
@@ -80,7 +86,7 @@ record LedgerOpener(BookKeeper client, ManagedLedgerConfig config, BatchReads ba
         if (client instanceof org.apache.bookkeeper.client.BookKeeper own
                 && handle.getClass().getName().equals(BOOKKEEPERS_HANDLE)) {
             LedgerMetadata metadata = handle.getLedgerMetadata();
-            Optional<DigestManager> digests = Digests.of(ledger.id(), metadata, config);
+            Optional<DigestManager> digests = Digests.of(ledger.id(), metadata, config());
             if (digests.isPresent()) {
                 CompletableFuture<Optional<org.apache.bookkeeper.client.BookKeeper>> batchClient =
                         ledger.entries() > EntrySource.MAX_SINGLE_READS
@@ -107,7 +113,7 @@ record LedgerOpener(BookKeeper client, ManagedLedgerConfig config, BatchReads ba
     /** Closes the ledger if its writer has not, as a managed ledger does before it reads one. */
     CompletableFuture<Long> recoverEntryCount(long ledger) {
         return Stages.call(
-                        () -> openOp(client, config, ledger).withRecovery(true).execute())
+                        () -> openOp(client, config(), ledger).withRecovery(true).execute())
                 .thenApply(handle -> {
                     long entries = handle.getLastAddConfirmed() + 1;
                     Stages.call(handle::closeAsync);
@@ -125,7 +131,7 @@ record LedgerOpener(BookKeeper client, ManagedLedgerConfig config, BatchReads ba
     CompletableFuture<ReadHandle> openOffloaded(String log, Ledger ledger, Offloaded copy) {
         Map<String, String> metadata = new HashMap<>(copy.driverMetadata());
         metadata.put("ManagedLedgerName", log);
-        return Stages.call(() -> config.getLedgerOffloader().readOffloaded(ledger.id(), copy.id(), metadata));
+        return Stages.call(() -> config().getLedgerOffloader().readOffloaded(ledger.id(), copy.id(), metadata));
     }
 
     private LedgerReader reader(Ledger ledger, ReadHandle handle, EntrySource source, Lane lane) {

@@ -122,7 +122,7 @@ public final class ManagedLedgerLog extends BookKeeperLog {
     public static CompletableFuture<PendingAckLog> ofTopic(
             LogParts parts, LogPosition after, Set<Long> abandoned, Losses losses) {
         LedgerOpener opener =
-                LedgerOpener.ofMessages(parts.client(), parts.managedLedger().getConfig(), parts.batches());
+                LedgerOpener.ofMessages(parts.client(), parts.managedLedger()::getConfig, parts.batches());
         return new UncountedEntries(parts.managedLedger(), opener)
                 .chain(after.ledgerId())
                 .thenApply(chain -> new ManagedLedgerLog(parts, opener, chain, after, abandoned, losses));
@@ -151,6 +151,20 @@ public final class ManagedLedgerLog extends BookKeeperLog {
     @Override
     Optional<Exception> closedReason() {
         return super.closedReason().or(parts::closedReason);
+    }
+
+    /** Pulsar replaces the configuration of no other managed ledger. */
+    @Override
+    boolean followsPolicies() {
+        return topicStart != null;
+    }
+
+    @Override
+    void onStoredCount(long ledger, long storedEntries) {
+        if (topicStart != null && storedEntries > chain().ledger(ledger).entries()) {
+            UncountedEntries.remember(parts.managedLedger(), ledger, storedEntries);
+            chain().extend(ledger, storedEntries);
+        }
     }
 
     /** The owner of a coordinator's log deletes the entries of each transaction that has ended. */

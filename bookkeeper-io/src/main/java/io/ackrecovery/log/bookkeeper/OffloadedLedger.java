@@ -56,6 +56,7 @@ final class OffloadedLedger {
     private final String log;
     private final Ledger ledger;
     private final Offloaded copy;
+    private final int settings;
     private final Priority priority;
     private final OffloaderCalls calls;
 
@@ -64,22 +65,30 @@ final class OffloadedLedger {
 
     private final AtomicReference<@Nullable Fetch> latest = new AtomicReference<>();
     private volatile long recentAverageBytes;
+    private volatile long storedEntries;
     private volatile long failedUntil;
     private volatile boolean hasFetched;
     private volatile boolean closed;
 
+    /** @param settings see {@link TieredStorage#settingsOf} */
     OffloadedLedger(
-            LedgerOpener opener, String log, Ledger ledger, Offloaded copy, Priority priority, OffloaderCalls calls) {
+            LedgerOpener opener, String log, Ledger ledger, Offloaded copy, int settings, Priority priority, OffloaderCalls calls) {
         this.opener = opener;
         this.log = log;
         this.ledger = ledger;
         this.copy = copy;
+        this.settings = settings;
         this.priority = priority;
         this.calls = calls;
     }
 
-    long id() {
-        return ledger.id();
+    boolean reads(Ledger other, int withSettings) {
+        return other.id() == ledger.id() && withSettings == settings;
+    }
+
+    /** How many entries the copy has, which can be more than are listed. Known once a read has succeeded. */
+    long storedEntries() {
+        return storedEntries;
     }
 
     String storage() {
@@ -163,7 +172,7 @@ final class OffloadedLedger {
         int count = (int)
                 Math.min(Math.min(available, ReadWindows.STOCK_ENTRIES_PER_THREAD), Math.max(1, maxBytes / average));
         OffloaderCalls.Request request =
-                new OffloaderCalls.Request(storage(), copy.id(), count, count * average, priority);
+                new OffloaderCalls.Request(storage(), copy.id(), settings, count, count * average, priority);
         Fetch fetch = new Fetch(first, count, room, calls.submit(request, () -> send(first, count, room)));
         withdraw(latest.getAndSet(fetch));
         fetch.call().answer().whenComplete((entries, failure) -> {
@@ -180,7 +189,7 @@ final class OffloadedLedger {
                 .thenCompose(handle -> readFrom(handle, first, count, room)
                         // After a failure, the handle's stream can stand anywhere.
                         .whenComplete((entries, failure) ->
-                                release(handle, failure == null && first + entries.size() < ledger.entries())));
+                                release(handle, failure == null && first + entries.size() < storedEntries)));
     }
 
     private CompletableFuture<List<LogEntry>> readFrom(ReadHandle handle, long first, int count, Room room) {
@@ -190,6 +199,7 @@ final class OffloadedLedger {
         return HandleEntries.read(handle, first, reserve(count, room), copyInto(room))
                 .thenApply(read -> {
                     recentAverageBytes = read.averageBytes();
+                    storedEntries = handle.getLastAddConfirmed() + 1;
                     return read.entries();
                 })
                 .whenComplete((entries, failure) -> {

@@ -72,7 +72,7 @@ public final class ReadOnlyLogs implements PendingAckLogs {
         this.losses = losses;
         this.snapshots = snapshots;
         opener = new LedgerOpener(stored.client(), stored.config(), batches);
-        messages = LedgerOpener.ofMessages(stored.client(), stored.config(), batches);
+        messages = LedgerOpener.ofMessages(stored.client(), stored::config, batches);
     }
 
     @Override

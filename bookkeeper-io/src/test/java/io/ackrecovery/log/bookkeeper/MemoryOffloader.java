@@ -7,6 +7,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import org.apache.bookkeeper.client.BKException;
 import org.apache.bookkeeper.client.api.LedgerEntries;
 import org.apache.bookkeeper.client.api.LedgerEntry;
@@ -18,7 +19,7 @@ import org.apache.pulsar.common.policies.data.OffloadPoliciesImpl;
 /** Tiered storage in memory, as {@link OffloaderContract} describes it. */
 public final class MemoryOffloader implements LedgerOffloader {
     final List<Map<String, String>> reads = new CopyOnWriteArrayList<>();
-    private final Map<UUID, List<byte[]>> stored = new ConcurrentHashMap<>();
+    private final Map<UUID, List<byte[]>> stored;
 
     final List<FakeHandle> handles = new CopyOnWriteArrayList<>();
     private final List<Long> entriesPerCall = new CopyOnWriteArrayList<>();
@@ -32,6 +33,33 @@ public final class MemoryOffloader implements LedgerOffloader {
 
     /** The failure of reading an entry; null for success. */
     volatile Throwable readFailure;
+
+    public MemoryOffloader() {
+        this(new ConcurrentHashMap<>());
+    }
+
+    private MemoryOffloader(Map<UUID, List<byte[]>> stored) {
+        this.stored = stored;
+    }
+
+    /** A healthy offloader for the same objects, as a broker creates one for a changed policy. */
+    public MemoryOffloader with(Consumer<OffloadPoliciesImpl> settings) {
+        MemoryOffloader other = new MemoryOffloader(stored);
+        settings.accept(other.policies);
+        return other;
+    }
+
+    public void failToOpen(Throwable with) {
+        failure = with;
+    }
+
+    public void answerAfter(CompletableFuture<Void> hang) {
+        answering = hang;
+    }
+
+    public int opens() {
+        return reads.size();
+    }
 
     public List<Long> entriesPerCall() {
         return List.copyOf(entriesPerCall);

@@ -164,10 +164,11 @@ class OffloadedLedgerTest {
         Answers.of(offloader.offload(
                 new FakeHandle(7, Collections.nCopies(ENTRIES, new byte[ENTRY_BYTES])), copy.id(), Map.of()));
         return new OffloadedLedger(
-                new LedgerOpener(null, new ManagedLedgerConfig().setLedgerOffloader(offloader), batches, keepsHeaders),
+                new LedgerOpener(null, () -> new ManagedLedgerConfig().setLedgerOffloader(offloader), batches, keepsHeaders),
                 "log",
                 new Ledger(7, ENTRIES, ENTRIES * listedEntryBytes, 0, Optional.of(copy)),
                 copy,
+                0,
                 new Priority(false, ENTRIES, 1),
                 new OffloaderCalls(Timing.SYSTEM, 2, maxBytes));
     }

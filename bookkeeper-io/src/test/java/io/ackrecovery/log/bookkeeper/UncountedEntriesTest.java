@@ -67,6 +67,49 @@ class UncountedEntriesTest {
     }
 
     @Test
+    void readsThemFromTieredStorageWithoutOpeningALedgerTwice() throws Exception {
+        MemoryOffloader offloader = offloadTwoLedgers();
+
+        PendingAckLog log = open(countingUpTo(written.get(3)), LogPosition.EARLIEST);
+
+        assertThat(offloader.opens()).as("before the first read").isZero();
+        assertThat(Answers.positions(Answers.readAll(log))).isEqualTo(written);
+        assertThat(offloader.opens()).isEqualTo(2);
+        assertThat(offloader.handles).allMatch(FakeHandle::isClosed);
+    }
+
+    @Test
+    void aReopenedLogResumesAmongThoseInTieredStorage() throws Exception {
+        offloadTwoLedgers();
+        ManagedLedger topic = countingUpTo(written.get(3));
+        PendingAckLog first = open(topic, LogPosition.EARLIEST);
+        LogPosition next = Answers.of(first.read(written.get(3), 1, 1_000)).next();
+        Answers.of(first.close());
+
+        PendingAckLog reopened = open(topic, LogPosition.EARLIEST);
+
+        assertThat(reopened.restOfLedger(next).entries()).isEqualTo(2);
+        assertThat(Answers.positions(Answers.of(reopened.read(next, 10, 1_000)).entries()))
+                .isEqualTo(written.subList(4, 6));
+    }
+
+    @Test
+    void readsThemFromTheBookiesIfTheOffloadedCopyIsLost() throws Exception {
+        offloadTwoLedgers().close();
+
+        PendingAckLog log = open(countingUpTo(written.get(3)), LogPosition.EARLIEST);
+
+        assertThat(Answers.positions(Answers.readAll(log))).isEqualTo(written);
+    }
+
+    private MemoryOffloader offloadTwoLedgers() throws Exception {
+        MemoryOffloader offloader = new MemoryOffloader();
+        writer.managedLedger().getConfig().setLedgerOffloader(offloader);
+        writer.managedLedger().offloadPrefix(Positions.toManagedLedger(written.get(6)));
+        return offloader;
+    }
+
+    @Test
     void opensNeitherEarlierLedgersNorTheOneThatIsWritten() {
         LogPosition last = writer.append(new byte[1]);
 

@@ -186,6 +186,54 @@ class TieredStorageIT {
         assertThat(delivered()).containsExactly(0, 1, 2, 3, 4, 5);
     }
 
+    /** A broker that lacks the driver of a policy gives the namespace no offloader. */
+    @ParameterizedTest
+    @CsvSource({"filesystem, NONE, there is no offloader", "S3, FORBIDDEN, AccessDenied"})
+    void loadsByItselfWithACorrectedPolicy(String driver, Fault fault, String cause) throws Exception {
+        String namespace = newNamespace();
+        String name = "persistent://" + namespace + "/orders";
+        Transaction open = topics.writeMixed(name);
+        setOffloadPolicy(namespace, driver, gateway.url());
+        gateway.set(fault);
+        CompletableFuture<Void> loaded = topics.load(name);
+        assertNamesTheBucket(new DiagnosisResource(broker)
+                .ofTopic(name, "storage_unavailable", cause, "also after a change of offload policies"));
+
+        setOffloadPolicy(namespace, "S3", server.url());
+
+        assertThat(loaded).succeedsWithin(Pause.TIMEOUT);
+        assertThat(buffer(name).awaitRecovered().get("gaps")).isEmpty();
+        TransactionClient.commit(open);
+        assertThat(delivered(name)).containsExactly(0, 1, 2, 3, 4, 5);
+    }
+
+    @Test
+    void aSubscriptionUsesACorrectedPolicyAfterAnUnload() throws Exception {
+        String namespace = newNamespace();
+        String name = "persistent://" + namespace + "/orders";
+        offloadAcknowledgements(name);
+        gateway.set(Fault.FORBIDDEN);
+        topics.load(name).get();
+        new DiagnosisResource(broker).ofTopic(name, "storage_unavailable", "only after an unload");
+
+        setOffloadPolicy(namespace, "S3", server.url());
+        broker.unload(name);
+
+        assertThat(delivered(name)).as("the others are in an open transaction").isEmpty();
+    }
+
+    private static String newNamespace() throws Exception {
+        String namespace = "public/" + UUID.randomUUID();
+        broker.broker().getAdminClient().namespaces().createNamespace(namespace);
+        return namespace;
+    }
+
+    private static void setOffloadPolicy(String namespace, String driver, String endpoint) throws Exception {
+        Properties settings = S3Server.offloaderSettings(endpoint);
+        settings.setProperty("managedLedgerOffloadDriver", driver);
+        broker.broker().getAdminClient().namespaces().setOffloadPolicies(namespace, OffloadPoliciesImpl.create(settings));
+    }
+
     @ParameterizedTest
     @CsvSource({"skip --unavailable", "skip"})
     void aMissingObjectCanBeSkippedAndStaysSkipped(String verb) throws Exception {
@@ -343,8 +391,8 @@ class TieredStorageIT {
         assertThat(delivered()).containsExactly(0, 1, 2, 3, 4, 5);
     }
 
-    @Test
-    void autoSkipPassesAMissingObjectOfASubscription() throws Exception {
+    /** An open transaction has acknowledged all three messages of the topic. */
+    private static void offloadAcknowledgements(String topic) throws Exception {
         try (Consumer<Integer> consumer = broker.client().subscribe(topic)) {
             broker.client().produce(topic, 3);
             Transaction open = broker.client().begin();
@@ -359,6 +407,11 @@ class TieredStorageIT {
             topics.offload(log);
         }
         broker.unload(topic);
+    }
+
+    @Test
+    void autoSkipPassesAMissingObjectOfASubscription() throws Exception {
+        offloadAcknowledgements(topic);
         gateway.set(Fault.NOT_FOUND);
         topics.load(topic).get();
         RecoveryResource recovery = new RecoveryResource(broker, SubscriptionLogs.name(topic));
@@ -432,6 +485,10 @@ class TieredStorageIT {
     }
 
     private List<Integer> delivered() throws Exception {
+        return delivered(topic);
+    }
+
+    private static List<Integer> delivered(String topic) throws Exception {
         try (Consumer<Integer> consumer = broker.client().subscribe(topic)) {
             return broker.client().deliveredBeforeNext(consumer);
         }

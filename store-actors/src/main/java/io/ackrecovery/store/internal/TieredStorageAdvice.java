@@ -27,14 +27,17 @@ public record TieredStorageAdvice(String storage) {
 
     public Step toRestore() {
         return Step.of("Restore access to " + storage + ", unless the read has only timed out: check the offloader's"
-                + " endpoint and credentials, and that the ledger's objects exist. After a timeout, check every bucket. "
+                + " driver, endpoint and credentials, and that the ledger's objects exist. After a timeout, check every bucket. "
                 + SHARED);
     }
 
     public Advice forRecovery(Problem problem, Advice.Log log, Advice.Known known) {
         List<Step> steps = new ArrayList<>();
         if (known.isRetrying()) {
-            steps.add(Step.of(toRestore().action() + " No retry is needed."));
+            String afterChange = log.kind() == LogKind.TRANSACTION_BUFFER
+                    ? " No retry is needed, also after a change of offload policies."
+                    : " No retry is needed, but this log uses changed offload policies only after an unload.";
+            steps.add(Step.of(toRestore().action() + afterChange));
         } else {
             String action = problem == Problem.REFUSED
                     ? "Give the brokers or the namespace an offloader that can read " + storage + "."

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lets as many calls to offloaders run as the replays of a stock broker have, and one for each ledger. All offloaders of
  * a broker read on the same few blocking threads, and a call cannot be cancelled. So each further call would only make
- * consumers wait, and a call counts until it is answered, even if its caller has left.
+ * consumers wait, and a call counts until it is answered, even if its caller has left. Only a call for the same ledger
+ * with other settings takes its place, because the old endpoint may never answer.
  *
  * <p>The queue is bounded by the callers, each of which has one call. Thread-safe. Sends and completes calls without
  * its monitor.
@@ -50,9 +51,10 @@ public final class OffloaderCalls {
      *
      * @param storage see {@link TieredStorage}
      * @param copy the id of the offloaded ledger
+     * @param settings see {@link TieredStorage#settingsOf}
      * @param bytes an estimate
      */
-    public record Request(String storage, UUID copy, int entries, long bytes, Priority priority) {}
+    public record Request(String storage, UUID copy, int settings, int entries, long bytes, Priority priority) {}
 
     private final Timing timing;
     private final long maxBytes;
@@ -97,6 +99,9 @@ public final class OffloaderCalls {
         Call<T> call;
         synchronized (this) {
             call = new Call<>(request, send, ++lastNumber);
+            for (Call<?> earlier : running) {
+                earlier.isReplaced |= earlier.request.copy().equals(request.copy()) && earlier.request.settings() != request.settings();
+            }
             waiting.add(call);
             waitingByAge.add(call);
         }
@@ -163,8 +168,13 @@ public final class OffloaderCalls {
         return waiting.stream().filter(this::isLedgerIdle).findFirst();
     }
 
+    /** The running calls that have a place. */
+    private Stream<Call<?>> placed() {
+        return running.stream().filter(call -> !call.isReplaced);
+    }
+
     private long runningOlderThan(Call<?> call) {
-        return running.stream()
+        return placed()
                 .filter(other -> !other.hangs() && BY_AGE.compare(other, call) < 0)
                 .count();
     }
@@ -175,12 +185,13 @@ public final class OffloaderCalls {
     }
 
     private boolean isLedgerIdle(Call<?> call) {
-        return running.stream().noneMatch(other -> other.request.copy().equals(call.request.copy()));
+        return placed().noneMatch(other -> other.request.copy().equals(call.request.copy()));
     }
 
     private boolean fits(Call<?> call) {
-        long bytes = running.stream().mapToLong(other -> other.request.bytes()).sum();
-        return running.isEmpty() || (running.size() < maxCalls && bytes + call.request.bytes() <= maxBytes);
+        long calls = placed().count();
+        long bytes = placed().mapToLong(other -> other.request.bytes()).sum();
+        return calls == 0 || (calls < maxCalls && bytes + call.request.bytes() <= maxBytes);
     }
 
     private void keepTicking() {
@@ -209,6 +220,7 @@ public final class OffloaderCalls {
         private final long number;
         private final CompletableFuture<T> answer = new CompletableFuture<>();
         private long sentAt;
+        private boolean isReplaced;
 
         /** When the call was sent, or an earlier one has ended, which may have had the same thread. */
         private long advancedAt;
@@ -244,8 +256,8 @@ public final class OffloaderCalls {
 
         /** The hanging calls that keep this one from being sent. */
         private Stream<Call<?>> hangingAhead() {
-            boolean allHang = running.stream().allMatch(Call::hangs);
-            return running.stream()
+            boolean allHang = placed().allMatch(Call::hangs);
+            return placed()
                     .filter(other ->
                             allHang || (other.hangs() && other.request.copy().equals(request.copy())));
         }

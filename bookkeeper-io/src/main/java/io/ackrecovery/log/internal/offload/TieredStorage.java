@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
 import org.apache.bookkeeper.mledger.impl.NullLedgerOffloader;
 import org.apache.pulsar.common.policies.data.OffloadPolicies;
+import org.apache.pulsar.common.policies.data.OffloadPoliciesImpl;
 import org.apache.pulsar.common.policies.data.OffloadedReadPriority;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +29,17 @@ public final class TieredStorage {
     private TieredStorage() {}
 
     public static boolean hasOffloader(ManagedLedgerConfig config) {
-        return config.getLedgerOffloader() != null && !NullLedgerOffloader.INSTANCE.equals(config.getLedgerOffloader());
+        return config.getLedgerOffloader() != null && !(config.getLedgerOffloader() instanceof NullLedgerOffloader);
+    }
+
+    /**
+     * A hash of the offloader's policies, which contain secrets. The offloader itself would not show a change: a topic with
+     * its own offload policy gets a new one at each load, and at each update of any policy.
+     */
+    public static int settingsOf(ManagedLedgerConfig config) {
+        return hasOffloader(config) && config.getLedgerOffloader().getOffloadPolicies() instanceof OffloadPoliciesImpl policies
+                ? policies.hashCode()
+                : 0;
     }
 
     /** The copy in tiered storage, if a managed ledger would read it instead of the bookies. */

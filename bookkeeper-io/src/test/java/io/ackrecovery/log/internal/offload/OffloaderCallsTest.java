@@ -120,6 +120,22 @@ class OffloaderCallsTest {
         assertThat(submit(3, 1).isHeldBack()).isTrue();
     }
 
+    @Test
+    void aCallWithOtherSettingsTakesThePlaceOfItsLedger() {
+        submit(1, MAX_BYTES / 2).withdraw();
+        submit(2, MAX_BYTES / 2);
+        Request corrected = new Request("bucket", new UUID(0, 1), 1, 100, MAX_BYTES / 2, new Priority(false, 100, 1));
+
+        Call<Void> first = calls.submit(corrected, CompletableFuture::new);
+        Call<Void> repeated = calls.submit(corrected, CompletableFuture::new);
+        List<Call<Void>> all = List.of(first, repeated, submit(3, 1));
+        assertThat(all).extracting(Call::isHeldBack).containsExactly(false, true, true);
+        assertThat(calls.use()).containsExactly(new Use("bucket", 300, 200));
+
+        sent.get(1).complete(null);
+        assertThat(all).extracting(Call::isHeldBack).containsExactly(false, true, true);
+    }
+
     @ParameterizedTest
     @CsvSource({"1, 2, 1", "2, 2, 2", "8, 2, 6", "8, 8, 8"})
     void leavesThreadsIdleAsStockIfCallsQueueInTheOffloader(int threads, int offloaderThreads, int running) {
@@ -163,7 +179,7 @@ class OffloaderCallsTest {
         submit(2, 1);
         Call<Void> sameBucket = submit(3, 1);
         Call<Void> elsewhere = calls.submit(
-                new Request("other", new UUID(0, 4), 1, 1, new Priority(false, 1, 4)), CompletableFuture::new);
+                new Request("other", new UUID(0, 4), 0, 1, 1, new Priority(false, 1, 4)), CompletableFuture::new);
         List<Call<Void>> all = List.of(sameLedger, sameBucket, elsewhere);
         assertThat(all).extracting(Call::isQueued).containsExactly(false, true, true);
         assertThat(all).extracting(Call::isHeldBack).containsExactly(false, true, true);
@@ -212,11 +228,11 @@ class OffloaderCallsTest {
 
     private Call<Void> submit(int ledger, long bytes, Priority priority) {
         return calls.submit(
-                new Request("bucket", new UUID(0, ledger), 100, bytes, priority),
+                new Request("bucket", new UUID(0, ledger), 0, 100, bytes, priority),
                 () -> sent.computeIfAbsent(ledger, id -> new CompletableFuture<>()));
     }
 
     private static Request request(int ledger, long bytes) {
-        return new Request("bucket", new UUID(0, ledger), 100, bytes, new Priority(false, 100, ledger));
+        return new Request("bucket", new UUID(0, ledger), 0, 100, bytes, new Priority(false, 100, ledger));
     }
 }
