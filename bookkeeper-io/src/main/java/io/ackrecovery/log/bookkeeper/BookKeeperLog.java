@@ -331,8 +331,7 @@ abstract class BookKeeperLog implements PendingAckLog, Budgeted.View {
     /** The offloaded copy, if it has priority or the bookies no longer have the ledger. */
     private Optional<Offloaded> offloadedCopy(Ledger ledger) {
         return Optional.ofNullable(offloadedSinceOpen.get(ledger.id()))
-                .or(() -> TieredStorage.preferredCopy(ledger, opener.config())
-                        .filter(copy -> !isCopyLost(ledger)));
+                .or(() -> TieredStorage.preferredCopy(ledger, opener.config()).filter(copy -> !isCopyLost(ledger)));
     }
 
     private boolean isCopyLost(Ledger ledger) {
@@ -415,7 +414,8 @@ abstract class BookKeeperLog implements PendingAckLog, Budgeted.View {
     private OffloadedLedger readerOf(Ledger ledger, Offloaded copy, int settings) {
         OffloadedLedger reader = offloaded.get();
         if (reader == null || !reader.reads(ledger, settings)) {
-            reader = new OffloadedLedger(opener, name(), ledger, copy, settings, lane.priority(), OffloaderCalls.OF_PROCESS);
+            reader = new OffloadedLedger(
+                    opener, name(), ledger, copy, settings, lane.priority(), OffloaderCalls.OF_PROCESS);
             replaceOffloaded(reader);
             if (closed.get() != null) {
                 replaceOffloaded(null);
@@ -425,7 +425,8 @@ abstract class BookKeeperLog implements PendingAckLog, Budgeted.View {
     }
 
     private LogException lacksOffloader(Ledger ledger, String storage) {
-        String what = "ledger " + ledger.id() + " is in tiered storage only, and there is no offloader here for " + storage;
+        String what =
+                "ledger " + ledger.id() + " is in tiered storage only, and there is no offloader here for " + storage;
         Throwable cause = TieredStorage.cause(storage, null);
         return followsPolicies() ? new LogUnavailable(what, cause) : new LogRefused(what, cause);
     }

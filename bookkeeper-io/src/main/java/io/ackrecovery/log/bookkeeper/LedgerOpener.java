@@ -29,7 +29,8 @@ import org.apache.pulsar.common.protocol.Commands;
  * @param currentConfig asked at each use, because an update of policies replaces the configuration of a topic
  * @param keepsHeaders whether the entries are messages, whose payloads are not copied
  */
-record LedgerOpener(BookKeeper client, Supplier<ManagedLedgerConfig> currentConfig, BatchReads batches, boolean keepsHeaders) {
+record LedgerOpener(
+        BookKeeper client, Supplier<ManagedLedgerConfig> currentConfig, BatchReads batches, boolean keepsHeaders) {
 
     private static final String BOOKKEEPERS_HANDLE = "org.apache.bookkeeper.client.ReadOnlyLedgerHandle";
 
@@ -112,8 +113,8 @@ record LedgerOpener(BookKeeper client, Supplier<ManagedLedgerConfig> currentConf
 
     /** Closes the ledger if its writer has not, as a managed ledger does before it reads one. */
     CompletableFuture<Long> recoverEntryCount(long ledger) {
-        return Stages.call(
-                        () -> openOp(client, config(), ledger).withRecovery(true).execute())
+        return Stages.call(() ->
+                        openOp(client, config(), ledger).withRecovery(true).execute())
                 .thenApply(handle -> {
                     long entries = handle.getLastAddConfirmed() + 1;
                     Stages.call(handle::closeAsync);

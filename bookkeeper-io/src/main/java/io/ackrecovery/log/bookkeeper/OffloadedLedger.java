@@ -72,7 +72,13 @@ final class OffloadedLedger {
 
     /** @param settings see {@link TieredStorage#settingsOf} */
     OffloadedLedger(
-            LedgerOpener opener, String log, Ledger ledger, Offloaded copy, int settings, Priority priority, OffloaderCalls calls) {
+            LedgerOpener opener,
+            String log,
+            Ledger ledger,
+            Offloaded copy,
+            int settings,
+            Priority priority,
+            OffloaderCalls calls) {
         this.opener = opener;
         this.log = log;
         this.ledger = ledger;

@@ -21,10 +21,13 @@ record UncountedEntries(ManagedLedger topic, LedgerOpener opener) {
     private static final int LEDGERS_AT_ONCE = 32;
 
     /** The counts that reads have raised, by ledger. A replay that reopens its log can stand among those entries. */
-    private static final Map<ManagedLedger, Map<Long, Long>> FOUND_BY_READS = new MapMaker().weakKeys().makeMap();
+    private static final Map<ManagedLedger, Map<Long, Long>> FOUND_BY_READS =
+            new MapMaker().weakKeys().makeMap();
 
     static void remember(ManagedLedger topic, long ledger, long entries) {
-        FOUND_BY_READS.computeIfAbsent(topic, first -> new ConcurrentHashMap<>()).put(ledger, entries);
+        FOUND_BY_READS
+                .computeIfAbsent(topic, first -> new ConcurrentHashMap<>())
+                .put(ledger, entries);
     }
 
     /** The ledgers of the topic, with all entries of those from {@code firstLedger} on. Reads the metadata of each of them. */

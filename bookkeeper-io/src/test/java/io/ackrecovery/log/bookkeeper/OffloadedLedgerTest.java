@@ -164,7 +164,8 @@ class OffloadedLedgerTest {
         Answers.of(offloader.offload(
                 new FakeHandle(7, Collections.nCopies(ENTRIES, new byte[ENTRY_BYTES])), copy.id(), Map.of()));
         return new OffloadedLedger(
-                new LedgerOpener(null, () -> new ManagedLedgerConfig().setLedgerOffloader(offloader), batches, keepsHeaders),
+                new LedgerOpener(
+                        null, () -> new ManagedLedgerConfig().setLedgerOffloader(offloader), batches, keepsHeaders),
                 "log",
                 new Ledger(7, ENTRIES, ENTRIES * listedEntryBytes, 0, Optional.of(copy)),
                 copy,

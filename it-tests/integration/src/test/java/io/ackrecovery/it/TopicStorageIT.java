@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.Interception;
+import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.SharedCluster;
 import io.ackrecovery.it.support.TopicWriter;
@@ -12,6 +13,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.time.Duration;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.bookkeeper.mledger.ManagedLedger;
 import org.apache.pulsar.broker.PulsarService;
@@ -78,6 +80,27 @@ class TopicStorageIT {
         broker.broker().getBookKeeperClient().deleteLedger(offload(write(400_000)));
         assertRecovers();
         assertThat(offloader.entriesPerCall()).containsExactly((long) BrokerCluster.ENTRIES_PER_LEDGER);
+    }
+
+    @Test
+    void aLoadWithANewEndpointDoesNotWaitForTheCallToTheOldOne() throws Exception {
+        offload(write(10));
+        broker.unload(topic);
+        CompletableFuture<Void> hang = new CompletableFuture<>();
+        offloader.answerAfter(hang);
+        try {
+            assertThat(broker.broker().getBrokerService().getOrCreateTopic(topic))
+                    .succeedsWithin(ANSWER);
+            Pause.until(() -> !offloader.entriesPerCall().isEmpty());
+
+            MemoryOffloader corrected =
+                    offloader.with(settings -> settings.setManagedLedgerOffloadServiceEndpoint("new"));
+            Interception.setField(PulsarService.class, "defaultOffloader", broker.broker(), corrected);
+
+            assertRecovers();
+        } finally {
+            hang.complete(null);
+        }
     }
 
     /** One small message of an open transaction, then more than a ledger of others. Returns the first ledger. */

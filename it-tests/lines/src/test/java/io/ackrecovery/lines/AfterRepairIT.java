@@ -106,7 +106,8 @@ class AfterRepairIT {
         bookies.admin().namespaces().setPersistence(namespace, new PersistencePolicies(2, 2, 2, 0));
         Pause.until(() -> ledgers.getConfig().getEnsembleSize() == 2);
 
-        List<Entry> read = broker.loaded(topic).getSubscription("plain").getCursor().readEntries(20);
+        List<Entry> read =
+                broker.loaded(topic).getSubscription("plain").getCursor().readEntries(20);
         read.forEach(Entry::release);
         assertThat(read).hasSize(20);
     }

@@ -231,7 +231,10 @@ class TieredStorageIT {
     private static void setOffloadPolicy(String namespace, String driver, String endpoint) throws Exception {
         Properties settings = S3Server.offloaderSettings(endpoint);
         settings.setProperty("managedLedgerOffloadDriver", driver);
-        broker.broker().getAdminClient().namespaces().setOffloadPolicies(namespace, OffloadPoliciesImpl.create(settings));
+        broker.broker()
+                .getAdminClient()
+                .namespaces()
+                .setOffloadPolicies(namespace, OffloadPoliciesImpl.create(settings));
     }
 
     @ParameterizedTest

@@ -100,7 +100,8 @@ public final class OffloaderCalls {
         synchronized (this) {
             call = new Call<>(request, send, ++lastNumber);
             for (Call<?> earlier : running) {
-                earlier.isReplaced |= earlier.request.copy().equals(request.copy()) && earlier.request.settings() != request.settings();
+                earlier.isReplaced |= earlier.request.copy().equals(request.copy())
+                        && earlier.request.settings() != request.settings();
             }
             waiting.add(call);
             waitingByAge.add(call);
@@ -174,8 +175,7 @@ public final class OffloaderCalls {
     }
 
     private long runningOlderThan(Call<?> call) {
-        return placed()
-                .filter(other -> !other.hangs() && BY_AGE.compare(other, call) < 0)
+        return placed().filter(other -> !other.hangs() && BY_AGE.compare(other, call) < 0)
                 .count();
     }
 
@@ -257,9 +257,8 @@ public final class OffloaderCalls {
         /** The hanging calls that keep this one from being sent. */
         private Stream<Call<?>> hangingAhead() {
             boolean allHang = placed().allMatch(Call::hangs);
-            return placed()
-                    .filter(other ->
-                            allHang || (other.hangs() && other.request.copy().equals(request.copy())));
+            return placed().filter(other ->
+                    allHang || (other.hangs() && other.request.copy().equals(request.copy())));
         }
 
         private boolean hangs() {

@@ -37,7 +37,8 @@ public final class TieredStorage {
      * its own offload policy gets a new one at each load, and at each update of any policy.
      */
     public static int settingsOf(ManagedLedgerConfig config) {
-        return hasOffloader(config) && config.getLedgerOffloader().getOffloadPolicies() instanceof OffloadPoliciesImpl policies
+        return hasOffloader(config)
+                        && config.getLedgerOffloader().getOffloadPolicies() instanceof OffloadPoliciesImpl policies
                 ? policies.hashCode()
                 : 0;
     }

@@ -128,8 +128,9 @@ final class SizedLogs implements PendingAckLogs, Timing {
 
     private BookKeeperLog view(String name, Stored log) {
         ManagedLedgerConfig config = new ManagedLedgerConfig()
-                .setLedgerOffloader(
-                        Reflection.newProxy(LedgerOffloader.class, (self, method, arguments) -> method.getName().equals("readOffloaded") ? log.open() : null));
+                .setLedgerOffloader(Reflection.newProxy(
+                        LedgerOffloader.class,
+                        (self, method, arguments) -> method.getName().equals("readOffloaded") ? log.open() : null));
         BookKeeper client = clients.computeIfAbsent(
                 log.storage,
                 first -> Reflection.newProxy(BookKeeper.class, (self, method, arguments) -> new OpenBuilderBase() {
