@@ -8,13 +8,13 @@ import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.bookkeeper.LogParts;
 import io.ackrecovery.log.bookkeeper.ManagedLedgerLog;
 import io.ackrecovery.log.bookkeeper.Positions;
-import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.buffer.BufferStart.Source;
 import io.ackrecovery.pulsar.logs.BrokerLog;
 import io.ackrecovery.pulsar.logs.LoadRequest;
 import io.ackrecovery.pulsar.logs.LoadRequest.LogOpener;
 import io.ackrecovery.pulsar.logs.LoadRequest.OpenLog;
 import io.ackrecovery.pulsar.logs.OwnerCalls;
+import io.ackrecovery.pulsar.logs.Topics;
 import io.ackrecovery.pulsar.logs.TxnIds;
 import io.ackrecovery.pulsar.runtime.BrokerSupervision;
 import io.ackrecovery.store.BufferTransactions;
@@ -296,12 +296,7 @@ final class BufferLoadRequest implements LoadRequest {
             return;
         }
         // Joins the close with which Pulsar answers a failed recovery.
-        Stages.call(() -> topic.close(true))
-                .thenCompose(closed -> topic.getBrokerService().getTopic(topic.getName(), false))
-                .exceptionally(failure -> {
-                    LOG.warn("Failed to reload topic {}: {}", topic.getName(), Causes.text(failure));
-                    return Optional.empty();
-                });
+        Topics.reload(topic, true);
     }
 
     /** Never throws, which would leave the topic half closed. */

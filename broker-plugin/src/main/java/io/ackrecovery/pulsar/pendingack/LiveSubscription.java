@@ -3,7 +3,7 @@ package io.ackrecovery.pulsar.pendingack;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.logs.AwaitingStore;
 import io.ackrecovery.pulsar.logs.TopicLog;
-import io.ackrecovery.supervisor.policy.Causes;
+import io.ackrecovery.pulsar.logs.Topics;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.bookkeeper.mledger.ManagedCursor;
@@ -107,14 +107,8 @@ record LiveSubscription(PersistentSubscription subscription) implements Awaiting
      * reconnect.
      */
     void reloadTopic() {
-        String name = topic().getName();
-        LOG.info("Reloading topic {} to recover its pending acknowledgements", name);
-        Stages.call(() -> topic().close(false))
-                .thenCompose(closed -> brokerService().getTopic(name, false))
-                .exceptionally(failure -> {
-                    LOG.warn("Failed to reload topic {}: {}", name, Causes.text(failure));
-                    return Optional.empty();
-                });
+        LOG.info("Reloading topic {} to recover its pending acknowledgements", topic().getName());
+        Topics.reload(topic(), false);
     }
 
     /**

@@ -44,6 +44,10 @@ public record TopicAdvice(String topic, boolean hasPartitions) {
         return Step.of("If this lasts, take a thread dump of that broker and restart it.");
     }
 
+    public static Step forFenced(String topic) {
+        return toUnload("Unload the topic.", topic);
+    }
+
     /** Pulsar fails at the topic's own ledgers, before any recovery begins. */
     public static Step forRefusedLoad() {
         return Step.of(

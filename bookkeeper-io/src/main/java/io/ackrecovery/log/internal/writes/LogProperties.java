@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.bookkeeper.mledger.AsyncCallbacks.UpdatePropertiesCallback;
 import org.apache.bookkeeper.mledger.ManagedLedger;
 import org.apache.bookkeeper.mledger.ManagedLedgerException;
+import org.apache.bookkeeper.mledger.impl.ManagedLedgerImpl;
 
 /** The properties of a managed ledger. They lie in the metadata store, so they outlast the loss of a ledger. */
 public final class LogProperties {
@@ -30,5 +31,11 @@ public final class LogProperties {
         };
         log.asyncSetProperty(key, value, callback, null);
         return stored;
+    }
+
+    /** A fenced log refuses all reads and writes until it is opened again. Takes no lock. */
+    public static boolean isFenced(ManagedLedger log) {
+        return log instanceof ManagedLedgerImpl implementation
+                && implementation.getState().isFenced();
     }
 }

@@ -5,6 +5,7 @@ enum Cause {
     OWNER_NOT_EXAMINED("It is not known whether consumers of {} get messages.", "docs/diagnose.md#one-topic"),
     RECOVERY_STOPPED("Consumers of {} are blocked.", "docs/operations.md#restore-or-skip-lost-data"),
     LOAD_FAILING("Clients of {} are blocked.", "docs/diagnose.md#one-topic"),
+    FENCED("Consumers of {} are blocked.", "docs/diagnose.md#one-topic"),
     SNAPSHOT_UNAVAILABLE("Consumers of {} are blocked.", "docs/operations.md#a-snapshot-stays-unavailable"),
     SNAPSHOT_UNREADABLE(
             "Consumers of {} can be blocked at its next load.", "docs/operations.md#a-snapshot-stays-unavailable"),

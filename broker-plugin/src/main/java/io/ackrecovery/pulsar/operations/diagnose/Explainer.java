@@ -89,6 +89,11 @@ record Explainer(Observations seen, long now) {
         }
         List<Draft> found = new ArrayList<>();
         partition.recoveries().forEach(each -> found.add(recoveries().recovery(each)));
+        if (partition.fenced()) {
+            // Every read fails, so what its cursors show would mislead.
+            found.add(TopicFindings.fenced(partition));
+            return found;
+        }
         if (isRecovering(partition, null)) {
             return found;
         }

@@ -5,6 +5,7 @@ import io.ackrecovery.admin.SubscriptionNames.Name;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.pulsar.compat.StockInternals;
+import io.ackrecovery.pulsar.logs.Topics;
 import io.ackrecovery.pulsar.operations.diagnose.TopicFacts.Hold;
 import io.ackrecovery.pulsar.operations.diagnose.TopicFacts.State;
 import io.ackrecovery.pulsar.operations.hanging.evidence.TransactionLookup;
@@ -84,10 +85,12 @@ record LocalFacts(
                     .thenCombine(
                             loads.last(name, checks(), isChecked),
                             (found, failed) -> new TopicFacts(
-                                    name, self, unloaded, found, List.of(), List.of(), List.of(), List.of(), failed));
+                                    name, self, unloaded, found, List.of(), List.of(), List.of(), List.of(), failed,
+                                    false));
         }
         LoadedTopic loaded = new LoadedTopic(topic);
         State state = topic.isClosingOrDeleting() ? State.CLOSING : loaded.isRecovered() ? State.LOADED : State.LOADING;
+        boolean isFenced = Topics.isFenced(topic);
         List<PersistentSubscription> all = loaded.subscriptions(only);
         List<PersistentSubscription> subscriptions = all.stream().limit(max).toList();
         List<String> omitted = new CopyOnWriteArrayList<>();
@@ -119,8 +122,8 @@ record LocalFacts(
                         log -> Optional.of(loaded.backlog(log.subscription() == null ? only : log.subscription())))
                 .thenCompose(found -> replicators.thenCompose(stuck -> holds.thenCompose(held -> delivery.thenCombine(
                         damage,
-                        (delivered, damaged) ->
-                                new TopicFacts(name, self, state, found, held, delivered, omitted, stuck, damaged)))));
+                        (delivered, damaged) -> new TopicFacts(
+                                name, self, state, found, held, delivered, omitted, stuck, damaged, isFenced)))));
     }
 
     /** A schema is read only when a client connects, so it matters only if consumers are missing. */

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param omitted what a limit has left out, as clauses
  * @param replicators those whose next entry cannot be read; null from a broker of release 1.1.0 or earlier
  * @param damage null from a broker of release 1.2.0 or earlier
+ * @param fenced whether Pulsar keeps the topic loaded although it has fenced it; false from release 1.6.0 or earlier
  */
 record TopicFacts(
         String topic,
@@ -27,7 +28,8 @@ record TopicFacts(
         List<Subscription> subscriptions,
         List<String> omitted,
         @Nullable List<StorageFacts.StuckCursor> replicators,
-        @Nullable List<TopicDamage> damage) {
+        @Nullable List<TopicDamage> damage,
+        boolean fenced) {
 
     enum State {
         LOADED,
@@ -110,7 +112,16 @@ record TopicFacts(
 
     static TopicFacts notLoaded(String topic, Owner owner) {
         return new TopicFacts(
-                topic, owner, State.NOT_LOADED, List.of(), List.of(), List.of(), List.of(), List.of(), List.of());
+                topic,
+                owner,
+                State.NOT_LOADED,
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                false);
     }
 
     Optional<TopicDamage> damage(TopicDamage.Kind kind) {

@@ -76,6 +76,16 @@ record TopicFindings(Observations seen) {
         };
     }
 
+    static Draft fenced(TopicFacts partition) {
+        return new Draft(Cause.FENCED, "Pulsar has fenced the topic, so it delivers nothing and ends no transaction.")
+                .in(partition.topic(), null)
+                .detail(
+                        "A write of its metadata has met another version, as after a broken connection to the metadata store.")
+                .detail("Pulsar loads it again only when a client sends or subscribes.")
+                .lasts()
+                .step(TopicAdvice.forFenced(partition.topic()));
+    }
+
     private static Draft notLoaded(Optional<TopicDamage> failed, long now) {
         return failed.isPresent() && now - failed.get().at() <= FailedLoads.RECENT.toMillis()
                 ? withError(Cause.LOAD_FAILING, "The last load of the topic has failed.", failed)

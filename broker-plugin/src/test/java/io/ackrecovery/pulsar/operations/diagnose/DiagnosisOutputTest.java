@@ -145,6 +145,12 @@ class DiagnosisOutputTest {
             }
             case RECOVERY_STOPPED -> recovering(ACKS, RecoveryPhase.STOPPED, Problem.LOST);
             case LOAD_FAILING -> topic(State.NOT_LOADED, List.of(), damage(TopicDamage.Kind.LOAD, COPIES));
+            case FENCED -> {
+                List<Subscription> waiting = List.of(new Subscription("billing", true, READY, 9, 9, "", null, false));
+                sources.put(new TopicFacts(
+                        TOPIC, OWNER, State.LOADED, List.of(), List.of(), waiting, List.of(), List.of(), null, true));
+                yield sources.diagnose();
+            }
             case SNAPSHOT_UNAVAILABLE ->
                 recovering(
                         LogKind.bufferOf("t/n/persistent/orders"),
@@ -214,13 +220,22 @@ class DiagnosisOutputTest {
 
     private Record topic(State state, List<Subscription> subscriptions, TopicDamage... damage) {
         sources.put(new TopicFacts(
-                TOPIC, OWNER, state, List.of(), List.of(), subscriptions, List.of(), List.of(), List.of(damage)));
+                TOPIC,
+                OWNER,
+                state,
+                List.of(),
+                List.of(),
+                subscriptions,
+                List.of(),
+                List.of(),
+                List.of(damage),
+                false));
         return sources.diagnose();
     }
 
     private Record loaded(List<RecoveryFacts> recoveries, List<Hold> holds) {
         sources.put(new TopicFacts(
-                TOPIC, OWNER, State.LOADED, recoveries, holds, List.of(IDLE), List.of(), List.of(), null));
+                TOPIC, OWNER, State.LOADED, recoveries, holds, List.of(IDLE), List.of(), List.of(), null, false));
         return sources.diagnose();
     }
 

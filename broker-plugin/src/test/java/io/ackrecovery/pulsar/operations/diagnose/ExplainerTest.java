@@ -453,7 +453,8 @@ class ExplainerTest {
     @CsvSource({"LOADED,no_subscription,0", "LOADING,loading,1", "CLOSING,closing,1", "NOT_LOADED,not_loaded,1"})
     void unreadSnapshotsMatterOnlyUntilTheTopicIsLoaded(State state, String cause, int incomplete) {
         cluster.snapshots = CompletableFuture.failedFuture(new TimeoutException());
-        cluster.put(new TopicFacts(TOPIC, OWNER, state, List.of(), List.of(), List.of(), List.of(), List.of(), null));
+        cluster.put(new TopicFacts(
+                TOPIC, OWNER, state, List.of(), List.of(), List.of(), List.of(), List.of(), null, false));
         only(cause);
         assertThat(cluster.diagnose().incomplete()).hasSize(incomplete);
     }
@@ -535,7 +536,8 @@ class ExplainerTest {
                 List.of(subscription),
                 List.of(),
                 List.of(),
-                null));
+                null,
+                false));
     }
 
     private void recovering(RecoveryFacts recovery) {
@@ -548,7 +550,8 @@ class ExplainerTest {
                 List.of(waiting(NONE, "")),
                 List.of(),
                 List.of(),
-                null));
+                null,
+                false));
     }
 
     private static RecoveryFacts recovery(

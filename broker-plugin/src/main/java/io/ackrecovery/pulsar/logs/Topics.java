@@ -1,0 +1,36 @@
+package io.ackrecovery.pulsar.logs;
+
+import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.log.internal.writes.LogProperties;
+import io.ackrecovery.supervisor.policy.Causes;
+import java.util.Optional;
+import org.apache.pulsar.broker.service.persistent.PersistentTopic;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The loaded topics that must be loaded again. */
+public final class Topics {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Topics.class);
+
+    private Topics() {}
+
+    /** Whether Pulsar has fenced the topic, and is not closing it. Takes no lock. */
+    public static boolean isFenced(PersistentTopic topic) {
+        return LogProperties.isFenced(topic.getManagedLedger()) && !topic.isClosingOrDeleting();
+    }
+
+    /**
+     * Closes the topic, and loads it again if this broker still owns it. Takes locks of Pulsar, and only logs a failure.
+     *
+     * @param isForced whether to close the managed ledger before the clients are disconnected
+     */
+    public static void reload(PersistentTopic topic, boolean isForced) {
+        Stages.call(() -> topic.close(isForced))
+                .thenCompose(closed -> topic.getBrokerService().getTopic(topic.getName(), false))
+                .exceptionally(failure -> {
+                    LOG.warn("Failed to reload topic {}: {}", topic.getName(), Causes.text(failure));
+                    return Optional.empty();
+                });
+    }
+}
