@@ -210,6 +210,7 @@ final class BufferRecovery implements AbortedTxnProcessor {
                         Causes.text(failure));
                 marked.set(false);
             }
+            new FenceWatch(topic).start();
         });
     }
 

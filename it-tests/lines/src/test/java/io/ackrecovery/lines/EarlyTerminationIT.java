@@ -4,18 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ackrecovery.it.support.BrokerCluster;
-import io.ackrecovery.it.support.Interception;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.SharedCluster;
-import io.ackrecovery.it.support.TransactionClient;
+import io.ackrecovery.it.support.ZooKeeperRelay;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.apache.bookkeeper.mledger.ManagedLedger;
 import org.apache.bookkeeper.mledger.impl.ManagedLedgerImpl;
 import org.apache.pulsar.client.admin.Topics;
 import org.apache.pulsar.client.api.Consumer;
+import org.apache.pulsar.client.api.Producer;
 import org.apache.pulsar.client.api.transaction.Transaction;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -26,20 +26,21 @@ import org.junit.jupiter.api.extension.ExtendWith;
 class EarlyTerminationIT {
 
     private static final String TOPIC = "persistent://public/default/terminated-early";
-    private static final String PROPERTY = "ackRecoveryTransactions";
 
     @Test
-    void aTerminationThatMeetsTheWriteSucceedsAfterAnUnload(BrokerCluster cluster) throws Exception {
-        try (RunningBroker broker = cluster.run(BrokerCluster.OURS, LostLedger::configure)) {
+    void aTerminationThatMeetsTheWriteCanBeRepeated(BrokerCluster cluster) throws Exception {
+        try (ZooKeeperRelay zooKeeper = new ZooKeeperRelay();
+                RunningBroker broker = cluster.run(BrokerCluster.OURS, zooKeeper::configure)) {
             Topics topics = broker.broker().getAdminClient().topics();
-            broker.withStockBuffers(() -> write(broker.client()));
+            broker.client().subscribe(TOPIC).close();
+            broker.client().produce(TOPIC, 3);
 
-            assertThatThrownBy(terminateDuringTheWrite(broker)::get).hasStackTraceContaining("BadVersion");
+            assertThatThrownBy(terminateDuringTheWrite(broker, zooKeeper)::get).hasStackTraceContaining("BadVersion");
 
-            assertThatThrownBy(() -> topics.terminateTopic(TOPIC)).hasMessageContaining("fenced");
-
-            broker.unload(TOPIC);
-            topics.terminateTopic(TOPIC);
+            Awaitility.await()
+                    .atMost(Pause.TIMEOUT)
+                    .ignoreExceptions()
+                    .until(() -> topics.terminateTopic(TOPIC) != null);
             broker.unload(TOPIC);
             try (Consumer<Integer> consumer = broker.client().subscribe(TOPIC)) {
                 assertThat(broker.loaded(TOPIC).getManagedLedger().isTerminated())
@@ -49,36 +50,29 @@ class EarlyTerminationIT {
         }
     }
 
-    private static void write(TransactionClient client) throws Exception {
-        client.subscribe(TOPIC).close();
-        Transaction aborted = client.begin();
-        client.produce(TOPIC, aborted, 99, 1);
-        TransactionClient.abort(aborted);
-        client.produce(TOPIC, 3);
+    /** Holds up the thread on which the managed ledger gets its answers, until the termination has sent its own write. */
+    private static CompletableFuture<?> terminateDuringTheWrite(RunningBroker broker, ZooKeeperRelay zooKeeper)
+            throws Exception {
+        ManagedLedgerImpl log = (ManagedLedgerImpl) broker.loaded(TOPIC).getManagedLedger();
+        Transaction transaction = broker.client().begin();
+        CompletableFuture<Void> answers = new CompletableFuture<>();
+        try (Producer<Integer> producer = broker.client().producer(TOPIC)) {
+            log.getScheduledExecutor().chooseThread(log.getName()).execute(answers::join);
+            producer.newMessage(transaction).value(3).sendAsync();
+            Pause.until(() -> writesOfTheProperty(zooKeeper, log) == 1);
+            CompletableFuture<?> termination =
+                    broker.broker().getAdminClient().topics().terminateTopicAsync(TOPIC);
+            Pause.until(() -> writesOfTheProperty(zooKeeper, log) == 2);
+            answers.complete(null);
+            return termination;
+        } finally {
+            answers.complete(null);
+        }
     }
 
-    /** Gives the managed ledger the version that it has until the metadata store has answered the write. */
-    private static CompletableFuture<?> terminateDuringTheWrite(RunningBroker broker) throws Exception {
-        Topics topics = broker.broker().getAdminClient().topics();
-        long first = broker.ledgersOf(TOPIC).get(0);
-        broker.unload(TOPIC);
-        CompletableFuture<Void> replay = new CompletableFuture<>();
-        broker.tap()
-                .gate(
-                        ledger -> ledger == first ? replay : CompletableFuture.completedFuture(null),
-                        ledger -> CompletableFuture.completedFuture(null));
-        topics.getSubscriptions(TOPIC);
-        ManagedLedger ledger = broker.loaded(TOPIC).getManagedLedger();
-        Object before = version(ledger);
-        assertThat(ledger.getProperties()).doesNotContainKey(PROPERTY);
-        replay.complete(null);
-        Pause.until(() ->
-                ledger.getProperties().containsKey(PROPERTY) && !version(ledger).equals(before));
-        Interception.setField(ManagedLedgerImpl.class, "ledgersStat", ledger, before);
-        return topics.terminateTopicAsync(TOPIC);
-    }
-
-    private static Object version(ManagedLedger ledger) throws ReflectiveOperationException {
-        return Interception.field(ManagedLedgerImpl.class, "ledgersStat", ledger);
+    private static long writesOfTheProperty(ZooKeeperRelay zooKeeper, ManagedLedgerImpl log) {
+        return zooKeeper.writes().stream()
+                .filter(MetadataWrite.HAD_TRANSACTIONS.and(write -> write.path().endsWith(log.getName())))
+                .count();
     }
 }

@@ -1,6 +1,8 @@
 package io.ackrecovery.it.support;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.BufferedInputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -8,7 +10,6 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -29,10 +30,42 @@ final class TcpRelay implements AutoCloseable {
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
     private final ThreadFactory threads = new DefaultThreadFactory("tcp-relay", true);
     private final List<Integer> targets;
+    private final Supplier<Conversation> conversations;
     private volatile Duration latency;
+
+    /** Reads what one connection passes on next, with one thread for each direction. An exception breaks the connection. */
+    interface Conversation {
+        default byte[] request(InputStream client) throws IOException {
+            return available(client);
+        }
+
+        default byte[] response(InputStream target) throws IOException {
+            return available(target);
+        }
+
+        private static byte[] available(InputStream in) throws IOException {
+            int first = in.read();
+            if (first < 0) {
+                throw new EOFException();
+            }
+            byte[] bytes = new byte[1 + in.available()];
+            bytes[0] = (byte) first;
+            in.readNBytes(bytes, 1, bytes.length - 1);
+            return bytes;
+        }
+    }
+
+    private interface Direction {
+        byte[] next(InputStream in) throws IOException;
+    }
 
     /** Delays each response by {@code latency}, without limiting the throughput. */
     TcpRelay(List<Integer> targets, Duration latency) throws IOException {
+        this(targets, latency, () -> new Conversation() {});
+    }
+
+    TcpRelay(List<Integer> targets, Duration latency, Supplier<Conversation> conversations) throws IOException {
+        this.conversations = conversations;
         this.targets = targets;
         this.latency = latency;
         threads.newThread(this::accept).start();
@@ -70,21 +103,23 @@ final class TcpRelay implements AutoCloseable {
         try {
             Socket target = new Socket(LOOPBACK, port);
             sockets.add(target);
-            threads.newThread(() -> copy(client, target, () -> Duration.ZERO)).start();
-            threads.newThread(() -> copy(target, client, () -> latency)).start();
+            Conversation conversation = conversations.get();
+            threads.newThread(() -> copy(client, target, conversation::request, () -> Duration.ZERO))
+                    .start();
+            threads.newThread(() -> copy(target, client, conversation::response, () -> latency))
+                    .start();
         } catch (IOException refused) {
             drop(client);
         }
     }
 
-    private void copy(Socket from, Socket to, Supplier<Duration> delay) {
+    private void copy(Socket from, Socket to, Direction direction, Supplier<Duration> delay) {
         ExecutorService writer = Executors.newSingleThreadExecutor(threads);
-        byte[] buffer = new byte[65_536];
         try {
             to.setTcpNoDelay(true);
-            InputStream in = from.getInputStream();
-            for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
-                byte[] bytes = Arrays.copyOf(buffer, count);
+            InputStream in = new BufferedInputStream(from.getInputStream(), 65_536);
+            while (true) {
+                byte[] bytes = direction.next(in);
                 writer.execute(after(delay.get(), () -> write(to, bytes)));
             }
         } catch (IOException closed) {

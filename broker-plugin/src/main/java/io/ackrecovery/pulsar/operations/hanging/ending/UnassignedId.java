@@ -78,7 +78,25 @@ record UnassignedId(Coordinators coordinators, TxnID id) {
                         coordinators
                                 .calls()
                                 .make(() -> LogProperties.set(store.getManagedLedger(), MAX_LOCAL_TXN_ID, last)),
-                        (logged, stored) -> null);
+                        (logged, stored) -> (Void) null)
+                .exceptionallyCompose(failure -> reloadIfFenced(store)
+                        .exceptionally(repeatedByTheNextClient -> null)
+                        .thenCompose(reloaded -> CompletableFuture.failedFuture(failure)));
+    }
+
+    /**
+     * A lost answer fences the log. Pulsar notices that only at the request of a client, and until then no transaction
+     * times out and the command cannot be repeated.
+     */
+    private CompletableFuture<Void> reloadIfFenced(MLTransactionMetadataStore store) {
+        return coordinators.calls().make(() -> {
+            boolean isInUse = store.equals(service().getStores().get(coordinator()));
+            return isInUse && LogProperties.isFenced(store.getManagedLedger())
+                    ? service()
+                            .removeTransactionMetadataStore(coordinator())
+                            .thenCompose(removed -> service().handleTcClientConnect(coordinator()))
+                    : CompletableFuture.completedFuture(null);
+        });
     }
 
     /**

@@ -1,0 +1,192 @@
+package io.ackrecovery.it.support;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Predicate;
+import org.apache.jute.BinaryInputArchive;
+import org.apache.jute.InputArchive;
+import org.apache.jute.Record;
+import org.apache.pulsar.broker.ServiceConfiguration;
+import org.apache.zookeeper.ClientCnxn;
+import org.apache.zookeeper.MultiOperationRecord;
+import org.apache.zookeeper.MultiResponse;
+import org.apache.zookeeper.OpResult;
+import org.apache.zookeeper.ZooDefs.OpCode;
+import org.apache.zookeeper.proto.CreateRequest;
+import org.apache.zookeeper.proto.DeleteRequest;
+import org.apache.zookeeper.proto.ReplyHeader;
+import org.apache.zookeeper.proto.RequestHeader;
+import org.apache.zookeeper.proto.SetDataRequest;
+
+/**
+ * Lies between brokers and one local ZooKeeper, and sees their writes. To lose an answer, it breaks the connection once
+ * ZooKeeper has carried out the write. The broker connects again, and keeps its session. Thread-safe.
+ */
+public final class ZooKeeperRelay implements AutoCloseable {
+
+    public enum Kind {
+        CREATE,
+        SET,
+        DELETE
+    }
+
+    /** @param content one character for each byte */
+    public record Write(Kind kind, String path, String content) {}
+
+    private record Loss(Predicate<Write> of, CompletableFuture<Write> lost) {}
+
+    private final Queue<Write> writes = new ConcurrentLinkedQueue<>();
+    private final Queue<Loss> losses = new ConcurrentLinkedQueue<>();
+    private TcpRelay relay;
+
+    /** Leads a broker through this relay. */
+    public synchronized void configure(ServiceConfiguration conf) {
+        if (relay == null) {
+            int port = Integer.parseInt(conf.getMetadataStoreUrl().replace("zk:127.0.0.1:", ""));
+            try {
+                relay = new TcpRelay(List.of(port), Duration.ZERO, Connection::new);
+            } catch (IOException failed) {
+                throw new UncheckedIOException(failed);
+            }
+        }
+        conf.setMetadataStoreUrl("zk:" + relay.address());
+        conf.setConfigurationMetadataStoreUrl(conf.getMetadataStoreUrl());
+    }
+
+    /** Loses the answer to the next such write that succeeds, unless the result is cancelled first. */
+    public CompletableFuture<Write> loseAnswerTo(Predicate<Write> write) {
+        Loss loss = new Loss(write, new CompletableFuture<>());
+        losses.add(loss);
+        return loss.lost();
+    }
+
+    /** All that brokers have sent, also those that have failed. */
+    public List<Write> writes() {
+        return List.copyOf(writes);
+    }
+
+    @Override
+    public synchronized void close() throws IOException {
+        if (relay != null) {
+            relay.close();
+        }
+    }
+
+    private final class Connection implements TcpRelay.Conversation {
+        private record Awaited(boolean isBatch, List<Write> writes) {}
+
+        /** By the id of the request. */
+        private final Map<Integer, Awaited> awaited = new ConcurrentHashMap<>();
+
+        /** ZooKeeper notifies of a change before it answers, and a broken connection loses both. */
+        private final ByteArrayOutputStream notifications = new ByteArrayOutputStream();
+
+        /** The first packet in each direction has no header. */
+        private boolean hasRequestedSession;
+
+        @Override
+        public byte[] request(InputStream client) throws IOException {
+            byte[] packet = packet(client);
+            if (hasRequestedSession) {
+                InputArchive in = contentOf(packet);
+                RequestHeader header = read(in, new RequestHeader());
+                List<Write> sent = writesOf(header.getType(), in);
+                writes.addAll(sent);
+                if (losses.stream()
+                        .anyMatch(loss -> !loss.lost().isDone() && sent.stream().anyMatch(loss.of()))) {
+                    awaited.put(header.getXid(), new Awaited(header.getType() == OpCode.multi, sent));
+                }
+            }
+            hasRequestedSession = true;
+            return packet;
+        }
+
+        @Override
+        public byte[] response(InputStream zooKeeper) throws IOException {
+            byte[] packet = packet(zooKeeper);
+            if (awaited.isEmpty()) {
+                return packet;
+            }
+            InputArchive in = contentOf(packet);
+            ReplyHeader header = read(in, new ReplyHeader());
+            if (header.getXid() == ClientCnxn.NOTIFICATION_XID) {
+                notifications.write(packet);
+                return new byte[0];
+            }
+            Awaited request = awaited.remove(header.getXid());
+            if (request != null && header.getErr() == 0 && !(request.isBatch() && hasFailed(in))) {
+                for (Loss loss : losses) {
+                    request.writes().stream().filter(loss.of()).forEach(loss.lost()::complete);
+                }
+                throw new IOException("the answer is lost");
+            }
+            notifications.write(packet);
+            byte[] all = notifications.toByteArray();
+            notifications.reset();
+            return all;
+        }
+    }
+
+    private static boolean hasFailed(InputArchive batch) throws IOException {
+        return read(batch, new MultiResponse()).getResultList().stream()
+                .anyMatch(OpResult.ErrorResult.class::isInstance);
+    }
+
+    private static List<Write> writesOf(int type, InputArchive in) throws IOException {
+        List<Record> requests = new ArrayList<>();
+        switch (type) {
+            case OpCode.multi -> read(in, new MultiOperationRecord()).forEach(op -> requests.add(op.toRequestRecord()));
+            case OpCode.create, OpCode.create2, OpCode.createContainer -> requests.add(read(in, new CreateRequest()));
+            case OpCode.setData -> requests.add(read(in, new SetDataRequest()));
+            case OpCode.delete -> requests.add(read(in, new DeleteRequest()));
+            default -> {}
+        }
+        return requests.stream().map(ZooKeeperRelay::describe).toList();
+    }
+
+    private static Write describe(Record request) {
+        if (request instanceof CreateRequest create) {
+            return new Write(Kind.CREATE, create.getPath(), text(create.getData()));
+        }
+        return request instanceof SetDataRequest set
+                ? new Write(Kind.SET, set.getPath(), text(set.getData()))
+                : new Write(Kind.DELETE, ((DeleteRequest) request).getPath(), "");
+    }
+
+    private static String text(byte[] data) {
+        return data == null ? "" : new String(data, StandardCharsets.ISO_8859_1);
+    }
+
+    /** Includes the length with which a packet begins. */
+    private static byte[] packet(InputStream stream) throws IOException {
+        DataInputStream in = new DataInputStream(stream);
+        int length = in.readInt();
+        byte[] packet =
+                ByteBuffer.allocate(Integer.BYTES + length).putInt(length).array();
+        in.readFully(packet, Integer.BYTES, length);
+        return packet;
+    }
+
+    private static InputArchive contentOf(byte[] packet) {
+        return BinaryInputArchive.getArchive(new ByteArrayInputStream(packet, Integer.BYTES, packet.length));
+    }
+
+    private static <T extends Record> T read(InputArchive in, T record) throws IOException {
+        record.deserialize(in, "");
+        return record;
+    }
+}
