@@ -46,7 +46,7 @@ class SupervisorSettingsTest {
         "max-permits, 0, must be from 1",
         "max-permits, many, must be a whole number",
         "max-permits, 2.5, must be a whole number",
-        "max-permits, 3000000000, must be a whole number",
+        "max-permits, 3000000000, must be from 1 to 100000: 3000000000",
         "max-retry-permits, 0, must be from 1",
         "stalled-after, 1ms, must be from 10ms",
         "max-recoveries, 0, must be from 1",

@@ -129,6 +129,15 @@ class BrokerSettingsTest {
     }
 
     @Test
+    void refusesASizeInTheUnitInWhichItIsWritten() {
+        brokerConf.setProperty("ackRecoveryLogReplayBytes", "2GiB");
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> BrokerSettings.read(brokerConf, true))
+                .withMessage("broker.conf: ackRecoveryLogReplayBytes must be from 0 to 1GiB: 2GiB");
+    }
+
+    @Test
     void rejectsAValueOutOfBounds() {
         brokerConf.setProperty("ackRecoverySupervisorMaxPermits", "0");
 

@@ -41,8 +41,8 @@ class StoreSettingsTest {
                     open-abandon-after, 0,       must be from 1 to 1000
                     max-batch-entries,  0,       must be from 1 to 100000
                     max-batch-entries,  1.5,     must be a whole number
-                    max-batch-bytes,    65MiB,   must be from 1 to 67108864
-                    max-batch-bytes,    8GiB,    must be a whole number below 2^31
+                    max-batch-bytes,    65MiB,   must be from 1 to 64MiB: 65MiB
+                    max-batch-bytes,    8GiB,    must be from 1 to 64MiB: 8GiB
                     max-batch-bytes,    much,    must be a size
                     read-ahead,         0,       must be from 1 to 64
                     reopen-after,       many,    must be a whole number

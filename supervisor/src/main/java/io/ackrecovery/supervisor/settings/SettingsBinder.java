@@ -51,6 +51,7 @@ public final class SettingsBinder {
     }
 
     private static final Pattern WORD_START = Pattern.compile("[.-]([a-z])");
+    private static final Pattern NUMBER = Pattern.compile("-?\\d");
 
     private SettingsBinder() {}
 
@@ -97,7 +98,7 @@ public final class SettingsBinder {
                 Function<String, Comparable<Object>> bound = text -> (Comparable<Object>)
                         (earlier.containsKey(text)
                                 ? earlier.get(text)
-                                : value(ConfigFactory.parseMap(Map.of(key, text)), key, component.getType()));
+                                : value(only(key, text), key, component.getType()));
                 check(key, (Comparable<Object>) values[i], bound.apply(bounds.min()), bound.apply(bounds.max()));
             }
             earlier.put(dashed(component), values[i]);
@@ -107,9 +108,27 @@ public final class SettingsBinder {
     /** Checks bounds that are computed from other settings. */
     public static <T extends Comparable<? super T>> void check(String key, T value, T min, T max) {
         if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
-            throw new IllegalArgumentException(
-                    "%s must be from %s to %s: %s".formatted(key, text(min), text(max), text(value)));
+            throw outOfBounds(key, text(min), text(max), text(value));
         }
+    }
+
+    /** Refuses a whole number or a size as it is written, such as 2GiB. The record's own check has only the bytes. */
+    private static void checkAsWritten(Config config, String key, Bounds bounds) {
+        if (NUMBER.matcher(bounds.min()).lookingAt()
+                && NUMBER.matcher(bounds.max()).lookingAt()) {
+            double value = number(config, key);
+            if (value < number(only(key, bounds.min()), key) || value > number(only(key, bounds.max()), key)) {
+                throw outOfBounds(key, bounds.min(), bounds.max(), config.getString(key));
+            }
+        }
+    }
+
+    private static IllegalArgumentException outOfBounds(String key, String min, String max, String value) {
+        return new IllegalArgumentException("%s must be from %s to %s: %s".formatted(key, min, max, value));
+    }
+
+    private static Config only(String key, String text) {
+        return ConfigFactory.parseMap(Map.of(key, text));
     }
 
     private static <T extends Record> T read(Config config, Class<T> type, Set<String> known) {
@@ -121,6 +140,9 @@ public final class SettingsBinder {
                 values[i] = read(config, wanted.asSubclass(Record.class), known);
             } else {
                 known.add(key(components[i]));
+                if (wanted == int.class && components[i].isAnnotationPresent(Bounds.class)) {
+                    checkAsWritten(config, key(components[i]), components[i].getAnnotation(Bounds.class));
+                }
                 values[i] = value(config, key(components[i]), wanted);
             }
         }
@@ -139,10 +161,8 @@ public final class SettingsBinder {
     private static Object value(Config config, String key, Class<?> type) {
         if (type == boolean.class) {
             return flag(config, key);
-        } else if (type == int.class && key.endsWith("-bytes")) {
-            return whole(key, value(key, config::getBytes, "a size such as 512KiB or 1MiB"));
         } else if (type == int.class) {
-            return whole(key, value(key, config::getDouble, "a whole number"));
+            return whole(config, key);
         } else if (type == double.class) {
             return value(key, config::getDouble, "a number");
         } else if (type == Duration.class) {
@@ -169,9 +189,16 @@ public final class SettingsBinder {
         }
     }
 
-    private static int whole(String key, double value) {
+    private static double number(Config config, String key) {
+        return key.endsWith("-bytes")
+                ? value(key, config::getBytes, "a size such as 512KiB or 1MiB")
+                : value(key, config::getDouble, "a whole number");
+    }
+
+    private static int whole(Config config, String key) {
+        double value = number(config, key);
         if (value != Math.rint(value) || Math.abs(value) > Integer.MAX_VALUE) {
-            throw new IllegalArgumentException(key + " must be a whole number below 2^31: " + value);
+            throw new IllegalArgumentException(key + " must be a whole number below 2^31: " + config.getString(key));
         }
         return (int) value;
     }

@@ -32,7 +32,7 @@ class AdminSettingsTest {
         "answer-timeout, 6m, must be from 100ms to 5m",
         "response-timeout, soon, must be a duration",
         "max-requests, 0, must be from 1 to 10000",
-        "max-body-bytes, 2MiB, must be from 1024 to 1048576",
+        "max-body-bytes, 2MiB, must be from 1KiB to 1MiB",
         "max-page-size, 10001, must be from 1 to 10000",
         "max-scan, 0, must be from 1 to 1000000",
         "max-history, 0, must be from 1 to 10000",
@@ -40,7 +40,7 @@ class AdminSettingsTest {
         "events.heartbeat, 6m, must be from 1s to 5m",
         "events.max-streams, -1, must be from 0 to 10000",
         "events.max-changes, 0, must be from 1 to 10000",
-        "events.max-backlog-bytes, 1KiB, must be from 65536 to 67108864",
+        "events.max-backlog-bytes, 1KiB, must be from 64KiB to 64MiB",
         "events.colour, 1, is not a setting",
         "max-scans, 1, is not a setting"
     })

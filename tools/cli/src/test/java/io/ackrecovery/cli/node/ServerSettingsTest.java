@@ -34,7 +34,7 @@ class ServerSettingsTest {
         "token, short, must be empty or 16 to 256 visible ASCII characters",
         "token, '\"with spaces in between\"', must be empty or 16 to 256 visible ASCII characters",
         "max-connections, 0, must be from 1 to 10000",
-        "max-header-bytes, 65KiB, must be from 1024 to 65536",
+        "max-header-bytes, 65KiB, must be from 1KiB to 64KiB",
         "enabled, true, is not a setting"
     })
     void refusesInvalidValueAndNamesKey(String key, String value, String what) {
