@@ -190,6 +190,8 @@ final class InstallationCheck {
             print(out, "ok", "Settings: " + active);
         } catch (IllegalArgumentException invalid) {
             print(out, "error", "Invalid setting: " + invalid.getMessage());
+        } catch (IllegalStateException ofCluster) {
+            print(out, "error", String.valueOf(ofCluster.getMessage()));
         } catch (ReflectiveOperationException | LinkageError broken) {
             print(out, "error", "Cannot check the settings: " + broken);
         }

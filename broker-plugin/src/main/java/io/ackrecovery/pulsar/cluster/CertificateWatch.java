@@ -24,7 +24,6 @@ public final class CertificateWatch {
     private static final Logger LOG = LoggerFactory.getLogger(CertificateWatch.class);
     private static final Duration REMINDER = Duration.ofDays(1);
     private static final Duration READ_AGAIN = Duration.ofMinutes(1);
-    private static final String REMEDY = "Renew it, and restart this broker: docs/cluster.md#renew-a-certificate";
 
     private final ClusterTls tls;
     private volatile Optional<CertificateExpiry> expiry = Optional.empty();
@@ -65,10 +64,11 @@ public final class CertificateWatch {
             return;
         }
         loggedAt = now;
+        String remedy = "Renew it, and restart this broker: " + known.section();
         if (known.hasPassed(now)) {
-            LOG.error("Cluster certificate has expired: {}. {}", known.describe(now), REMEDY);
+            LOG.error("Cluster certificate has expired: {}. {}", known.describe(now), remedy);
         } else {
-            LOG.warn("Cluster certificate expires soon: {}. {}", known.describe(now), REMEDY);
+            LOG.warn("Cluster certificate expires soon: {}. {}", known.describe(now), remedy);
         }
     }
 }

@@ -37,7 +37,7 @@ public final class UnsupportedPulsar {
             return Optional.empty();
         }
         return Optional.of(
-                "Pulsar %s is %s. This release of Ack Recovery is tested with %s: see docs/install.md#upgrade-pulsar"
+                "Pulsar %s is %s. This release of Ack Recovery is tested with %s: see docs/upgrading.md#upgrade-pulsar"
                         .formatted(
                                 version,
                                 isSupported(version) ? "untested" : "not a supported release",

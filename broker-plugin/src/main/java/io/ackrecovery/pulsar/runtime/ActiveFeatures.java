@@ -27,7 +27,10 @@ public final class ActiveFeatures implements BiFunction<ServiceConfiguration, Co
     /** {@code check} has no broker whose clock it could use. */
     private final InstantSource clock = InstantSource.system();
 
-    /** Throws {@link IllegalArgumentException} with the key if a setting is invalid. */
+    /**
+     * @throws IllegalArgumentException with the key if a setting is invalid
+     * @throws IllegalStateException if the broker would start, but its cluster needs a correction
+     */
     @Override
     public String apply(ServiceConfiguration conf, Consumer<String> warnings) {
         BrokerSettings settings = BrokerSettings.read(conf, warnings);
@@ -49,8 +52,10 @@ public final class ActiveFeatures implements BiFunction<ServiceConfiguration, Co
         try {
             ClusterPreflight.checkBeforeRestart(cluster, now, warning -> warnings.accept(withBrokerNames(warning)));
         } catch (IllegalArgumentException wrong) {
-            throw new IllegalArgumentException(
-                    withBrokerNames("the broker would stay outside its cluster: " + wrong.getMessage()), wrong);
+            throw new IllegalStateException(
+                    withBrokerNames(
+                            "The plug-in would start, but its cluster needs a correction: " + wrong.getMessage()),
+                    wrong);
         }
     }
 

@@ -3,10 +3,12 @@ package io.ackrecovery.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.ackrecovery.it.support.ClusterBrokers;
 import io.ackrecovery.it.support.ClusterCertificates;
 import io.ackrecovery.it.support.Metrics;
 import io.ackrecovery.it.support.Pause;
+import io.ackrecovery.it.support.TransactionClient;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.nio.file.Path;
@@ -14,6 +16,10 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.apache.pulsar.client.api.Consumer;
+import org.apache.pulsar.client.api.Message;
+import org.apache.pulsar.client.api.transaction.Transaction;
+import org.assertj.core.api.ThrowingConsumer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -89,6 +95,65 @@ class ClusterSetUpIT {
                     assertThat(name).contains("cluster_certificate_left_seconds");
                     assertThat(seconds).isNegative();
                 });
+    }
+
+    @Test
+    void anExpiredAuthorityIsRenewedWhileTheOtherBrokerServes() throws Exception {
+        certificates.createExpiredAuthority();
+        Path first = certificates.signed("node1");
+        Path second = certificates.signed("node2");
+        start(IPV4, first);
+        start(IPV4, second);
+        awaitCluster(0, 1);
+        awaitFindings(
+                1,
+                findings -> assertThat(findings.toString())
+                        .contains(
+                                "2 brokers have",
+                                "the authority CN=ack-recovery expired at 2",
+                                "Make a new authority",
+                                "#renew-the-authority")
+                        .doesNotContain("Renew the certificate", "kept out"));
+
+        certificates.addAuthority();
+        restart(0, first);
+        restart(1, second);
+        restart(2, certificates.signed("node1"));
+        restart(3, certificates.signed("node2"));
+        awaitFindings(5, findings -> assertThat(findings).isEmpty());
+
+        certificates.removeOldAuthority();
+        restart(4, first);
+        assertThat(brokers.lines().all()).noneMatch(line -> line.contains("Cluster system is down"));
+    }
+
+    /** Replaces the older of two brokers. The other commits a transaction while it is down, and when it has joined. */
+    private void restart(int older, Path keyStore) throws Exception {
+        brokers.stop(older);
+        assertServes(older + 1);
+        start(IPV4, keyStore);
+        awaitCluster(older + 1, older + 2);
+        assertServes(older + 1);
+    }
+
+    private void assertServes(int broker) throws Exception {
+        TransactionClient client = brokers.broker(broker).client();
+        String topic = ClusterBrokers.topic(broker, "served-" + brokers.started());
+        try (Consumer<Integer> consumer = client.subscribe(topic)) {
+            Transaction transaction = client.begin();
+            client.produce(topic, transaction, 0, 2);
+            TransactionClient.commit(transaction);
+            assertThat(TransactionClient.receive(consumer, 2))
+                    .extracting(Message::getValue)
+                    .containsExactly(0, 1);
+        }
+    }
+
+    private void awaitFindings(int broker, ThrowingConsumer<JsonNode> check) {
+        Awaitility.await()
+                .atMost(Pause.TIMEOUT)
+                .untilAsserted(() -> check.accept(
+                        brokers.get(broker, "/api/v1/diagnosis/cluster").get("findings")));
     }
 
     @Test

@@ -129,7 +129,9 @@ class InstallationIT {
         for (String wrong : List.of("TlsKeyStore=none.p12", "TlsPassword=hush-hush", "BindAddress=${POD_IP}")) {
             Files.writeString(conf, intact + "ackRecoveryCluster" + wrong);
             assertThat(checkOfBrokerArchive(2))
-                    .contains("would stay outside its cluster", "ackRecoveryCluster" + wrong.split("=", -1)[0])
+                    .contains(
+                            "would start, but its cluster needs a correction",
+                            "ackRecoveryCluster" + wrong.split("=", -1)[0])
                     .doesNotContain("hush-hush", ClusterCertificates.PASSWORD);
         }
 
@@ -137,7 +139,9 @@ class InstallationIT {
         certificates.expiringIn(Duration.ofHours(12), "node1");
         assertThat(check(0)).containsPattern("warning .*CN=node1 expires at 2");
         certificates.expiringIn(Duration.ofMinutes(-1), "node1");
-        assertThat(check(2)).contains("CN=node1 expired at 2");
+        assertThat(check(2))
+                .contains("The plug-in would start, but", "CN=node1 expired at 2")
+                .doesNotContain("would not start");
     }
 
     @Test

@@ -15,9 +15,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The only table of what an operator should do, together with {@link BookieAdvice}, {@link CursorAdvice}, {@link
- * RepairAdvice}, {@link SnapshotAdvice}, {@link TieredStorageAdvice} and {@link TopicAdvice}. This part is about logs, transactions and the Pulsar
- * cluster. The command line, previews and {@code diagnose} present it, and print the text of a step before its command.
+ * The only table of what an operator should do, together with {@link BookieAdvice}, {@link CertificateAdvice}, {@link
+ * CursorAdvice}, {@link NewLedgerAdvice}, {@link RepairAdvice}, {@link SnapshotAdvice}, {@link TieredStorageAdvice} and
+ * {@link TopicAdvice}. This part is about logs, transactions and the Pulsar cluster. The command line, previews and {@code diagnose} present it, and print the text of a step before its command.
  *
  * @param steps in the order in which to consider them
  */
@@ -164,7 +164,7 @@ public record Advice(List<Step> steps) {
                 problem == Problem.UNAVAILABLE && known.disks().areBroken()
                         ? BookieAdvice.toRestore(known.disks()).action() + " Then retry."
                         : beforeRetry(problem, known.ledger() == null ? "the ledger" : "ledger " + known.ledger()),
-                log.kind() == LogKind.PENDING_ACKS ? List.of(RECONNECT) : List.of(),
+                log.kind() == LogKind.PENDING_ACKS && log.topic() != null ? List.of(RECONNECT) : List.of(),
                 log.command("retry")));
         if (known.disks().callForRepair(problem)) {
             steps.add(BookieAdvice.REPAIR);
@@ -178,8 +178,8 @@ public record Advice(List<Step> steps) {
         return switch (problem) {
             case LOST ->
                 "If you can restore " + ledger
-                        + ", do that and retry. A deleted ledger needs a backup of both the metadata store and the bookies.";
-            case DAMAGED -> "Restore an intact copy of " + ledger + " on its bookies, then retry.";
+                        + ", do that and retry (a deleted ledger needs a backup of both the metadata store and the bookies).";
+            case DAMAGED -> "If you have an intact copy of " + ledger + ", restore it on its bookies and retry.";
             case MALFORMED ->
                 "Save the entry with inspect --entry. If a newer broker has written it, upgrade and retry.";
             case REFUSED -> "Correct managedLedgerPassword, the digest type or the path, then retry.";
@@ -265,7 +265,7 @@ public record Advice(List<Step> steps) {
     /** For a finding about the Pulsar cluster that only the facts of a topic can decide. */
     public static Step toDiagnose(String topic) {
         return Step.of(
-                "Diagnose each of these topics, which prints the next step. This changes nothing.",
+                "Diagnose each topic that is named above, which prints the next step. This changes nothing.",
                 AdminCommands.onTopic("ack-recovery diagnose", topic));
     }
 
@@ -276,8 +276,7 @@ public record Advice(List<Step> steps) {
     }
 
     public static Step forSilentCoordinators() {
-        return Step.of(
-                "Their topics may be held back. Resolve the findings above first. If this remains, find-hanging gives the reason.");
+        return Step.of("Resolve the findings above first. If this remains, find-hanging gives the reason.");
     }
 
     public static Advice forFullCoordinator(long coordinator) {
@@ -295,15 +294,6 @@ public record Advice(List<Step> steps) {
 
     public static Step toJoinCluster() {
         return Step.of("Unless the broker has just started, check its certificate, address and port.");
-    }
-
-    public static Step toRenew(String brokers) {
-        return Step.of("Renew the certificate of " + brokers + ". Each needs a restart, which moves its topics.");
-    }
-
-    public static Step toRenewFirst(String brokers) {
-        return Step.of(
-                "First renew the expired certificate of " + brokers + ": it can keep out brokers with valid ones.");
     }
 
     /** For a role that may not read all the facts. */

@@ -77,9 +77,10 @@ public final class BookieAdvice {
                 ? REPAIR
                 : Step.of(
                         (bookies.size() > 1
-                                        ? "Check the mounts first, because a disk that is not mounted looks empty. "
-                                        : "")
-                                + "If these bookies have lost their data for good, preview the repair, which changes nothing."
+                                        ? "Check the mounts first, because a disk that is not mounted looks empty."
+                                                + " If these bookies have lost their data"
+                                        : "If this bookie has lost its data")
+                                + " for good, preview the repair, which changes nothing."
                                 + " Add any other bookie that has lost its disks.",
                         AdminCommands.repair(bookies));
     }
@@ -103,21 +104,17 @@ public final class BookieAdvice {
         return Advice.inOrder(toRestore(disks), REPAIR);
     }
 
-    public static Advice forBookiesDown() {
+    public static Advice forBookiesDown(int count) {
+        String start = count == 1
+                ? "Start it with its old disks, but first interrupt any decommissionbookie for it."
+                : "Start them with their old disks, but first interrupt any decommissionbookie for them.";
         return Advice.inOrder(
-                Step.of(
-                        "Start them with their old disks, but first interrupt any decommissionbookie for them. Recoveries and consumers then continue by themselves. "
-                                + EMPTY_DISK),
+                Step.of(start + " Recoveries and consumers then continue by themselves. " + EMPTY_DISK),
                 // No command to paste, because a bookie that still has its disks cannot start without its cookie.
                 Step.of(
                         "To replace or retire one bookie, follow docs/lost-disk.md#after-a-loss in its order, or confirmed messages can be lost. "
                                 + KEEP_DISKS
                                 + " It counts as down until then. If that command keeps waiting: docs/lost-disk.md#if-the-decommissioning-does-not-end"),
                 REPAIR);
-    }
-
-    public static Step forTooFewBookies() {
-        return Step.of(
-                "Start or add bookies. A bookie is read-only if its disk is full: free some space. " + EMPTY_DISK);
     }
 }

@@ -8,7 +8,7 @@ import java.util.List;
 /** What {@code diagnose} and {@code audit} say about bookies that have come back empty. */
 public record EmptiedBookieAdvice(EmptiedBookies found) {
 
-    private static final int MAX_NAMED = 10;
+    private static final int MAX_NAMED = 3;
 
     public String summary() {
         int count = found.bookies().size();

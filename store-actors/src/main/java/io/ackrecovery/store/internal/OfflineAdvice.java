@@ -5,6 +5,7 @@ import io.ackrecovery.log.LogLoss;
 import io.ackrecovery.log.TopicNames;
 import io.ackrecovery.log.internal.offload.TieredStorage;
 import io.ackrecovery.store.hanging.AdminCommands;
+import java.util.List;
 import java.util.Optional;
 
 /** Advice in reports that are made without a broker. */
@@ -26,6 +27,11 @@ public final class OfflineAdvice {
                 : null;
         return Advice.of(problem, Advice.Log.unnamed(kind), Advice.Known.offline(problem, ledger))
                 .text();
+    }
+
+    /** The steps of such a text, which reports store as one field. */
+    public static List<String> steps(String text) {
+        return List.of(text.split("(?<=\\.) (?=Otherwise )"));
     }
 
     /** Deletes a log that nothing uses; empty if Pulsar's tools cannot address it, because it is in no namespace. */

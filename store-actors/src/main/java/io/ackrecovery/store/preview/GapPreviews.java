@@ -4,6 +4,7 @@ import io.ackrecovery.log.LogGap;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.PendingAckLogs;
 import io.ackrecovery.store.internal.Advice;
+import io.ackrecovery.store.internal.Plural;
 import io.ackrecovery.store.record.OpenTransaction;
 import io.ackrecovery.store.replay.LogReplay;
 import io.ackrecovery.supervisor.policy.Causes;
@@ -84,8 +85,8 @@ public final class GapPreviews implements LossPreviews {
         if (survey.isReadableAgain()) {
             notes.add(0, "The data can be read again: retry instead of skipping.");
         } else {
-            notes.add("Looked at %d entries before the gap and %d after it."
-                    .formatted(survey.entriesBefore(), survey.entriesAfter()));
+            notes.add("Looked at %s before the gap and %d after it."
+                    .formatted(Plural.count(survey.entriesBefore(), "entry", "entries"), survey.entriesAfter()));
         }
         if (!survey.endedBy().isEmpty()) {
             notes.add("The preview is incomplete: " + survey.endedBy());

@@ -12,7 +12,7 @@ class BookieAdviceTest {
 
     @Test
     void aBookieThatIsDownIsDecommissionedBeforeItStartsEmpty() {
-        Advice advice = BookieAdvice.forBookiesDown();
+        Advice advice = BookieAdvice.forBookiesDown(2);
 
         assertThat(text(advice))
                 .containsSubsequence(

@@ -77,7 +77,7 @@ class GapPreviewsTest {
         assertThat(preview.notes())
                 .anyMatch(note -> note.contains("processed twice"))
                 .anyMatch(note -> note.contains("still open") && note.contains("delivered again"))
-                .contains("A skip does this.", "Looked at 1 entries before the gap and 1 after it.");
+                .contains("A skip does this.", "Looked at 1 entry before the gap and 1 after it.");
     }
 
     @Test
@@ -155,7 +155,7 @@ class GapPreviewsTest {
 
         assertThat(await(ask()).orElseThrow().notes())
                 .anyMatch(note -> note.contains("not known to be lost"))
-                .contains("Looked at 1 entries before the gap and 1 after it.");
+                .contains("Looked at 1 entry before the gap and 1 after it.");
     }
 
     @Test

@@ -106,7 +106,7 @@ public final class ClusterPreflight {
     }
 
     private static void checkExpiry(String keyStore, CertificateExpiry expiry, Instant now, Consumer<String> warnings) {
-        String message = keyStore + ": " + expiry.describe(now) + ". Renew it: docs/cluster.md#renew-a-certificate";
+        String message = keyStore + ": " + expiry.describe(now) + ". Renew it: " + expiry.section();
         if (expiry.hasPassed(now)) {
             throw new IllegalArgumentException(message);
         }

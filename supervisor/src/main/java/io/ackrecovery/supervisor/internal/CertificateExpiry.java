@@ -17,8 +17,9 @@ import java.util.Optional;
  * When a node's certificate, or one that has signed it, expires.
  *
  * @param subject of the one that expires first
+ * @param isAuthority whether that one has signed the node's certificate, which a renewal of the latter does not cure
  */
-public record CertificateExpiry(String subject, Instant at) {
+public record CertificateExpiry(String subject, Instant at, boolean isAuthority) {
 
     /** The alert rule has the same period. */
     private static final Duration NOTICE = Duration.ofDays(30);
@@ -27,11 +28,13 @@ public record CertificateExpiry(String subject, Instant at) {
     public static Optional<CertificateExpiry> of(KeyStore keys) throws GeneralSecurityException {
         List<CertificateExpiry> all = new ArrayList<>();
         for (String alias : Collections.list(keys.aliases())) {
-            for (Certificate each : Objects.requireNonNullElse(keys.getCertificateChain(alias), new Certificate[0])) {
-                if (each instanceof X509Certificate certificate) {
+            Certificate[] chain = Objects.requireNonNullElse(keys.getCertificateChain(alias), new Certificate[0]);
+            for (int index = 0; index < chain.length; index++) {
+                if (chain[index] instanceof X509Certificate certificate) {
                     all.add(new CertificateExpiry(
                             certificate.getSubjectX500Principal().getName(),
-                            certificate.getNotAfter().toInstant()));
+                            certificate.getNotAfter().toInstant(),
+                            index > 0));
                 }
             }
         }
@@ -47,8 +50,16 @@ public record CertificateExpiry(String subject, Instant at) {
         return hasPassed(now.plus(NOTICE));
     }
 
+    /** The section of the manual with the steps. */
+    public String section() {
+        return isAuthority ? "docs/cluster.md#renew-the-authority" : "docs/cluster.md#renew-a-certificate";
+    }
+
     /** As a clause, with the date. */
     public String describe(Instant now) {
-        return "the certificate " + subject + (hasPassed(now) ? " expired at " : " expires at ") + at;
+        return (isAuthority ? "the authority " : "the certificate ")
+                + subject
+                + (hasPassed(now) ? " expired at " : " expires at ")
+                + at;
     }
 }

@@ -370,7 +370,7 @@ class PulsarClusterCommandsTest {
         assertThat(run("audit", "--tenant", "shop").out())
                 .contains(
                         "persistent://shop/n/sold (transactions)",
-                        "Examined: 0 subscriptions, 0 coordinators, 1 topics; filter: persistent://shop/*/*",
+                        "Examined: 0 subscriptions, 0 coordinators, 1 topic; filter: persistent://shop/*/*",
                         "Not examined: logs outside the filter",
                         "Every examined log would load with the plug-in.");
     }

@@ -262,7 +262,11 @@ public record CopyChecks(BookKeeper client, MetadataStore store, Duration timeou
 
     /** The bookies that have a cookie and are not registered. */
     public CompletableFuture<List<String>> down() {
-        return RegisteredBookies.of(client).thenApply(RegisteredBookies::down);
+        return registered().thenApply(RegisteredBookies::down);
+    }
+
+    public CompletableFuture<RegisteredBookies> registered() {
+        return RegisteredBookies.of(client);
     }
 
     private CompletableFuture<CopyFacts> entry(LedgerMetadata ledger, long entry) {

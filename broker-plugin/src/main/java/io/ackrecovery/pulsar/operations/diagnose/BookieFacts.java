@@ -1,8 +1,10 @@
 package io.ackrecovery.pulsar.operations.diagnose;
 
 import io.ackrecovery.log.internal.loss.RegisteredBookies;
+import io.ackrecovery.store.internal.NewLedgerAdvice;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.apache.bookkeeper.client.BKException;
 import org.apache.bookkeeper.net.BookieId;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.ServiceConfiguration;
@@ -14,6 +16,9 @@ import org.apache.pulsar.broker.ServiceConfiguration;
  * @param needed the writable bookies that a new ledger needs with the broker's defaults
  */
 public record BookieFacts(int writable, List<String> readOnly, List<String> down, int needed) {
+
+    /** Stands in if the metadata store has not answered. It names no bookie. */
+    static final BookieFacts UNKNOWN = new BookieFacts(0, List.of(), List.of(), 0);
 
     public static CompletableFuture<BookieFacts> of(PulsarService broker) {
         ServiceConfiguration conf = broker.getConfiguration();
@@ -28,6 +33,22 @@ public record BookieFacts(int writable, List<String> readOnly, List<String> down
                                 .toList(),
                         bookies.down(),
                         needed));
+    }
+
+    /** Pulsar passes on only the text of BookKeeper's error. */
+    static boolean isLackOfBookies(String error) {
+        return error.contains(BKException.getMessage(BKException.Code.NotEnoughBookiesException));
+    }
+
+    /** Names the bookies that cannot take a new ledger, and adds the steps. */
+    Draft explainLack(Draft draft) {
+        if (!readOnly.isEmpty()) {
+            draft.detail("Read-only: " + Draft.list(readOnly) + ".");
+        }
+        if (!down.isEmpty()) {
+            draft.detail("Down: " + Draft.list(down) + ".");
+        }
+        return draft.steps(new NewLedgerAdvice(writable, readOnly.size(), down.size()).advice());
     }
 
     /** With opportunistic striping, BookKeeper shrinks an ensemble down to the write quorum. */

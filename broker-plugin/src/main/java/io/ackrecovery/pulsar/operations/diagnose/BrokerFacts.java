@@ -66,10 +66,10 @@ record BrokerFacts(
     }
 
     /** The cluster certificate of a broker. The time is in milliseconds since 1970. */
-    record Certificate(String broker, String subject, long expiresAt) {
+    record Certificate(String broker, String subject, long expiresAt, boolean isAuthority) {
 
         CertificateExpiry expiry() {
-            return new CertificateExpiry(subject, Instant.ofEpochMilli(expiresAt));
+            return new CertificateExpiry(subject, Instant.ofEpochMilli(expiresAt), isAuthority);
         }
     }
 

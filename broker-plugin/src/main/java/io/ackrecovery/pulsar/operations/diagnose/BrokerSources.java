@@ -125,8 +125,8 @@ record BrokerSources(
     }
 
     @Override
-    public CompletableFuture<List<String>> bookiesDown() {
-        return fromMetadata(() -> BookieFacts.of(broker)).thenApply(BookieFacts::down);
+    public CompletableFuture<BookieFacts> bookies() {
+        return fromMetadata(() -> BookieFacts.of(broker));
     }
 
     /** Asks all brokers and the metadata store at the same time. Never fails. */

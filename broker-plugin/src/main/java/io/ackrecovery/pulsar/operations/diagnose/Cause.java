@@ -33,10 +33,11 @@ enum Cause {
             "Consumers of {} can wait long at its next load.", "docs/snapshots.md#a-snapshot-topic-is-damaged"),
     // These causes concern only the Pulsar cluster, whose findings have the order of ClusterFindings.
     BROKERS_MISSING(
-            "It is not known whether the clients of some brokers are served.", "docs/diagnose.md#the-pulsar-cluster"),
-    BOOKIES_DOWN("Clients can be blocked, because bookies are down.", "docs/lost-disk.md"),
+            "It is not known whether the clients of {a broker|some brokers} are served.",
+            "docs/diagnose.md#the-pulsar-cluster"),
+    BOOKIES_DOWN("Clients can be blocked, because {a bookie is|bookies are} down.", "docs/lost-disk.md"),
     BOOKIES_EMPTIED(
-            "Confirmed messages can be lost, because bookies may have come back empty.",
+            "Confirmed messages can be lost, because {a bookie|bookies} may have come back empty.",
             "docs/lost-disk.md#if-a-bookie-already-runs-empty"),
     TOO_FEW_BOOKIES(
             "Sends and loads hang or fail, except in namespaces with a smaller ensemble.",
@@ -53,18 +54,19 @@ enum Cause {
     LEDGERS_UNREADABLE(
             "Clients that need unreadable data are blocked, now or at the next load.",
             "docs/operations.md#a-ledger-stays-unavailable"),
-    GUARDS_BYPASSED("Subscriptions can have defects of a stock broker again.", "docs/install.md#upgrade-pulsar"),
+    GUARDS_BYPASSED("Subscriptions can have defects of a stock broker again.", "docs/upgrading.md#upgrade-pulsar"),
     CERTIFICATE_EXPIRED(
             "A broker that restarts can be kept out of the cluster of Ack Recovery.",
             "docs/cluster.md#renew-a-certificate"),
     OUTSIDE_CLUSTER(
-            "Some brokers do not share the limit on retries, although their recoveries go on.",
+            "{A broker does|Some brokers do} not share the limit on retries, although {its|their} recoveries go on.",
             "docs/cluster.md#a-broker-is-outside"),
     CERTIFICATE_EXPIRING(
             "Within 30 days, brokers can be kept out of the cluster of Ack Recovery.",
             "docs/cluster.md#renew-a-certificate");
 
-    /** The usual effect on users, as a sentence. The subscription or topic takes the place of {}. */
+    /** The usual effect on users, as a sentence. The subscription or topic takes the place of {}, and the count
+     * of the finding chooses from {singular|plural}. */
     final String effect;
 
     /** The usual section of the manual. */

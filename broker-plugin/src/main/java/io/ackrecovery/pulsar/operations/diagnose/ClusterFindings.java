@@ -12,6 +12,7 @@ import io.ackrecovery.pulsar.operations.diagnose.BrokerFacts.Transactions;
 import io.ackrecovery.store.internal.Advice;
 import io.ackrecovery.store.internal.BookieAdvice;
 import io.ackrecovery.store.internal.EmptiedBookieAdvice;
+import io.ackrecovery.store.internal.NewLedgerAdvice;
 import io.ackrecovery.store.internal.Problem;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -128,7 +129,8 @@ record ClusterFindings(ClusterFacts seen) {
                         Cause.GUARDS_BYPASSED,
                         "Pulsar bypasses guards on " + count(brokers.size(), "broker.", "brokers."))
                 .inCluster(brokers.size())
-                .detail("Guards correct defects of Pulsar in live requests. These guards do not act: "
+                .detail("Guards correct defects of Pulsar in live requests. "
+                        + (guards.size() == 1 ? "This guard does" : "These guards do") + " not act: "
                         + String.join(", ", guards) + ".")
                 .lasts()
                 .step(Advice.forBypassedGuards()));
@@ -160,20 +162,29 @@ record ClusterFindings(ClusterFacts seen) {
                             down + " of " + count(all, "bookie", "bookies") + (down == 1 ? " is down." : " are down."))
                     .inCluster(down)
                     .detail("Not registered: " + Draft.list(bookies.down()) + ".")
-                    .steps(BookieAdvice.forBookiesDown()));
+                    .steps(BookieAdvice.forBookiesDown(down)));
         }
         if (bookies.writable() < bookies.needed()) {
-            Draft draft = new Draft(
-                            Cause.TOO_FEW_BOOKIES,
-                            "A new ledger needs " + count(bookies.needed(), "writable bookie", "writable bookies")
-                                    + ", but " + count(bookies.writable(), "is", "are") + " left.")
-                    .inCluster(bookies.needed() - bookies.writable());
-            if (!bookies.readOnly().isEmpty()) {
-                draft.detail("Read-only: " + Draft.list(bookies.readOnly()) + ".");
-            }
-            found.add(draft.step(BookieAdvice.forTooFewBookies()));
+            found.add(tooFewBookies(bookies));
         }
         return found;
+    }
+
+    private static Draft tooFewBookies(BookieFacts bookies) {
+        Draft draft = new Draft(
+                        Cause.TOO_FEW_BOOKIES,
+                        "A new ledger needs " + count(bookies.needed(), "writable bookie", "writable bookies")
+                                + ", but "
+                                + (bookies.writable() == 0 ? "none is" : count(bookies.writable(), "is", "are"))
+                                + " left.")
+                .inCluster(bookies.needed() - bookies.writable());
+        if (bookies.writable() == 0) {
+            draft.effect("All sends and loads hang or fail.");
+        }
+        if (bookies.down().isEmpty()) {
+            draft.section(NewLedgerAdvice.SECTION);
+        }
+        return bookies.explainLack(draft);
     }
 
     private Draft coordinators(RecoveryGroup group) {
@@ -199,7 +210,7 @@ record ClusterFindings(ClusterFacts seen) {
         boolean isOne = group.count() == 1;
         Problem problem = group.problem();
         if (group.waitsForOwner()) {
-            return (isOne ? " waits" : " wait") + " for a call into Pulsar to return.";
+            return RecoveryFindings.waitForCall(group.count());
         }
         if (problem == null) {
             return isOne ? " takes long to replay its log." : " take long to replay their logs.";
@@ -212,7 +223,8 @@ record ClusterFindings(ClusterFacts seen) {
                     case DAMAGED -> "entries of the log are damaged.";
                     case MALFORMED -> "an entry is malformed.";
                     case REFUSED -> "access is refused.";
-                    case UNAVAILABLE -> "the storage is unavailable.";
+                    case UNAVAILABLE ->
+                        group.lacksBookies() ? "no ledger can be created." : "the storage is unavailable.";
                     case SNAPSHOT_UNAVAILABLE -> "the snapshot is unavailable.";
                     case MOVED, OTHER -> "the failure is unknown.";
                 };
@@ -236,13 +248,20 @@ record ClusterFindings(ClusterFacts seen) {
             draft.affects(Advice.nameOf(first.topic(), first.subscription())
                     + (group.count() > 1 ? " and " + (group.count() - 1) + " more" : ""));
         }
-        if (failure != null && failure.copies() != null) {
+        if (group.servesConsumers()) {
+            draft.effect(RecoveryFindings.ONLY_TRANSACTIONS);
+        }
+        if (group.lacksBookies()) {
+            seen.bookies().orElse(BookieFacts.UNKNOWN).explainLack(draft);
+        } else if (failure != null && failure.copies() != null) {
             draft.copies(failure.copies());
         } else if (!group.bookies().isEmpty()) {
             draft.detail(TopicFindings.storedOn(group.bookies(), seen.bookiesDown()));
         }
         if (failure == null || group.waitsForOwner()) {
             draft.step(RecoveryFindings.whileReplaying(first));
+        } else if (group.lacksBookies() && !group.stopped()) {
+            draft.ends(RecoveryFindings.LEDGER_POSSIBLE, null);
         } else {
             draft.steps(RecoveryFindings.advice(first, failure));
         }

@@ -5,6 +5,7 @@ import io.ackrecovery.admin.diagnose.Diagnosis;
 import io.ackrecovery.log.internal.loss.CopyFacts;
 import io.ackrecovery.store.internal.Advice;
 import io.ackrecovery.store.internal.BookieAdvice;
+import io.ackrecovery.store.internal.Plural;
 import io.ackrecovery.store.record.TxnId;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,6 +16,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class Draft {
 
     private static final int MAX_NAMED = 10;
+    private static final Pattern NUMBER = Pattern.compile("\\{([^|}]+)\\|([^}]+)}");
 
     final Cause cause;
     final Set<String> suspects = new HashSet<>();
@@ -222,12 +225,13 @@ final class Draft {
             lines.add(end);
         }
         lines.add(Advice.more(section));
+        int count = inCluster == null ? topics.size() : inCluster;
         return new Diagnosis.Finding(
                 TermNames.of(cause),
                 List.copyOf(topics),
                 subscription,
                 transaction,
-                effect.replace("{}", affected(asked)),
+                NUMBER.matcher(effect).replaceAll(count == 1 ? "$1" : "$2").replace("{}", affected(asked)),
                 lines,
                 since == null ? null : time(since),
                 entries,
@@ -237,7 +241,7 @@ final class Draft {
                         .map(step -> step.equals(shown(BookieAdvice.REPAIR)) ? shown(repair) : step)
                         .toList(),
                 inCluster == null ? "topic" : "cluster",
-                inCluster == null ? topics.size() : inCluster);
+                count);
     }
 
     private String affected(String asked) {
@@ -269,7 +273,7 @@ final class Draft {
     }
 
     static String count(long number, String one, String many) {
-        return number + " " + (number == 1 ? one : many);
+        return Plural.count(number, one, many);
     }
 
     static String time(long millis) {

@@ -73,7 +73,7 @@ record Explainer(Observations seen, long now) {
     }
 
     private Advice.Step repair(List<Draft> drafts, ClusterFacts cluster) {
-        Set<String> suspects = new HashSet<>(seen.bookiesDown());
+        Set<String> suspects = new HashSet<>(seen.bookies().down());
         suspects.addAll(cluster.suspects());
         drafts.forEach(draft -> suspects.addAll(draft.suspects));
         return seen.isForTenant() ? Advice.toAskAnOperator() : BookieAdvice.toRepair(suspects);
@@ -130,7 +130,8 @@ record Explainer(Observations seen, long now) {
     }
 
     private static boolean isRecovering(TopicFacts partition, @Nullable String subscription) {
-        return partition.recoveries().stream().anyMatch(each -> Objects.equals(each.subscription(), subscription));
+        return partition.recoveries().stream()
+                .anyMatch(each -> Objects.equals(each.subscription(), subscription) && !each.servesConsumers());
     }
 
     private RecoveryFindings recoveries() {

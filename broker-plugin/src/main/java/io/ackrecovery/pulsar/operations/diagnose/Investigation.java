@@ -117,7 +117,8 @@ final class Investigation {
                 .flatMap(reply -> reply.facts().recoveries().stream())
                 .distinct()
                 .toList();
-        CompletableFuture<List<String>> bookies = orOmitted(sources.bookiesDown(), List.of(), "the list of bookies");
+        CompletableFuture<BookieFacts> bookies =
+                orOmitted(sources.bookies(), BookieFacts.UNKNOWN, "the list of bookies");
         CompletableFuture<Optional<LedgerChecks.Snapshots>> snapshots = snapshotDamage(second);
         CompletableFuture<Map<String, CopyFacts>> obstacles = obstacles(second);
         return Stages.forEach(
@@ -129,14 +130,14 @@ final class Investigation {
                         id -> examine(id, coordinators.get(assignment(id)), held.getOrDefault(id, List.of())))
                 .thenCompose(transactions -> obstacles.thenCompose(blocked -> bookies.thenCombine(
                         snapshots,
-                        (down, damage) -> new Observations(
+                        (registered, damage) -> new Observations(
                                 topic,
                                 subscription,
                                 first,
                                 second,
                                 transactions,
                                 recoveries,
-                                down,
+                                registered,
                                 damage,
                                 blocked,
                                 omitted.stream().sorted().toList(),

@@ -1,6 +1,7 @@
 package io.ackrecovery.pulsar.operations.diagnose;
 
 import com.google.common.collect.Range;
+import io.ackrecovery.admin.SubscriptionNames;
 import io.ackrecovery.pulsar.compat.StockInternals;
 import io.ackrecovery.pulsar.logs.OpenTransactions;
 import io.ackrecovery.pulsar.logs.TxnIds;
@@ -18,6 +19,7 @@ import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.bookkeeper.mledger.PositionFactory;
 import org.apache.commons.lang3.tuple.Pair;
+import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.service.AbstractDispatcherSingleActiveConsumer;
 import org.apache.pulsar.broker.service.Consumer;
 import org.apache.pulsar.broker.service.Dispatcher;
@@ -75,6 +77,16 @@ record LoadedTopic(PersistentTopic topic) {
 
     boolean isRecovered() {
         return !(topic.getTransactionBuffer() instanceof TopicTransactionBuffer buffer && buffer.checkIfInitializing());
+    }
+
+    /** A subscription without a log admits consumers at once, and creates the log at its first transaction. */
+    static boolean servesConsumers(PulsarService broker, SubscriptionNames.Name name) {
+        return name.subscription() != null
+                && broker.getBrokerService().getTopicReference(name.topic()).orElse(null)
+                        instanceof PersistentTopic topic
+                && !topic.isClosingOrDeleting()
+                && new LoadedTopic(topic)
+                        .subscriptions(name.subscription()).stream().anyMatch(LoadedTopic::isRecovered);
     }
 
     private static boolean isRecovered(PersistentSubscription subscription) {

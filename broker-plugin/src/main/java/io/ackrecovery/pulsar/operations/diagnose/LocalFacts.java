@@ -173,7 +173,8 @@ record LocalFacts(
         return node.recoveries()
                 .find(log.id())
                 .toCompletableFuture()
-                .thenApply(found -> found.flatMap(status -> unfinished.describe(status, log.name(), backlog)));
+                .thenApply(found -> found.flatMap(status -> unfinished.describe(
+                        status, log.name(), backlog, LoadedTopic.servesConsumers(broker, log.name()))));
     }
 
     private static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> running) {

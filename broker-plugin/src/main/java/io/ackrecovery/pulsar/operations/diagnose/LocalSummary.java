@@ -29,7 +29,7 @@ import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.transaction.coordinator.TransactionSubscription;
 import org.apache.pulsar.transaction.coordinator.TxnMeta;
 
-/** Collects the {@link BrokerFacts} of this broker from memory. Visits no topic, and no recovery that has finished. */
+/** Collects the {@link BrokerFacts} of this broker from memory. Visits no recovery that has finished, and only the topics of the others. */
 record LocalSummary(
         PulsarService broker,
         AdminContext node,
@@ -80,7 +80,7 @@ record LocalSummary(
                 .flatMap(peers ->
                         peers instanceof BrokerPeers own ? own.certificate().expiry() : Optional.empty())
                 .map(expiry -> new BrokerFacts.Certificate(
-                        node.name(), expiry.subject(), expiry.at().toEpochMilli()));
+                        node.name(), expiry.subject(), expiry.at().toEpochMilli(), expiry.isAuthority()));
     }
 
     private List<BrokerFacts.Full> full() {
@@ -103,7 +103,8 @@ record LocalSummary(
         Name name = node.subscriptions().find(log).orElseGet(() -> new Name("", null));
         return node.recoveries()
                 .find(log)
-                .thenApply(found -> found.flatMap(status -> unfinished.describe(status, name, null)));
+                .thenApply(found -> found.flatMap(
+                        status -> unfinished.describe(status, name, null, LoadedTopic.servesConsumers(broker, name))));
     }
 
     private BrokerFacts.Transactions transactions(long now) {

@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  * @param partitions the second look, which came after the answers of the coordinators
  * @param transactions the transactions that were open at both looks
  * @param coordinators the unfinished recoveries of the coordinators that were asked
- * @param bookiesDown the bookies that have a cookie and are not registered
  * @param obstacles by partition, the unreadable ledger that its load needs
  * @param omitted what a limit or a failure has left out, as clauses
  * @param isForTenant whether the caller may read only some topics, see {@link TenantView}
@@ -28,7 +27,7 @@ record Observations(
         List<TopicFacts> partitions,
         List<Transaction> transactions,
         List<RecoveryFacts> coordinators,
-        List<String> bookiesDown,
+        BookieFacts bookies,
         Optional<LedgerChecks.Snapshots> snapshots,
         Map<String, CopyFacts> obstacles,
         List<String> omitted,

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param since milliseconds since 1970
  * @param entries the backlog that waits for the recovery
  * @param waitingFor the bookie or tiered storage for which its current read has waited noticeably
+ * @param servesConsumers whether the subscription delivers messages meanwhile, because it had no log when it was loaded
  */
 record RecoveryFacts(
         String log,
@@ -28,7 +29,8 @@ record RecoveryFacts(
         long expected,
         @Nullable Long timeLeftInMillis,
         @Nullable String waitingFor,
-        @Nullable Failure failure) {
+        @Nullable Failure failure,
+        boolean servesConsumers) {
 
     /**
      * The last failure.
@@ -47,6 +49,10 @@ record RecoveryFacts(
             @Nullable String tieredStorage) {
         Failure(Problem problem, String text, @Nullable Long ledger, List<String> bookies, boolean skippable) {
             this(problem, text, ledger, bookies, skippable, null, null);
+        }
+
+        boolean lacksBookies() {
+            return problem == Problem.UNAVAILABLE && BookieFacts.isLackOfBookies(text);
         }
 
         Disks disks() {
@@ -83,6 +89,7 @@ record RecoveryFacts(
                                 failure.bookies,
                                 failure.skippable,
                                 copies,
-                                failure.tieredStorage));
+                                failure.tieredStorage),
+                        servesConsumers);
     }
 }

@@ -7,6 +7,7 @@ import io.ackrecovery.pulsar.operations.diagnose.RecoveryFacts.Failure;
 import io.ackrecovery.store.internal.Advice;
 import io.ackrecovery.store.internal.BookieAdvice;
 import io.ackrecovery.store.internal.BookieAdvice.Disks;
+import io.ackrecovery.store.internal.NewLedgerAdvice;
 import io.ackrecovery.store.internal.Problem;
 import io.ackrecovery.store.internal.SnapshotAdvice;
 import io.ackrecovery.store.internal.TieredStorageAdvice;
@@ -18,6 +19,14 @@ import org.apache.pulsar.common.naming.TopicName;
 record RecoveryFindings(Observations seen, long now) {
 
     static final String CALL_RETURNS = "when the call into Pulsar returns";
+    static final String LEDGER_POSSIBLE = "at the next attempt after enough bookies are writable";
+    static final String ONLY_TRANSACTIONS =
+            "Transactions that acknowledge messages of {} wait, but consumers get messages.";
+
+    /** The end of a sentence about one or several recoveries. */
+    static String waitForCall(int count) {
+        return (count == 1 ? " waits" : " wait") + " for a call into Pulsar to return.";
+    }
 
     List<Draft> otherCoordinators() {
         return seen.coordinators().stream()
@@ -51,6 +60,8 @@ record RecoveryFindings(Observations seen, long now) {
         draft.section(section(recovery));
         if (LogKind.of(recovery.log()) == LogKind.COORDINATOR) {
             draft.effect(Cause.COORDINATOR_STOPPED.effect);
+        } else if (recovery.servesConsumers()) {
+            draft.effect(ONLY_TRANSACTIONS);
         }
         if (seen.isForTenant() && LogKind.of(recovery.log()) == LogKind.COORDINATOR) {
             return draft.since(recovery.since()).forTenant().in(seen.topic(), null);
@@ -65,7 +76,9 @@ record RecoveryFindings(Observations seen, long now) {
         if (failure == null) {
             return Cause.RECOVERING.section;
         }
-        return Advice.sectionOf(failure.problem(), recovery.phase() != RecoveryPhase.STOPPED);
+        return failure.lacksBookies()
+                ? NewLedgerAdvice.SECTION
+                : Advice.sectionOf(failure.problem(), recovery.phase() != RecoveryPhase.STOPPED);
     }
 
     private Draft replaying(String subject, RecoveryFacts recovery) {
@@ -126,6 +139,13 @@ record RecoveryFindings(Observations seen, long now) {
                     .detail(failure.text())
                     .steps(advice(recovery, failure));
         }
+        if (failure.lacksBookies()) {
+            return new TopicFindings(seen)
+                    .withLackOfBookies(new Draft(
+                                    Cause.STORAGE_UNAVAILABLE, subject + " cannot create a ledger, and keeps retrying.")
+                            .detail(failure.text()))
+                    .ends(LEDGER_POSSIBLE, null);
+        }
         Draft draft = new Draft(Cause.STORAGE_UNAVAILABLE, subject + " cannot read its log, and keeps retrying.")
                 .detail(failure.text());
         return (failure.tieredStorage() == null
@@ -135,9 +155,12 @@ record RecoveryFindings(Observations seen, long now) {
                 .steps(advice(recovery, failure));
     }
 
-    private static Draft stopped(String subject, RecoveryFacts recovery, Failure failure) {
-        String state = recovery.waitsForOwner() ? " waits for a call into Pulsar to return." : " has stopped.";
+    private Draft stopped(String subject, RecoveryFacts recovery, Failure failure) {
+        String state = recovery.waitsForOwner() ? waitForCall(1) : " has stopped.";
         Draft draft = new Draft(Cause.RECOVERY_STOPPED, subject + state).detail(failure.text());
+        if (failure.lacksBookies()) {
+            new TopicFindings(seen).withLackOfBookies(draft);
+        }
         return recovery.waitsForOwner()
                 ? draft.ends(CALL_RETURNS, null).step(Advice.forBlockedThread())
                 : draft.copies(failure.copies()).lasts().steps(advice(recovery, failure));

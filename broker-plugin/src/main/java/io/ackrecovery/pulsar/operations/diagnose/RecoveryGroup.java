@@ -31,7 +31,9 @@ record RecoveryGroup(
                     (RecoveryGroup group) -> !group.stopped)
             .thenComparing(RecoveryGroup::problem, Comparator.nullsLast(Comparator.naturalOrder()))
             .thenComparing(RecoveryGroup::concernsTieredStorage)
-            .thenComparing(RecoveryGroup::waitsForOwner);
+            .thenComparing(RecoveryGroup::waitsForOwner)
+            .thenComparing(RecoveryGroup::lacksBookies)
+            .thenComparing(RecoveryGroup::servesConsumers);
 
     static RecoveryGroup of(RecoveryFacts recovery) {
         RecoveryFacts.Failure failure = recovery.failure();
@@ -57,6 +59,15 @@ record RecoveryGroup(
 
     boolean waitsForOwner() {
         return examples.stream().anyMatch(RecoveryFacts::waitsForOwner);
+    }
+
+    boolean lacksBookies() {
+        return examples.stream()
+                .allMatch(each -> each.failure() != null && each.failure().lacksBookies());
+    }
+
+    boolean servesConsumers() {
+        return examples.stream().allMatch(RecoveryFacts::servesConsumers);
     }
 
     private boolean concernsTieredStorage() {

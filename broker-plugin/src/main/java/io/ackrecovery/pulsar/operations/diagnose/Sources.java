@@ -30,7 +30,7 @@ interface Sources {
     /** See {@link TransactionLookup#recorded}. */
     CompletableFuture<Set<Fact>> recorded(TxnId transaction, List<Participant> logs);
 
-    CompletableFuture<List<String>> bookiesDown();
+    CompletableFuture<BookieFacts> bookies();
 
     /** Reads the snapshot topic of the topic's namespace from the bookies. */
     CompletableFuture<Optional<LedgerChecks.Snapshots>> snapshotDamage(String topic);

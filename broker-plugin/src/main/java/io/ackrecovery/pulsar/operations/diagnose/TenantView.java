@@ -47,7 +47,7 @@ final class TenantView {
                         .map(each -> reduced(each, readable))
                         .toList(),
                 seen.coordinators(),
-                seen.bookiesDown(),
+                seen.bookies(),
                 seen.snapshots(),
                 seen.obstacles(),
                 // The reason after the colon can name any log or broker.

@@ -5,6 +5,7 @@ import io.ackrecovery.log.internal.loss.CopyFacts;
 import io.ackrecovery.store.internal.Advice;
 import io.ackrecovery.store.internal.BookieAdvice;
 import io.ackrecovery.store.internal.BookieAdvice.Disks;
+import io.ackrecovery.store.internal.NewLedgerAdvice;
 import io.ackrecovery.store.internal.Problem;
 import io.ackrecovery.store.internal.TopicAdvice;
 import java.util.Comparator;
@@ -54,9 +55,15 @@ record TopicFindings(Observations seen) {
                     .copies(obstacle)
                     .steps(BookieAdvice.forUnreadable(Disks.of(obstacle)));
         }
-        if (failed.filter(
-                        load -> LoadEvents.isRefusal(load.error()) && now - load.at() <= FailedLoads.RECENT.toMillis())
-                .isPresent()) {
+        Optional<String> recentError = failed.filter(load -> now - load.at() <= FailedLoads.RECENT.toMillis())
+                .map(TopicDamage::error);
+        if (recentError.filter(BookieFacts::isLackOfBookies).isPresent()) {
+            return withLackOfBookies(withError(
+                            Cause.LOAD_FAILING, "The last load of the topic could not create a ledger.", failed))
+                    .section(NewLedgerAdvice.SECTION)
+                    .step(advice(partition).toLoad());
+        }
+        if (recentError.filter(LoadEvents::isRefusal).isPresent()) {
             return withError(Cause.LOAD_FAILING, "The last load of the topic has failed.", failed)
                     .lasts()
                     .section(Advice.sectionOf(Problem.REFUSED, false))
@@ -153,11 +160,17 @@ record TopicFindings(Observations seen) {
                 + ".";
     }
 
+    Draft withLackOfBookies(Draft draft) {
+        return seen.isForTenant()
+                ? draft.step(Advice.toAskAnOperator())
+                : seen.bookies().explainLack(draft);
+    }
+
     Draft withBookies(Draft draft, List<String> storing) {
         if (!storing.isEmpty()) {
-            draft.detail(storedOn(storing, seen.bookiesDown()));
-        } else if (!seen.bookiesDown().isEmpty() && !seen.isForTenant()) {
-            draft.detail("Bookies that are down: " + Draft.list(seen.bookiesDown()) + ".");
+            draft.detail(storedOn(storing, seen.bookies().down()));
+        } else if (!seen.bookies().down().isEmpty() && !seen.isForTenant()) {
+            draft.detail("Bookies that are down: " + Draft.list(seen.bookies().down()) + ".");
         }
         return draft;
     }

@@ -101,7 +101,8 @@ public final class UnfinishedRecoveries implements RecoveryObserver {
     }
 
     /** Empty if the recovery has ended meanwhile. */
-    Optional<RecoveryFacts> describe(RecoveryStatus status, SubscriptionNames.Name name, @Nullable Long entries) {
+    Optional<RecoveryFacts> describe(
+            RecoveryStatus status, SubscriptionNames.Name name, @Nullable Long entries, boolean servesConsumers) {
         return find(status.id())
                 .filter(begun -> !hasEnded(status.phase()))
                 .map(begun -> new RecoveryFacts(
@@ -110,14 +111,15 @@ public final class UnfinishedRecoveries implements RecoveryObserver {
                         name.subscription(),
                         status.phase(),
                         begun.at(),
-                        entries,
+                        servesConsumers ? null : entries,
                         status.progress().applied(),
                         status.progress().expected(),
                         status.timeLeft() == null ? null : status.timeLeft().toMillis(),
                         begun.failure() instanceof ReplayTargetFailed late && late.getCause() == null
                                 ? LastSteps.OWNER
                                 : status.waitingFor(),
-                        begun.failure() == null ? null : describe(Causes.unwrap(begun.failure()), status)));
+                        begun.failure() == null ? null : describe(Causes.unwrap(begun.failure()), status),
+                        servesConsumers));
     }
 
     private static RecoveryFacts.Failure describe(Throwable cause, RecoveryStatus status) {

@@ -81,7 +81,8 @@ class ClusterExplainerTest {
                                 0,
                                 null,
                                 storage,
-                                null)));
+                                null,
+                                false)));
 
         assertThat(explain().findings())
                 .extracting(finding -> Json.tree(finding).toString())
@@ -256,7 +257,8 @@ class ClusterExplainerTest {
                 2,
                 null,
                 null,
-                failure(problem, "other:" + number % 20));
+                failure(problem, "other:" + number % 20),
+                false);
     }
 
     private static RecoveryFacts coordinator(int id, RecoveryPhase phase, Problem problem) {
@@ -271,7 +273,8 @@ class ClusterExplainerTest {
                 2,
                 null,
                 null,
-                failure(problem, "other:0"));
+                failure(problem, "other:0"),
+                false);
     }
 
     private static RecoveryFacts.Failure failure(Problem problem, String secondBookie) {

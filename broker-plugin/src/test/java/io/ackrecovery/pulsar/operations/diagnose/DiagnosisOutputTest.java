@@ -41,6 +41,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.bookkeeper.client.BKException;
 import org.junit.jupiter.api.Test;
@@ -55,6 +56,7 @@ class DiagnosisOutputTest {
     private static final Subscription IDLE = new Subscription("billing", true, READY, 0, 0, "", null, false);
     private static final String ACKS = "t/n/persistent/orders-billing__transaction_pending_ack";
     private static final String ERROR = "cannot read ledger 52";
+    private static final String NO_BOOKIES = BKException.getMessage(BKException.Code.NotEnoughBookiesException);
     private static final CopyFacts COPIES = new CopyFacts(52, new TreeMap<>(Map.of("bk1:3181", Reply.READ_ERROR)));
     private static final long SINCE = NOW - 480_000;
     private static final long DAY = 86_400_000;
@@ -97,7 +99,18 @@ class DiagnosisOutputTest {
     @Test
     void aLastStepIsNoSlowReplay() throws IOException {
         RecoveryFacts last = new RecoveryFacts(
-                ACKS, TOPIC, "billing", RecoveryPhase.RECOVERING, SINCE, 9L, 35, 35, null, LastSteps.OWNER, null);
+                ACKS,
+                TOPIC,
+                "billing",
+                RecoveryPhase.RECOVERING,
+                SINCE,
+                9L,
+                35,
+                35,
+                null,
+                LastSteps.OWNER,
+                null,
+                false);
 
         assertThat(Json.tree(inCluster(last)).toString()).doesNotContain("takes long to replay");
         assertPrints("recovering-last-step-in-cluster", inCluster(last));
@@ -113,6 +126,73 @@ class DiagnosisOutputTest {
                 topic(State.NOT_LOADED, List.of(), new TopicDamage(TopicDamage.Kind.LOAD, error, null, NOW)));
     }
 
+    @Test
+    void aFullDiskIsNoBookieThatIsDown() throws IOException {
+        sources.bookies = new BookieFacts(1, List.of("bk1:3181"), List.of(), 2);
+        sources.around = new ClusterFacts(List.of(), new TreeMap<>(), Optional.of(sources.bookies), Optional.of(2));
+
+        assertPrints("storage_unavailable-first-log", loaded(List.of(withoutNewLedger(true)), List.of()));
+        assertPrints(
+                "storage_unavailable-full-disk-in-cluster", inCluster(withoutNewLedger(true), withoutNewLedger(false)));
+        assertThat(Json.tree(sources.diagnoseAsTenant()).toString()).doesNotContain("bk1:3181");
+        assertPrints(
+                "load_failing-full-disk",
+                topic(State.NOT_LOADED, List.of(), new TopicDamage(TopicDamage.Kind.LOAD, NO_BOOKIES, null, NOW)));
+    }
+
+    @Test
+    void smallerQuorumsDoNotHelpWithoutAWritableBookie() throws IOException {
+        assertPrints(
+                "too_few_bookies-none",
+                metadata(new BookieFacts(0, List.of("bk1:3181"), List.of("bk2:3181", "bk3:3181"), 2), 2));
+    }
+
+    @Test
+    void anExpiredAuthorityNeedsMoreThanANewCertificate() throws IOException {
+        BrokerFacts.Certificate authority =
+                new BrokerFacts.Certificate(OWNER.broker(), "CN=ack-recovery", NOW - DAY, true);
+
+        assertPrints(
+                "certificate_expired-authority",
+                cluster(new BrokerFacts(
+                        List.of(), List.of(), 1, BrokerFacts.Transactions.NONE, null, null, null, null, authority)));
+    }
+
+    @Test
+    void theLongestFindingsFitOnAScreen() throws IOException {
+        List<String> bookies = List.of("bookie-1.bookies.example:3181", "bookie-2.bookies.example:3181");
+        List<String> ledgers = IntStream.range(0, 20)
+                .mapToObj(id -> "ledger " + id + " of t/n/persistent/orders")
+                .toList();
+        List<RecoveryFacts> coordinators = IntStream.range(0, 16)
+                .mapToObj(id -> recovery(LogKind.logOfCoordinator(id), RecoveryPhase.STOPPED, Problem.LOST))
+                .toList();
+
+        for (Record diagnosis : List.of(
+                explain(sources.around.withEarlier(
+                        new EmptiedBookies(bookies, bookies.subList(0, 1), 40, 5, ledgers, ledgers, null))),
+                cluster(broker(null, null, null, null).with(coordinators, List.of())))) {
+            String output = Printed.diagnosis(Json.tree(diagnosis));
+            assertThat(Printed.rows(output)).as(output).isLessThanOrEqualTo(40);
+        }
+    }
+
+    private static RecoveryFacts withoutNewLedger(boolean isFirstLog) {
+        return new RecoveryFacts(
+                ACKS,
+                TOPIC,
+                "billing",
+                RecoveryPhase.BACKING_OFF,
+                SINCE,
+                null,
+                0,
+                0,
+                null,
+                null,
+                new RecoveryFacts.Failure(Problem.UNAVAILABLE, NO_BOOKIES, null, List.of(), false),
+                isFirstLog);
+    }
+
     private static void assertPrints(String file, Record diagnosis) throws IOException {
         Printed.assertIsAsInFile(file, Printed.diagnosis(Json.tree(diagnosis)));
     }
@@ -126,7 +206,7 @@ class DiagnosisOutputTest {
         RecoveryStatus status = new RecoveryStatus(
                 ACKS, RecoveryPhase.STOPPED, 1, Progress.NONE, List.of(), null, null, null, false, false);
         return recoveries
-                .describe(status, new SubscriptionNames.Name(TOPIC, "billing"), 9L)
+                .describe(status, new SubscriptionNames.Name(TOPIC, "billing"), 9L, false)
                 .orElseThrow();
     }
 
@@ -298,7 +378,8 @@ class DiagnosisOutputTest {
                 null,
                 problem == null
                         ? null
-                        : new RecoveryFacts.Failure(problem, ERROR, 52L, List.of(), problem == Problem.LOST));
+                        : new RecoveryFacts.Failure(problem, ERROR, 52L, List.of(), problem == Problem.LOST),
+                false);
     }
 
     private static BrokerFacts broker(List<String> bypassed, List<BrokerFacts.Full> full, String outside, Long expiry) {
@@ -311,7 +392,7 @@ class DiagnosisOutputTest {
                 null,
                 full,
                 outside,
-                expiry == null ? null : new BrokerFacts.Certificate(OWNER.broker(), "CN=node1", expiry));
+                expiry == null ? null : new BrokerFacts.Certificate(OWNER.broker(), "CN=node1", expiry, false));
     }
 
     private Record cluster(BrokerFacts... brokers) {

@@ -341,7 +341,7 @@ class ExplainerTest {
     @ParameterizedTest
     @CsvSource({
         "STOPPED,LOST,recovery_stopped,false,--kind transaction_buffer --yes",
-        "STOPPED,DAMAGED,recovery_stopped,false,Restore an intact copy of ledger 44",
+        "STOPPED,DAMAGED,recovery_stopped,false,an intact copy of ledger 44",
         "STOPPED,MALFORMED,recovery_stopped,false,upgrade",
         "STOPPED,REFUSED,recovery_stopped,false,managedLedgerPassword",
         "STOPPED,OTHER,recovery_stopped,false,report a bug",
@@ -574,6 +574,7 @@ class ExplainerTest {
                                 "cannot read ledger 44",
                                 44L,
                                 List.of("bk1:3181", "bk2:3181"),
-                                problem == Problem.LOST));
+                                problem == Problem.LOST),
+                false);
     }
 }

@@ -38,6 +38,7 @@ final class FakeSources implements Sources {
     final List<String> requests = new ArrayList<>();
     CompletableFuture<Set<Fact>> recorded = completedFuture(Set.of());
     CompletableFuture<Optional<LedgerChecks.Snapshots>> snapshots = completedFuture(Optional.empty());
+    BookieFacts bookies = new BookieFacts(2, List.of(), List.of("bk2:3181"), 2);
     Runnable betweenLooks = () -> {};
     ClusterFacts around = new ClusterFacts(
             List.of(), new TreeMap<>(), Optional.of(new BookieFacts(2, List.of(), List.of(), 2)), Optional.of(2));
@@ -114,8 +115,8 @@ final class FakeSources implements Sources {
     }
 
     @Override
-    public CompletableFuture<List<String>> bookiesDown() {
-        return completedFuture(List.of("bk2:3181"));
+    public CompletableFuture<BookieFacts> bookies() {
+        return completedFuture(bookies);
     }
 
     @Override

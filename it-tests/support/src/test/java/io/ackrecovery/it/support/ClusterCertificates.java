@@ -28,6 +28,20 @@ public record ClusterCertificates(Path folder) {
         run(blocks().get(0), "");
     }
 
+    public void createExpiredAuthority() throws Exception {
+        run(blocks().get(0).replace("-validity 3650", "-validity 1 -startdate -2d"), "");
+    }
+
+    /** Makes a new authority. The trust store then has both. */
+    public void addAuthority() throws Exception {
+        run(blocks().get(2), "");
+        createAuthority();
+    }
+
+    public void removeOldAuthority() throws Exception {
+        run(blocks().get(3), "");
+    }
+
     /** Returns the key store. A second call renews it. */
     public Path signed(String node) throws Exception {
         run(blocks().get(1), node);

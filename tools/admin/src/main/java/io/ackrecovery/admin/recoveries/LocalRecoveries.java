@@ -144,7 +144,9 @@ public final class LocalRecoveries {
     }
 
     private static String entries(Gap gap) {
-        return gap.entries() == Gap.UNKNOWN ? "unknown number of entries" : gap.entries() + " entries";
+        return gap.entries() == Gap.UNKNOWN
+                ? "unknown number of entries"
+                : gap.entries() + (gap.entries() == 1 ? " entry" : " entries");
     }
 
     private static void refuseUnlessSkippable(RecoveryStatus status) {

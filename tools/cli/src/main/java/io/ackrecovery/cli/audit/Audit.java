@@ -49,6 +49,7 @@ record Audit(
 
     private static final long REFRESH_MILLIS = 250;
     private static final Duration LIST_TIMEOUT = Duration.ofMinutes(10);
+    private static final Duration BOOKIES_TIMEOUT = Duration.ofSeconds(30);
 
     AuditReport run() throws InterruptedException {
         Instant started = clock.instant();
@@ -56,9 +57,11 @@ record Audit(
             Suspects suspects = new Suspects();
             List<LogReport> reports;
             EmptiedBookies emptied;
+            BookieStates bookies;
             try (ReadOnlyCluster cluster = PulsarClusterOptions.connect(options.address())) {
                 reports = examine(cluster, suspects);
                 emptied = emptiedBookies(cluster);
+                bookies = bookies(cluster);
             }
             progress.comparing();
             HangingReport hanging = check.run(suspects);
@@ -71,10 +74,22 @@ record Audit(
                     Duration.between(started, clock.instant()),
                     reports,
                     hanging,
-                    emptied);
+                    emptied,
+                    bookies);
         } finally {
             progress.done();
         }
+    }
+
+    /** Null if the metadata store does not list them, which must not cost the results of the logs. */
+    private static BookieStates bookies(ReadOnlyCluster cluster) throws InterruptedException {
+        return Await.result(
+                cluster.copyChecks()
+                        .registered()
+                        .thenApply(BookieStates::of)
+                        .orTimeout(BOOKIES_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                        .exceptionally(unknown -> null),
+                LIST_TIMEOUT);
     }
 
     /** Searches all ledgers, whatever the filter. The other shards leave that to the first. */

@@ -55,8 +55,8 @@ import picocli.CommandLine.Spec;
         exitCodeList = {
             "0:every examined log would load",
             "1:invalid option or setting, not a Pulsar cluster, or no log matches; nothing was examined",
-            "2:at least one log would stop or be partial, or an emptied bookie lacks copies; with --fail-on-hanging,"
-                    + " also a hanging transaction, or a log that two subscriptions share",
+            "2:at least one log would stop or be partial, an emptied bookie lacks copies, or no running bookie is"
+                    + " writable; with --fail-on-hanging, also a hanging transaction, or a log that two subscriptions share",
             "3:metadata unreachable, or some logs could not be read and no other log has a problem; with"
                     + " --fail-on-hanging, also if it is not known whether transactions hang",
             "4:only with --for-stock: a stock broker would hang, or lose or deliver the wrong messages",

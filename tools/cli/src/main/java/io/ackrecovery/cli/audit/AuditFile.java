@@ -69,7 +69,8 @@ record AuditFile(Path file) {
                 Duration.ofMillis(Math.round(report.seconds() * MILLIS)),
                 report.logs(),
                 Objects.requireNonNullElse(report.hanging(), HangingReport.UNRECORDED),
-                Objects.requireNonNullElse(report.emptiedBookies(), EmptiedBookies.NONE));
+                Objects.requireNonNullElse(report.emptiedBookies(), EmptiedBookies.NONE),
+                report.bookies());
     }
 
     /** The text is known to be valid JSON. */

@@ -14,6 +14,7 @@ import java.util.List;
  * The result of an audit; the components are the fields of the JSON document, see {@code docs/json.md}.
  *
  * @param version version of the document; increases when a field is removed or changes its meaning
+ * @param bookies null if they are not known
  */
 record AuditReport(
         int version,
@@ -38,7 +39,8 @@ record AuditReport(
         HangingReport hanging,
         List<DamagedSnapshots> damagedSnapshots,
         String repairCommand,
-        EmptiedBookies emptiedBookies) {
+        EmptiedBookies emptiedBookies,
+        BookieStates bookies) {
 
     static final int VERSION = 1;
     private static final double MILLIS = 1_000;
@@ -52,7 +54,8 @@ record AuditReport(
             Duration duration,
             List<LogReport> logs,
             HangingReport hanging,
-            EmptiedBookies emptied) {
+            EmptiedBookies emptied,
+            BookieStates bookies) {
         long read = logs.stream()
                 .filter(log -> log.replayMillis() != null)
                 .mapToLong(LogReport::entries)
@@ -94,7 +97,8 @@ record AuditReport(
                 hanging,
                 DamagedSnapshots.of(logs, shard.equals(Shard.ALL) && scope.coversWholeNamespaces()),
                 BookieAdvice.toRepair(LogReport.toRepair(logs)).command(),
-                emptied);
+                emptied,
+                bookies);
     }
 
     private static int count(List<LogReport> logs, LogVerdict verdict) {
@@ -105,10 +109,18 @@ record AuditReport(
         return (int) logs.stream().filter(log -> log.kind() == kind).count();
     }
 
+    /** Then no log loads, because a load creates a ledger. */
+    boolean hasOnlyReadOnlyBookies() {
+        return bookies != null && bookies.onlyRead();
+    }
+
     /** A log that would not load takes precedence over one that could not be read. */
     @JsonIgnore
     ExitCode exitCode() {
-        if (partial + stops > 0 || !damagedSnapshots.isEmpty() || emptiedBookies.ledgers() > 0) {
+        if (partial + stops > 0
+                || !damagedSnapshots.isEmpty()
+                || emptiedBookies.ledgers() > 0
+                || hasOnlyReadOnlyBookies()) {
             return ExitCode.UNHEALTHY;
         }
         return unknown > 0 || emptiedBookies.notExamined() != null ? ExitCode.UNREACHABLE : ExitCode.OK;

@@ -14,6 +14,9 @@ import io.ackrecovery.log.survey.LogFilter;
 import io.ackrecovery.store.internal.Advice;
 import io.ackrecovery.store.internal.BookieAdvice;
 import io.ackrecovery.store.internal.EmptiedBookieAdvice;
+import io.ackrecovery.store.internal.NewLedgerAdvice;
+import io.ackrecovery.store.internal.OfflineAdvice;
+import io.ackrecovery.store.internal.Plural;
 import io.ackrecovery.store.internal.TieredStorageAdvice;
 import io.ackrecovery.supervisor.status.Gap;
 import java.io.PrintWriter;
@@ -67,6 +70,9 @@ final class AuditTable {
         new AuditSteps(text, paint).print(listed, report.hanging().ids());
         report.damagedSnapshots().forEach(this::print);
         printEmptiedBookies(report);
+        if (report.hasOnlyReadOnlyBookies()) {
+            printReadOnly(report.bookies());
+        }
         if (report.repairCommand() != null) {
             bad("Clients that need the unreadable logs are blocked, now or at the next load.");
             detail("cause:", "Bookies are down, empty or faulty.");
@@ -108,6 +114,19 @@ final class AuditTable {
             detail("more:", "docs/lost-disk.md#if-a-bookie-already-runs-empty");
             out.println();
         }
+    }
+
+    private void printReadOnly(BookieStates bookies) {
+        bad("All sends and loads hang or fail.");
+        detail(
+                "cause:",
+                Plural.count(bookies.readOnly(), "bookie is", "bookies are") + " read-only, and none is writable.");
+        new NewLedgerAdvice(bookies.writable(), bookies.readOnly(), bookies.down())
+                .advice()
+                .steps()
+                .forEach(step -> detail("remedy:", step.text()));
+        detail("more:", NewLedgerAdvice.SECTION);
+        out.println();
     }
 
     private void print(DamagedSnapshots damaged) {
@@ -201,7 +220,11 @@ final class AuditTable {
     private void explain(LogReport log, String what, String explanation) {
         if (explanation != null) {
             String first = explained.putIfAbsent(explanation, log.title());
-            detail(what, first == null ? explanation : "as for " + first);
+            if (first == null) {
+                OfflineAdvice.steps(explanation).forEach(step -> detail(what, step));
+            } else {
+                detail(what, "as for " + first);
+            }
         }
     }
 
@@ -231,8 +254,8 @@ final class AuditTable {
 
     private void summary(AuditReport report) {
         out.printf(
-                "%d logs in %.1f s: %d load, %d partial, %d would stop, %d unknown; %d orphaned (%s), %d foreign%n",
-                report.logCount(),
+                "%s in %.1f s: %d load, %d partial, %d would stop, %d unknown; %d orphaned (%s), %d foreign%n",
+                Plural.count(report.logCount(), "log", "logs"),
                 report.seconds(),
                 report.loads(),
                 report.partial(),
@@ -244,7 +267,9 @@ final class AuditTable {
         String rate = report.entriesPerSecond() == null
                 ? "no replay rate measured"
                 : "replay rate of one log: " + report.entriesPerSecond() + " entries/s";
-        out.printf("%d entries to replay, %s read; %s%n", report.entries(), bytes(report.bytes()), rate);
+        out.printf(
+                "%s to replay, %s read; %s%n",
+                Plural.count(report.entries(), "entry", "entries"), bytes(report.bytes()), rate);
         if (!report.shard().equals(Shard.ALL)) {
             out.printf(
                     "Result of shard %s only. Use --merge to combine the JSON documents of all shards.%n",
@@ -261,10 +286,10 @@ final class AuditTable {
 
     private void scope(AuditReport report) {
         out.printf(
-                "Examined: %d subscriptions, %d coordinators, %d topics; filter: %s%n",
-                examined(report, Kind.subscription),
-                examined(report, Kind.coordinator),
-                examined(report, Kind.topic),
+                "Examined: %s, %s, %s; filter: %s%n",
+                Plural.count(examined(report, Kind.subscription), "subscription", "subscriptions"),
+                Plural.count(examined(report, Kind.coordinator), "coordinator", "coordinators"),
+                Plural.count(examined(report, Kind.topic), "topic", "topics"),
                 report.scope().coversAllTopics()
                         ? "none"
                         : TerminalText.of(report.scope().topics()));
@@ -303,6 +328,10 @@ final class AuditTable {
             bad("Not every log would load.");
             return;
         }
+        if (report.hasOnlyReadOnlyBookies()) {
+            bad("No log would load now, because a load creates a ledger, and no bookie is writable.");
+            return;
+        }
         if (!report.damagedSnapshots().isEmpty()) {
             bad("A snapshot topic is damaged.");
             return;
@@ -316,17 +345,18 @@ final class AuditTable {
                         && report.shard().equals(Shard.ALL)
                 ? "Every transaction log"
                 : "Every examined log";
+        String condition = condition(report.bookies());
         long lacking = report.logs().stream()
                 .filter(log -> log.kind() == Kind.topic && !log.goneLedgers().isEmpty())
                 .count();
         if (lacking > 0) {
             waiting(every + " can be replayed" + (report.partial() > 0 ? ", " + report.partial() + " with gaps" : "")
-                    + ". But " + (lacking == 1 ? "1 topic lacks" : lacking + " topics lack")
+                    + ". But " + Plural.count(lacking, "topic lacks", "topics lack")
                     + " a ledger, and may not load with deduplication. If a load fails, diagnose that topic.");
             return;
         }
         if (report.partial() > 0) {
-            waiting(every + " would load, but " + report.partial() + " with gaps.");
+            waiting(every + " would load" + condition + ", but " + report.partial() + " with gaps.");
             return;
         }
         if (report.loads() == 0) {
@@ -334,14 +364,27 @@ final class AuditTable {
             return;
         }
         if (report.logs().stream().anyMatch(AuditTable::isAtRisk)) {
-            waiting(every + " would load now, but some need these bookies.");
+            waiting(every + " would load now" + condition + ", but some need these bookies.");
             return;
         }
         if (report.logs().stream().anyMatch(LogReport::isWorseOnStock)) {
-            waiting(every + " would load with the plug-in.");
+            waiting(every + " would load with the plug-in" + condition + ".");
         } else {
-            text.sentences("", every + " would load.", paint::good);
+            text.sentences(
+                    "", every + " would load" + condition + ".", condition.isEmpty() ? paint::good : paint::waiting);
         }
+    }
+
+    /** The audit does not know the ensembles that the namespaces' policies ask for. */
+    private static String condition(BookieStates bookies) {
+        if (bookies == null || bookies.readOnly() + bookies.down() == 0) {
+            return "";
+        }
+        return " if its ensemble needs no more than %s (%d read-only, %d down)"
+                .formatted(
+                        Plural.count(bookies.writable(), "writable bookie", "writable bookies"),
+                        bookies.readOnly(),
+                        bookies.down());
     }
 
     private static String whyUnknown(AuditReport report) {
@@ -376,7 +419,9 @@ final class AuditTable {
     }
 
     private static String describe(Gap gap) {
-        String size = gap.entries() == Gap.UNKNOWN ? "unknown number of entries" : gap.entries() + " entries";
+        String size = gap.entries() == Gap.UNKNOWN
+                ? "unknown number of entries"
+                : Plural.count(gap.entries(), "entry", "entries");
         return gap.where() + ", " + size;
     }
 

@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -102,7 +103,12 @@ final class ShardMerge {
                         .sorted(Comparator.comparing(ShardMerge::ended))
                         .map(AuditReport::hanging)
                         .toList()),
-                shards.stream().map(AuditReport::emptiedBookies).reduce(EmptiedBookies.NONE, EmptiedBookies::plus));
+                shards.stream().map(AuditReport::emptiedBookies).reduce(EmptiedBookies.NONE, EmptiedBookies::plus),
+                shards.stream()
+                        .map(AuditReport::bookies)
+                        .filter(Objects::nonNull)
+                        .min(Comparator.comparingInt(BookieStates::writable))
+                        .orElse(null));
     }
 
     private static Instant ended(AuditReport shard) {

@@ -26,7 +26,8 @@ import picocli.CommandLine.Spec;
             ""
         },
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"0:the plug-in would start", "1:invalid option", "2:the plug-in would not start"})
+        exitCodeList = {"0:the plug-in would start", "1:invalid option", "2:an error must be corrected before a restart"
+        })
 @SuppressWarnings("NullAway.Init") // Picocli sets the fields.
 public final class CheckCommand implements Callable<Integer> {
 

@@ -30,6 +30,6 @@ record CheckReport(int version, boolean passed, List<Finding> findings) {
         out.println(
                 passed
                         ? "The plug-in would start. Logs and metadata were not examined: audit does that."
-                        : "The plug-in would not start.");
+                        : "The check has failed. Correct each error before you restart the broker.");
     }
 }

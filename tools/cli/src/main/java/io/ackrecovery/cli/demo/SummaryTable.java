@@ -1,6 +1,8 @@
 package io.ackrecovery.cli.demo;
 
 import io.ackrecovery.cli.Colors;
+import io.ackrecovery.store.internal.OfflineAdvice;
+import io.ackrecovery.store.internal.Plural;
 import io.ackrecovery.supervisor.status.Gap;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -14,8 +16,8 @@ import java.util.regex.Pattern;
 /** Prints the result as a table: logs with faults first, then the totals. */
 final class SummaryTable {
 
-    /** With its label, a detail fits 120 columns. A longer word stays whole. */
-    private static final Pattern DETAIL_LINE = Pattern.compile("\\S.{0,101}(?=\\s|$)|\\S+");
+    /** With its label and the mark of a step, a detail fits 120 columns. A longer word stays whole. */
+    private static final Pattern DETAIL_LINE = Pattern.compile("\\S.{0,99}(?=\\s|$)|\\S+");
 
     private static final String ROW = "%-9s %-19s %-9s %15s %9s  %s%n";
     private static final String DETAIL = "          %-7s %s%n";
@@ -42,8 +44,9 @@ final class SummaryTable {
                 "%d logs: %d complete, %d partial, %d stopped%n",
                 result.logCount(), result.complete(), result.partial(), result.stopped());
         out.printf(
-                "%d failed attempts; %d logs without a fault needed a retry%n",
-                result.failedAttempts(), result.restartedLogs());
+                "%s; %s without a fault needed a retry%n",
+                Plural.count(result.failedAttempts(), "failed attempt", "failed attempts"),
+                Plural.count(result.restartedLogs(), "log", "logs"));
         result.complaints().forEach(complaint -> out.println(paint.bad("ERROR: " + complaint)));
         out.println(
                 result.asWanted()
@@ -70,10 +73,21 @@ final class SummaryTable {
             detail("bytes:", readable(HexFormat.of().parseHex(log.entryBytes())));
         }
         if (log.next() != null) {
-            detail("remedy:", log.next());
+            printSteps(OfflineAdvice.steps(log.next()));
         }
         if (!log.asWanted()) {
             detail("ERROR:", log.complaint(), paint::bad);
+        }
+    }
+
+    private void printSteps(List<String> steps) {
+        String label = "remedy:";
+        for (String step : steps) {
+            Matcher line = DETAIL_LINE.matcher(step);
+            for (String mark = steps.size() > 1 ? "- " : ""; line.find(); mark = " ".repeat(mark.length())) {
+                out.printf(DETAIL, label, mark + line.group().strip());
+                label = "";
+            }
         }
     }
 
@@ -107,7 +121,7 @@ final class SummaryTable {
         if (gap.entries() == Gap.UNKNOWN) {
             return gap.where() + ", unknown number of entries";
         }
-        return gap.where() + (gap.entries() == 1 ? ", 1 entry" : ", " + gap.entries() + " entries");
+        return gap.where() + ", " + Plural.count(gap.entries(), "entry", "entries");
     }
 
     /** The first bytes as hex and as text, which often shows which program wrote them. */

@@ -5,6 +5,8 @@ import io.ackrecovery.cli.ExitCode;
 import io.ackrecovery.cli.TerminalText;
 import io.ackrecovery.cli.hanging.HangingTable;
 import io.ackrecovery.store.internal.Advice;
+import io.ackrecovery.store.internal.OfflineAdvice;
+import io.ackrecovery.store.internal.Plural;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -139,14 +141,15 @@ final class InspectTable {
     }
 
     private void print(Loss loss) {
-        String count = loss.entries() < 0 ? "unknown number of entries" : loss.entries() + " entries";
+        String count =
+                loss.entries() < 0 ? "unknown number of entries" : Plural.count(loss.entries(), "entry", "entries");
         out.println(paint.bad("from " + loss.first() + ", " + count + "; the log continues at " + loss.resumeAt()));
         out.printf("    cause:  %s%n", TerminalText.of(loss.message()));
         if (loss.bytes() != null) {
             out.printf("    bytes:  %s%n", loss.bytes());
         }
         if (loss.remedy() != null) {
-            out.printf("    remedy: %s%n", loss.remedy());
+            OfflineAdvice.steps(loss.remedy()).forEach(step -> out.printf("    remedy: %s%n", step));
         }
     }
 

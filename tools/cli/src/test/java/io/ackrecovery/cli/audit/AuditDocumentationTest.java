@@ -34,6 +34,7 @@ class AuditDocumentationTest {
                 Arguments.of("audit: snapshot loss", SnapshotReport.Loss.class),
                 Arguments.of("audit: damagedSnapshots", DamagedSnapshots.class),
                 Arguments.of("audit: emptiedBookies", EmptiedBookies.class),
+                Arguments.of("audit: bookies", BookieStates.class),
                 Arguments.of("audit: gap", Gap.class),
                 Arguments.of("audit: oldestTransaction", TransactionAge.class),
                 Arguments.of("audit: shrinking", Shrinking.class),

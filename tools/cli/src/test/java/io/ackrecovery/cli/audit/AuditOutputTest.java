@@ -64,6 +64,12 @@ class AuditOutputTest {
     }
 
     @Test
+    void aLoadNeedsWritableBookies() throws IOException {
+        compare("read-only", Set.of(), HangingReport.NONE, EmptiedBookies.NONE, new BookieStates(0, 2, 0), HEALTHY);
+        compare("one-read-only", Set.of(), HangingReport.NONE, EmptiedBookies.NONE, new BookieStates(1, 1, 0), HEALTHY);
+    }
+
+    @Test
     void aBookieIsNotCleared() throws IOException {
         compare("bookie", Set.of("bk1:3181"), HangingReport.NONE, EmptiedBookies.NONE, HEALTHY);
     }
@@ -136,6 +142,17 @@ class AuditOutputTest {
     private static void compare(
             String name, Set<String> bookies, HangingReport hanging, EmptiedBookies emptied, LogReport... logs)
             throws IOException {
+        compare(name, bookies, hanging, emptied, new BookieStates(3, 0, 0), logs);
+    }
+
+    private static void compare(
+            String name,
+            Set<String> bookies,
+            HangingReport hanging,
+            EmptiedBookies emptied,
+            BookieStates states,
+            LogReport... logs)
+            throws IOException {
         StringWriter text = new StringWriter();
         new AuditTable(new ReportText(new PrintWriter(text), 100), Colors.NONE, false)
                 .print(AuditReport.of(
@@ -147,7 +164,8 @@ class AuditOutputTest {
                         Duration.ofSeconds(1),
                         List.of(logs),
                         hanging,
-                        emptied));
+                        emptied,
+                        states));
         Path file = Path.of("src/test/resources/findings/audit-" + name + ".txt");
         if (Boolean.getBoolean("findings.update")) {
             Files.writeString(file, text.toString());

@@ -78,7 +78,8 @@ class AuditReportTest {
                 Duration.ofMillis(1_500),
                 List.of(logs),
                 HangingReport.NONE,
-                EmptiedBookies.NONE);
+                EmptiedBookies.NONE,
+                null);
     }
 
     @Test
@@ -222,7 +223,7 @@ class AuditReportTest {
         assertThat(table(
                         report(log("a", LogVerdict.PARTIAL, 5L, null), log("b", LogVerdict.UNKNOWN, null, null)),
                         false))
-                .contains("Examined: 1 subscriptions", "Not every log could be read")
+                .contains("Examined: 1 subscription,", "Not every log could be read")
                 .doesNotContain("would load");
     }
 

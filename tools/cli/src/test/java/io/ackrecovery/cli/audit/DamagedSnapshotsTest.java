@@ -105,7 +105,8 @@ class DamagedSnapshotsTest {
                 Duration.ZERO,
                 List.of(logs),
                 HangingReport.NONE,
-                EmptiedBookies.NONE);
+                EmptiedBookies.NONE,
+                null);
     }
 
     private static LogReport affected(Part part, boolean needsMark, boolean terminated) {

@@ -54,7 +54,8 @@ class ShardMergeTest {
                 Duration.ZERO,
                 List.of(),
                 HangingReport.NONE,
-                emptied);
+                emptied,
+                null);
 
         AuditReport merged = ShardMerge.of(List.of(file("2", report("2/2")), file("1", first)));
 
@@ -102,7 +103,8 @@ class ShardMergeTest {
                             Duration.ZERO,
                             List.of(),
                             HangingReport.NONE,
-                            EmptiedBookies.NONE));
+                            EmptiedBookies.NONE,
+                            null));
             assertRejected("--merge " + file + ": has another filter", one, file);
         }
     }
@@ -141,7 +143,8 @@ class ShardMergeTest {
                 Duration.ofSeconds(seconds),
                 List.of(logs),
                 HangingReport.NONE,
-                EmptiedBookies.NONE);
+                EmptiedBookies.NONE,
+                null);
     }
 
     /** Sets most fields, so that a field lost in serialization is detected. */

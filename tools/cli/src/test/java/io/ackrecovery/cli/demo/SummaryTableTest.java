@@ -3,6 +3,11 @@ package io.ackrecovery.cli.demo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ackrecovery.cli.Colors;
+import io.ackrecovery.log.LedgerLost;
+import io.ackrecovery.log.LogGap;
+import io.ackrecovery.log.LogKind;
+import io.ackrecovery.log.LogPosition;
+import io.ackrecovery.store.internal.OfflineAdvice;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
@@ -17,6 +22,21 @@ class SummaryTableTest {
         assertThat(lines(Colors.NONE, DemoResultTest.partial()))
                 .contains("          gap:    ledger 12 from entry 0, 20 entries")
                 .contains("          remedy: expect redelivery of the messages that the gap acknowledged");
+    }
+
+    @Test
+    void eachStepBeginsALine() {
+        String remedy = OfflineAdvice.of(
+                new LedgerLost("lost", new LogGap(new LogPosition(11, 0), new LogPosition(12, 0), 4), null),
+                LogKind.PENDING_ACKS);
+
+        assertThat(lines(Colors.NONE, corrupt("00", remedy)))
+                .filteredOn(line -> line.contains(" - "))
+                .satisfiesExactly(
+                        first -> assertThat(first)
+                                .startsWith("          remedy: - If you can restore ledger 11, do that and retry"),
+                        second -> assertThat(second).startsWith("                  - Otherwise skip the data"));
+        assertThat(remedy).containsPattern("^If [^.]*\\. Otherwise ");
     }
 
     @Test
@@ -89,6 +109,10 @@ class SummaryTableTest {
     }
 
     private static LogResult corrupt(String bytes) {
+        return corrupt(bytes, null);
+    }
+
+    private static LogResult corrupt(String bytes, String remedy) {
         return new LogResult(
                 "log-0002",
                 LogNames.of(2),
@@ -102,7 +126,7 @@ class SummaryTableTest {
                 List.of(),
                 "MalformedEntry: entry 8:498 of log " + LogNames.of(2) + ": the end of a group",
                 bytes,
-                null,
+                remedy,
                 "");
     }
 
