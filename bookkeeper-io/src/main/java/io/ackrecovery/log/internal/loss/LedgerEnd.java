@@ -2,6 +2,7 @@ package io.ackrecovery.log.internal.loss;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.ackrecovery.log.internal.writes.ConditionalWrites;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import org.apache.bookkeeper.client.BookKeeper;
@@ -44,7 +45,7 @@ public record LedgerEnd(long confirmed, long highest) {
                         : completedFuture(found));
     }
 
-    /** Closes a ledger whose bookies are fenced, with its length in bytes. Fails if its metadata has changed since. */
+    /** Closes a ledger whose bookies are fenced, with its length in bytes. Fails if it was changed in another way since. */
     public static CompletableFuture<Versioned<LedgerMetadata>> close(
             BookKeeper client, Versioned<LedgerMetadata> fenced, long lastEntry, long length) {
         return write(
@@ -58,7 +59,13 @@ public record LedgerEnd(long confirmed, long highest) {
 
     private static CompletableFuture<Versioned<LedgerMetadata>> write(
             BookKeeper client, Versioned<LedgerMetadata> before, LedgerMetadataBuilder after) {
-        return client.getLedgerManager()
-                .writeLedgerMetadata(before.getValue().getLedgerId(), after.build(), before.getVersion());
+        long id = before.getValue().getLedgerId();
+        LedgerMetadata wanted = after.build();
+        return ConditionalWrites.orStored(
+                client.getLedgerManager().writeLedgerMetadata(id, wanted, before.getVersion()),
+                () -> client.getLedgerManager().readLedgerMetadata(id),
+                stored -> stored.getValue().getState() == wanted.getState()
+                        && stored.getValue().getLastEntryId() == wanted.getLastEntryId()
+                        && stored.getValue().getAllEnsembles().equals(wanted.getAllEnsembles()));
     }
 }

@@ -3,6 +3,7 @@ package io.ackrecovery.log.internal.loss;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.ackrecovery.log.TopicNames;
+import io.ackrecovery.log.internal.writes.ConditionalWrites;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -60,17 +61,18 @@ public final class SchemaLedgers {
             if (found.isEmpty()) {
                 return completedFuture(null);
             }
-            Optional<Long> unchanged = Optional.of(found.get().getStat().getVersion());
+            long unchanged = found.get().getStat().getVersion();
             List<ByteBuffer> kept = versions(found.get())
                     .filter(version -> !ledgers.contains(ledgerOf(version)))
                     .toList();
             if (kept.isEmpty()) {
-                return store.delete(path, unchanged);
+                return store.deleteIfExists(path, Optional.of(unchanged));
             }
             ByteArrayOutputStream locator = new ByteArrayOutputStream();
             write(locator, LATEST, kept.get(kept.size() - 1));
             kept.forEach(version -> write(locator, INDEX, version));
-            return store.put(path, locator.toByteArray(), unchanged).thenRun(() -> {});
+            return ConditionalWrites.put(store, path, locator.toByteArray(), unchanged)
+                    .thenRun(() -> {});
         });
     }
 

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.ackrecovery.log.LogUnavailable;
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.log.internal.writes.ConditionalWrites;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -53,7 +54,7 @@ public record StoredLosses(MetadataStore store) {
                             found.map(stored -> stored.getStat().getVersion()).orElse(ABSENT);
                     // Not every store creates the parent of a path.
                     return store.put(ROOT, new byte[0], Optional.empty())
-                            .thenCompose(root -> store.put(path(managedLedger), bytes, Optional.of(version)))
+                            .thenCompose(root -> ConditionalWrites.put(store, path(managedLedger), bytes, version))
                             .thenApply(written -> changed);
                 }));
     }

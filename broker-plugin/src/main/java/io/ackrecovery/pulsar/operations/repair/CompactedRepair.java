@@ -7,6 +7,7 @@ import io.ackrecovery.log.bookkeeper.Positions;
 import io.ackrecovery.log.bookkeeper.StoredMetadata;
 import io.ackrecovery.log.internal.loss.Losses;
 import io.ackrecovery.log.internal.loss.StoredLosses;
+import io.ackrecovery.log.internal.writes.ConditionalWrites;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Ledger;
 import io.ackrecovery.log.survey.FoundLog;
 import io.netty.buffer.Unpooled;
@@ -67,7 +68,7 @@ record CompactedRepair(Survey survey, AllBrokers brokers, RepairJournal journal)
         if (!damage.kind().isSystemTopic()
                 && survey.ledgers(damage.managedLedger()).get(0).id()
                         != listed.get(0).id()) {
-            Work.await(survey.client().newDeleteLedgerOp().withLedgerId(copy).execute());
+            LedgerRepair.delete(survey, copy);
             throw new CompletionException(new IOException("the topic was trimmed meanwhile"));
         }
         old.ifPresent(new LedgerRepair(survey, brokers, journal)::save);
@@ -78,14 +79,17 @@ record CompactedRepair(Survey survey, AllBrokers brokers, RepairJournal journal)
     /** Points the compactor's cursor to a ledger. Fails if a broker that has loaded the topic meanwhile undoes that. */
     void link(Damage damage, long ledger, LogPosition horizon) {
         StoredMetadata stored = survey.stored();
-        Work.await(stored.format()
-                .replaceCursor(
-                        stored.metaStore(),
-                        damage.managedLedger(),
-                        Compactor.COMPACTION_SUBSCRIPTION,
-                        Positions.toManagedLedger(horizon),
-                        Compactor.COMPACTED_TOPIC_LEDGER_PROPERTY,
-                        ledger));
+        Work.await(ConditionalWrites.checked(
+                stored.format()
+                        .replaceCursor(
+                                stored.metaStore(),
+                                damage.managedLedger(),
+                                Compactor.COMPACTION_SUBSCRIPTION,
+                                Positions.toManagedLedger(horizon),
+                                Compactor.COMPACTED_TOPIC_LEDGER_PROPERTY,
+                                ledger),
+                () -> stored.compactedLedger(damage.managedLedger()),
+                Optional.of(ledger)::equals));
         brokers.unload(damage.topic());
         if (Work.await(stored.compactedLedger(damage.managedLedger())).orElse(-1L) < ledger) {
             throw new CompletionException(new IOException("a broker has overwritten the cursor of the compaction"));
@@ -172,10 +176,7 @@ record CompactedRepair(Survey survey, AllBrokers brokers, RepairJournal journal)
             return ledger.getId();
         } catch (RuntimeException failed) {
             // A later repair would offer it as a candidate.
-            Work.await(survey.client()
-                    .newDeleteLedgerOp()
-                    .withLedgerId(ledger.getId())
-                    .execute());
+            LedgerRepair.delete(survey, ledger.getId());
             throw failed;
         }
     }

@@ -7,6 +7,7 @@ import io.ackrecovery.log.internal.loss.LedgerEnd;
 import io.ackrecovery.log.internal.loss.Losses;
 import io.ackrecovery.log.internal.loss.SchemaLedgers;
 import io.ackrecovery.log.internal.loss.StoredLosses;
+import io.ackrecovery.log.internal.writes.ConditionalWrites;
 import io.ackrecovery.log.metadata.ManagedLedgerMetadata.Ledger;
 import io.ackrecovery.log.survey.FoundLog;
 import io.ackrecovery.pulsar.operations.repair.Damage.Compacted;
@@ -139,8 +140,11 @@ record LedgerRepair(Survey survey, AllBrokers brokers, RepairJournal journal) {
                 closed.getLength(),
                 stored.config().getClock().millis(),
                 Optional.empty());
-        Work.await(stored.format()
-                .rollOver(stored.metaStore(), damage.managedLedger(), counted, empty.getId(), properties));
+        Work.await(ConditionalWrites.checked(
+                stored.format()
+                        .rollOver(stored.metaStore(), damage.managedLedger(), counted, empty.getId(), properties),
+                () -> stored.ledgers(damage.managedLedger()),
+                listed -> listed.stream().anyMatch(ledger -> ledger.id() == empty.getId())));
         journal.did(damage, "appended the empty ledger " + empty.getId());
     }
 
@@ -150,7 +154,10 @@ record LedgerRepair(Survey survey, AllBrokers brokers, RepairJournal journal) {
         LedgerLoss loss = survey.ofLedger(fenced.getValue());
         if (loss.lastReadable() < 0) {
             StoredMetadata stored = survey.stored();
-            Work.await(stored.format().forgetLedger(stored.metaStore(), damage.managedLedger(), cursor, ledger));
+            Work.await(ConditionalWrites.checked(
+                    stored.format().forgetLedger(stored.metaStore(), damage.managedLedger(), cursor, ledger),
+                    () -> stored.cursorLedger(damage.managedLedger(), cursor),
+                    Optional::isEmpty));
         } else if (loss.breaksCursor()) {
             close(damage, fenced, loss.lastReadable());
         }
@@ -165,9 +172,14 @@ record LedgerRepair(Survey survey, AllBrokers brokers, RepairJournal journal) {
         lost.schemas().forEach(this::save);
         Work.await(SchemaLedgers.drop(survey.store(), lost.managedLedger(), lost.schemas()));
         journal.gaveUp(lost, "dropped the versions of the schema in the ledgers " + lost.schemas());
-        lost.schemas()
-                .forEach(ledger -> Work.await(
-                        survey.client().newDeleteLedgerOp().withLedgerId(ledger).execute()));
+        lost.schemas().forEach(ledger -> delete(survey, ledger));
+    }
+
+    static void delete(Survey survey, long ledger) {
+        Work.await(ConditionalWrites.checked(
+                survey.client().newDeleteLedgerOp().withLedgerId(ledger).execute(),
+                () -> survey.stored().ledgerMetadata(ledger),
+                Optional::isEmpty));
     }
 
     private StoredLosses losses() {
