@@ -98,13 +98,17 @@ record KeyedTopic(DoomedBookies bookies, String name) {
     long crash() throws Exception {
         long compacted = table().compactedLedger();
         // The metadata store gets the state with which a cursor begins a ledger.
-        Map<String, Long> pointer = dropPointer();
-        ManagedCursor reopened =
-                bookies.reload(name).getSubscription("__compaction").getCursor();
+        crashWithCursor("__compaction", dropPointer());
+        return compacted;
+    }
+
+    /** Leaves the topic as after a crash, with these properties of a cursor only in its ledger on the doomed bookies. */
+    void crashWithCursor(String cursor, Map<String, Long> properties) throws Exception {
+        ManagedCursor reopened = bookies.reload(name).getSubscription(cursor).getCursor();
         MetadataStore store = broker().broker().getLocalMetadataStore();
-        String path = "/managed-ledgers/" + TopicName.get(name).getPersistenceNamingEncoding() + "/__compaction";
+        String path = "/managed-ledgers/" + TopicName.get(name).getPersistenceNamingEncoding() + "/" + cursor;
         byte[] whileOpen = bookies.placeOn(DOOMED, () -> {
-            reopened.markDelete(reopened.getMarkDeletedPosition(), pointer);
+            reopened.markDelete(reopened.getMarkDeletedPosition(), properties);
             return store.get(path).get().orElseThrow().getValue();
         });
         long ledger = ((ManagedCursorImpl) reopened).getCursorLedger();
@@ -117,7 +121,6 @@ record KeyedTopic(DoomedBookies bookies, String name) {
                 .handle((created, exists) -> exists == null)
                 .get());
         store.put(path, whileOpen, Optional.empty()).get();
-        return compacted;
     }
 
     /** Takes the properties from the compactor's cursor, and returns them. */
