@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.client.api.transaction.TxnID;
@@ -23,6 +24,7 @@ import org.apache.pulsar.metadata.api.MetadataStore;
 public record StoredDecisions(MetadataStore store, int max) {
 
     private static final String ROOT = Decision.ROOT;
+    private static final Pattern COORDINATOR = Pattern.compile("^\\d{1,18}(?=-)");
     private static final Optional<Long> ONLY_IF_ABSENT = Optional.of(-1L);
 
     /** Their names must fit into one answer of ZooKeeper, by default 1 MiB. */
@@ -61,6 +63,17 @@ public record StoredDecisions(MetadataStore store, int max) {
                                                 stored -> text(stored).equals(Decision.COMMIT.name()))
                                         .map(commit -> id))))
                 .thenApply(all -> all.stream().flatMap(Optional::stream).toList());
+    }
+
+    /** The numbers of the coordinators in the ids that have a decision, in ascending order. May come from a cache. */
+    public CompletableFuture<List<Long>> coordinators() {
+        return store.getChildren(ROOT)
+                .thenApply(names -> names.stream()
+                        .flatMap(name -> COORDINATOR.matcher(name).results())
+                        .map(number -> Long.valueOf(number.group()))
+                        .distinct()
+                        .sorted()
+                        .toList());
     }
 
     private static String text(GetResult stored) {

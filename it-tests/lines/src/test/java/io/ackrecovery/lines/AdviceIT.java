@@ -172,7 +172,7 @@ class AdviceIT {
         assertThat(diagnosed).contains(first.getTxnID().toString()).containsOnlyOnce(skip);
         assertThat(diagnosed.replaceAll("\\s+", " ")).containsSubsequence(STOP_CLIENTS, skip);
         assertThat(shell.paste(skip.replace(" --yes", ""))).contains(STOP_CLIENTS);
-        assertThat(shell.paste(skip)).contains("Keep transactional clients stopped");
+        assertThat(shell.paste(skip)).contains(STOP_CLIENTS + ", and keep them stopped until");
     }
 
     @Test

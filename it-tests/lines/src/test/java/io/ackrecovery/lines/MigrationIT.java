@@ -57,7 +57,7 @@ class MigrationIT {
             new HangingResource(green).awaitHanging(confirmed.getTxnID());
 
             String found = shell.paste("COLUMNS=100 " + FIND);
-            assertThat(OperatorShell.rowsOf100(found)).isLessThanOrEqualTo(30);
+            assertThat(OperatorShell.rowsOf100(found)).isLessThanOrEqualTo(40);
             List<String> commits =
                     found.lines().filter(line -> line.contains(" --commit ")).toList();
             assertThat(commits).hasSize(2);

@@ -195,7 +195,7 @@ class StatedLossIT {
                 .allSatisfy(text -> assertThat(unwrapped(text))
                         .contains(costs)
                         .contains(command)
-                        .doesNotContain(command + " --", "End it.", "To end it"));
+                        .doesNotContain(command + " --", "Commit it.", "Abort it."));
         assertThat(shell.paste(command)).contains(costs).contains("Nothing was ended");
         assertThat(api.send(id, "abort")).startsWith("409").contains(costs[0]).doesNotContain("end it with");
 

@@ -68,7 +68,13 @@ public enum Fact {
     SCALABLE_UNKNOWN,
 
     /** An examined log has lost or skipped entries, so a missing record proves nothing. Release 1.1.0 refuses this. */
-    ENTRIES_LOST;
+    ENTRIES_LOST,
+
+    /**
+     * This Pulsar cluster has no coordinator with the id's number. Comes with {@link #NEVER_ASSIGNED}, and changes only
+     * the advice. Release 1.6.0 refuses this.
+     */
+    NO_COORDINATOR;
 
     /** What a coordinator that has the transaction says. */
     public static Fact ofCoordinator(Status status, boolean inDoubt, boolean hasTimedOut) {

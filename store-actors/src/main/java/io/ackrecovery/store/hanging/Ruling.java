@@ -8,7 +8,6 @@ import static io.ackrecovery.store.hanging.Fact.ACKS_LATE;
 import static io.ackrecovery.store.hanging.Fact.ACKS_OPEN;
 import static io.ackrecovery.store.hanging.Fact.COMMITTING;
 import static io.ackrecovery.store.hanging.Fact.COMMIT_MARKER;
-import static io.ackrecovery.store.hanging.Fact.ENTRIES_LOST;
 import static io.ackrecovery.store.hanging.Fact.ERASED;
 import static io.ackrecovery.store.hanging.Fact.FORGOTTEN;
 import static io.ackrecovery.store.hanging.Fact.IN_DOUBT;
@@ -22,13 +21,14 @@ import static io.ackrecovery.store.hanging.Fact.OPERATOR_ABORT;
 import static io.ackrecovery.store.hanging.Fact.OPERATOR_COMMIT;
 import static io.ackrecovery.store.hanging.Fact.RUNNING;
 import static io.ackrecovery.store.hanging.Fact.SEARCHED_ALL;
-import static io.ackrecovery.store.hanging.Fact.SEARCH_FAILED;
 import static io.ackrecovery.store.hanging.Fact.TERMINATED;
 import static io.ackrecovery.store.hanging.Fact.TIMED_OUT;
 
+import io.ackrecovery.store.internal.EndAdvice;
+import io.ackrecovery.store.internal.ScalableState;
+import io.ackrecovery.store.internal.TransactionFacts;
 import io.ackrecovery.store.record.TxnId;
 import java.util.Collection;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -37,7 +37,8 @@ import java.util.stream.Stream;
 
 /**
  * The only rule for ending a transaction: a pure function of the facts. Brokers, {@code audit} and {@code pulsar-admin}
- * collect facts and decide nothing themselves.
+ * collect facts and decide nothing themselves. Its words are in {@code Clauses} and {@code Refusals}, and what an
+ * operator should do is in {@link #advice}.
  */
 public final class Ruling {
 
@@ -94,69 +95,18 @@ public final class Ruling {
         }
     }
 
-    private static final String SEARCH =
-            "; add --search to read all logs first, or --accept-loss to go on without that";
-    private static final String RESTORE =
-            "; the search could not read all logs: restore those that it names or skip their losses, or"
-                    + " check them in the application and add --accept-loss";
-    private static final String LOST = " But a terminated topic never delivers its messages, or any later one."
-            + " After a migration, the other Pulsar cluster may have them: if find-hanging lists this id there,"
-            + " commit it there first, because this end erases the coordinator's decision."
-            + " Send again what the application has sent and no Pulsar cluster delivers, because Pulsar may already have acknowledged their inputs.";
-    private static final String STAYS_BLOCKED = " A terminated topic still delivers no later message: send those again,"
-            + " unless a migration has taken them to another Pulsar cluster.";
-    private static final String PASSES_OTHERS =
-            " Afterwards Pulsar may abort the other transactions of its scalable coordinator in regular topics, also"
-                    + " committed and future ones: stop their clients and end the committed ones first.";
-    private static final String OVERRULE =
-            "; if the application shows that this end is right for all that is open, add --accept-loss";
-    private static final String FOREIGN =
-            "The id probably comes from another Pulsar cluster, after a migration or failover, and may have been committed there."
-                    + " First ask that cluster's coordinator, then the application."
-                    + " Neither 'not found' nor an unanswered commit means aborted.";
-    private static final String IF_LOG_LOST = " If the local coordinator's log was ever deleted or cut, add --search.";
-    private static final String COUNTER_WENT_BACK =
-            "The coordinator may have lost its log, because an id that it has not assigned was committed."
-                    + " After a migration, another Pulsar cluster may also have committed this one.";
-    private static final String STOP_CLIENTS =
-            " Stop transactional clients until all such ids have ended: at the first end,"
-                    + " the coordinator's counter jumps past them, and Pulsar can then abort the others.";
-    private static final String HIDES_CONFIRMED =
-            "An abort hides its messages, even confirmed ones, and undoes its acknowledgements.";
-    private static final String JUMPS = "The coordinator's counter jumps far beyond this id, unless it already has.";
-    private static final String REUSED =
-            "its id may belong to two transactions, because messages are open although it has ended";
-    private static final String COSTS_OF_REUSE =
-            "If a client has come from another Pulsar cluster, by a migration or failover, the open messages are its own,"
-                    + " and may be uncommitted. An abort is refused: it would hide"
-                    + " all messages with this id in their topics, also committed ones. Pulsar can do that by itself when a"
-                    + " later transaction ends there.";
-    private static final String PASSED_LOSS =
-            "An examined log has lost entries, which may include messages or markers of this transaction.";
-    private static final String RELEASED =
-            "a subscription has recorded an abort, and delivers the acknowledged messages again";
-    private static final Basis DOUBTFUL_ABORT = Basis.undecided(
-            "a topic or subscription has aborted it",
-            "that is no proof: Pulsar also aborts a committed transaction whose records are lost");
-    private static final Basis ABORT_MARKER = Basis.of(ABORT, "a topic or subscription has recorded its abort");
-    private static final String HIDDEN = "a topic has recorded its abort, and hides its messages";
+    private static final Basis DOUBTFUL_ABORT = Basis.undecided(Clauses.ABORTED_SOMEWHERE, Clauses.ABORT_IS_NO_PROOF);
+    private static final Basis ABORT_MARKER = Basis.of(ABORT, Clauses.ABORT_MARKER);
 
-    private final Set<Fact> facts;
-
-    /** Answers from different times can differ. The first in the order of {@link Fact} counts. */
-    private final Optional<Fact> coordinator;
-
+    private final TransactionFacts facts;
     private final ScalableState scalable;
 
     /** If both kinds of coordinator have assigned the id, this concerns the transaction of the regular one. */
     private final Basis basis;
 
     private Ruling(Set<Fact> facts) {
-        this.facts = Set.copyOf(facts);
-        coordinator = EnumSet.range(RUNNING, NEVER_ASSIGNED).stream()
-                .filter(facts::contains)
-                .findFirst();
-        scalable = ScalableState.of(facts);
+        this.facts = new TransactionFacts(facts);
+        scalable = this.facts.scalable();
         basis = weigh();
     }
 
@@ -166,64 +116,54 @@ public final class Ruling {
 
     /** An abort marker counts least, because a broker also writes one for each transaction that it takes for a leftover. */
     private Basis weigh() {
-        if (coordinator.isEmpty()) {
-            return Basis.undecided("it is not known whether the coordinator is still running it");
+        if (facts.mayBeRunning()) {
+            return Basis.undecided(facts.is(RUNNING) ? Clauses.RUNNING : Clauses.MAY_BE_RUNNING);
         }
-        if (is(RUNNING)) {
-            return Basis.undecided(
-                    "the coordinator is still running it; wait for its timeout, or use pulsar-admin transactions abort-transaction");
+        if (facts.is(COMMITTING)) {
+            return Basis.of(COMMIT, Clauses.COORDINATOR_COMMITS)
+                    .plus(facts.has(OPERATOR_ABORT), Clauses.OPERATOR_ABORT)
+                    .plus(facts.has(ACKS_ABORTED), Clauses.RELEASED)
+                    .unless(facts.has(MESSAGES_ABORTED), Clauses.HIDDEN);
         }
-        if (is(COMMITTING)) {
-            return Basis.of(COMMIT, "its coordinator has recorded its commit")
-                    .plus(has(OPERATOR_ABORT), "an operator has decided to abort it")
-                    .plus(has(ACKS_ABORTED), RELEASED)
-                    .unless(has(MESSAGES_ABORTED), HIDDEN);
-        }
-        if (is(ABORTING)) {
-            return Basis.of(ABORT, "its coordinator has recorded its abort")
-                    .plus(has(OPERATOR_COMMIT), "an operator has decided to commit it")
-                    .unless(has(COMMIT_MARKER), "a topic or subscription has recorded its commit");
+        if (facts.is(ABORTING)) {
+            return Basis.of(ABORT, Clauses.COORDINATOR_ABORTS)
+                    .plus(facts.has(OPERATOR_COMMIT), Clauses.OPERATOR_COMMIT)
+                    .unless(facts.has(COMMIT_MARKER), Clauses.COMMIT_MARKER);
         }
         if (isScalable() && scalable != ScalableState.UNKNOWN) {
             return weighScalableRecord();
         }
-        if (has(COMMIT_MARKER)) {
-            return Basis.of(COMMIT, "a topic or subscription has recorded its commit")
-                    .unless(has(OPERATOR_ABORT), "an operator has decided to abort it")
-                    .unless(has(MESSAGES_ABORTED), HIDDEN)
-                    .plus(is(TIMED_OUT), "it has timed out in its coordinator")
-                    .plus(has(ACKS_ABORTED), RELEASED);
+        if (facts.has(COMMIT_MARKER)) {
+            return Basis.of(COMMIT, Clauses.COMMIT_MARKER)
+                    .unless(facts.has(OPERATOR_ABORT), Clauses.OPERATOR_ABORT)
+                    .unless(facts.has(MESSAGES_ABORTED), Clauses.HIDDEN)
+                    .plus(facts.is(TIMED_OUT), Clauses.TIMED_OUT)
+                    .plus(facts.has(ACKS_ABORTED), Clauses.RELEASED);
         }
-        if (has(OPERATOR_COMMIT)) {
-            return Basis.of(COMMIT, "an operator has decided to commit it, which can still take effect")
-                    .plus(has(ACKS_ABORTED), RELEASED)
-                    .unless(has(MESSAGES_ABORTED), HIDDEN);
+        if (facts.has(OPERATOR_COMMIT)) {
+            return Basis.of(COMMIT, Clauses.BINDING_COMMIT)
+                    .plus(facts.has(ACKS_ABORTED), Clauses.RELEASED)
+                    .unless(facts.has(MESSAGES_ABORTED), Clauses.HIDDEN);
         }
-        if (has(OPERATOR_ABORT)) {
-            return Basis.of(ABORT, "an operator has decided to abort it, which can still take effect");
+        if (facts.has(OPERATOR_ABORT)) {
+            return Basis.of(ABORT, Clauses.BINDING_ABORT);
         }
-        if (is(TIMED_OUT)) {
-            return Basis.of(ABORT, "it has timed out in its coordinator");
+        if (facts.is(TIMED_OUT)) {
+            return Basis.of(ABORT, Clauses.TIMED_OUT);
         }
-        if (has(MESSAGES_ABORTED, ACKS_ABORTED)) {
-            boolean canCommitSomething = has(MESSAGES_OPEN) || (has(ACKS_OPEN) && !has(MESSAGES_ABORTED));
-            return isGone() && hasLostRecords() && canCommitSomething ? DOUBTFUL_ABORT : ABORT_MARKER;
+        if (facts.has(MESSAGES_ABORTED, ACKS_ABORTED)) {
+            boolean canCommitSomething =
+                    facts.has(MESSAGES_OPEN) || (facts.has(ACKS_OPEN) && !facts.has(MESSAGES_ABORTED));
+            return facts.isGone() && facts.hasLostRecords() && canCommitSomething ? DOUBTFUL_ABORT : ABORT_MARKER;
         }
         if (isScalable()) {
-            return Basis.undecided("the decision is unknown: " + scalable.clause());
+            return Basis.undecided(Clauses.unknown(scalable));
         }
-        if (is(NEVER_ASSIGNED) && !has(SEARCHED_ALL)) {
-            return Basis.undecided(
-                    "no coordinator of this Pulsar cluster has assigned its id", "no operator has ended it");
+        if (facts.is(NEVER_ASSIGNED) && !facts.has(SEARCHED_ALL)) {
+            return Basis.undecided(Clauses.NEVER_ASSIGNED, Clauses.NO_OPERATOR);
         }
-        String searched = has(SEARCHED_ALL)
-                ? "no remaining log of this Pulsar cluster records a decision"
-                : "the search for a decision is incomplete";
-        return Basis.undecided(searched).plus(hasLostRecords(), "lost entries may have recorded one");
-    }
-
-    private boolean hasLostRecords() {
-        return has(ENTRIES_LOST) || is(ERASED) || is(IN_DOUBT);
+        String searched = facts.has(SEARCHED_ALL) ? Clauses.NO_RECORD : Clauses.SEARCH_INCOMPLETE;
+        return Basis.undecided(searched).plus(facts.hasLostRecords(), Clauses.MAY_BE_IN_GAP);
     }
 
     /** Whether an abort was found that does not count as the decision. A commit then needs a preview. */
@@ -237,26 +177,25 @@ public final class Ruling {
      * the only allowed end, but no printed command confirms it.
      */
     public boolean idMayBeReused() {
-        boolean hasEndedEverywhere = is(FORGOTTEN) && !hasLostRecords() && !has(NEVER_ASSIGNED, OPERATOR_COMMIT);
-        return has(COMMIT_MARKER)
-                && (has(MESSAGES_LATE) || (has(MESSAGES_OPEN) && hasEndedEverywhere))
+        boolean hasEndedEverywhere =
+                facts.is(FORGOTTEN) && !facts.hasLostRecords() && !facts.has(NEVER_ASSIGNED, OPERATOR_COMMIT);
+        return facts.has(COMMIT_MARKER)
+                && (facts.has(MESSAGES_LATE) || (facts.has(MESSAGES_OPEN) && hasEndedEverywhere))
                 && offers(COMMIT)
-                && !(mayBeRunning() || is(COMMITTING) || scalable.confirms(COMMIT));
+                && !(facts.mayBeRunning() || facts.is(COMMITTING) || scalable.confirms(COMMIT));
     }
 
     private Basis weighScalableRecord() {
         return switch (scalable) {
-            case COMMITTED -> Basis.of(COMMIT, scalable.clause()).unless(has(MESSAGES_ABORTED), HIDDEN);
-            case ABORTED ->
-                Basis.of(ABORT, scalable.clause())
-                        .unless(has(COMMIT_MARKER), "a topic or subscription has recorded its commit");
+            case COMMITTED -> Basis.of(COMMIT, scalable.clause()).unless(facts.has(MESSAGES_ABORTED), Clauses.HIDDEN);
+            case ABORTED -> Basis.of(ABORT, scalable.clause()).unless(facts.has(COMMIT_MARKER), Clauses.COMMIT_MARKER);
             default -> Basis.undecided(scalable.clause());
         };
     }
 
     /** Whether only a scalable coordinator has assigned the id. */
     public boolean isScalable() {
-        return scalable != ScalableState.NOT_ASSIGNED && is(NEVER_ASSIGNED);
+        return facts.isScalable();
     }
 
     /**
@@ -264,15 +203,15 @@ public final class Ruling {
      * to which of them it belongs.
      */
     private boolean isAmbiguous() {
-        if (scalable == ScalableState.NOT_ASSIGNED || isScalable() || mayBeRunning()) {
+        if (scalable == ScalableState.NOT_ASSIGNED || isScalable() || facts.mayBeRunning()) {
             return false;
         }
         if (scalable == ScalableState.UNKNOWN) {
             // Pulsar or an earlier command carries out these decisions in any case.
-            return !(is(COMMITTING)
-                    || is(ABORTING)
-                    || (is(TIMED_OUT) && !has(COMMIT_MARKER))
-                    || has(OPERATOR_COMMIT, OPERATOR_ABORT));
+            return !(facts.is(COMMITTING)
+                    || facts.is(ABORTING)
+                    || (facts.is(TIMED_OUT) && !facts.has(COMMIT_MARKER))
+                    || facts.has(OPERATOR_COMMIT, OPERATOR_ABORT));
         }
         return basis.decision().filter(scalable::confirms).isEmpty();
     }
@@ -293,81 +232,47 @@ public final class Ruling {
 
     /** The facts behind the outcome, as clauses. The one that decides comes first. */
     public List<String> evidence() {
-        if (!isAmbiguous()) {
-            return basis.plus(idMayBeReused(), REUSED).evidence();
-        }
-        return Stream.concat(
-                        Stream.of(
-                                "the decision is unknown: two transactions may have this id",
-                                "for one, " + scalable.clause()),
-                        basis.evidence().stream().map(fact -> "for the other, " + fact))
-                .toList();
+        return isAmbiguous()
+                ? Clauses.ofTwoTransactions(scalable, basis.evidence())
+                : basis.plus(idMayBeReused(), Clauses.REUSED).evidence();
+    }
+
+    /** What the tools say about the ends. Its type is internal, and no part of the API. */
+    public EndAdvice advice() {
+        return new EndAdvice(this, facts, reasonToRelease());
     }
 
     /** The section of the manual with the steps and the rarer cases, relative to the release. */
     public String section() {
-        if (idMayBeReused()) {
-            return "docs/hanging.md#one-id-for-two-transactions";
-        }
-        if (scalable != ScalableState.NOT_ASSIGNED) {
-            return "docs/hanging.md#transactions-of-the-pulsar-5-client";
-        }
-        if (has(TERMINATED)) {
-            return "docs/hanging.md#a-topic-is-terminated";
-        }
-        if (isUnassigned()) {
-            return "docs/hanging.md#ids-from-another-pulsar-cluster";
-        }
-        return is(IN_DOUBT) ? "docs/hanging.md#transactions-in-doubt" : "docs/hanging.md#find-and-end-them";
+        return advice().section();
     }
 
     /** Where the transaction may have participants or a decision that were not examined, and what to do first, as sentences. */
     public Optional<String> unexamined() {
-        return Stream.concat(origin().or(this::unsearched).stream(), when(has(ENTRIES_LOST), PASSED_LOSS).stream())
-                .reduce((first, second) -> first + " " + second);
+        return advice().unexamined();
     }
 
-    private boolean isUnassigned() {
-        return has(NEVER_ASSIGNED) && scalable == ScalableState.NOT_ASSIGNED && isGone();
-    }
-
-    /** No search rules out a commit in another Pulsar cluster. */
-    private Optional<String> origin() {
-        if (isUnassigned() && (has(FORGOTTEN) || (has(COMMIT_MARKER) && !has(OPERATOR_COMMIT)))) {
-            return Optional.of(COUNTER_WENT_BACK + STOP_CLIENTS);
-        }
-        return when(
-                isUnassigned() && is(NEVER_ASSIGNED), FOREIGN + STOP_CLIENTS + (has(SEARCHED_ALL) ? "" : IF_LOG_LOST));
-    }
-
-    private Optional<String> unsearched() {
-        if (!isIncomplete()) {
-            return Optional.empty();
-        }
-        String cause = is(IN_DOUBT)
-                ? "Skipped records may have named more participants"
-                : isScalable()
-                        ? "A scalable coordinator lists no regular topics"
-                        : "Its coordinator has forgotten its participants";
-        return Optional.of(cause
-                + (has(SEARCH_FAILED)
-                        ? ", and the search could not read all logs."
-                        : ", and not all logs were searched; end-transaction --search reads them."));
+    /** What an offered end does beyond this transaction, for an output that has {@link #unexamined} but lacks {@link End#effect}. */
+    public Optional<String> warning() {
+        return advice().warning();
     }
 
     /** Whether a command should search all logs. Records that lie after a marker need no search. */
     public boolean needsSearch() {
-        return isIncomplete() && (is(IN_DOUBT) || has(MESSAGES_OPEN, ACKS_OPEN, TERMINATED));
+        return facts.isIncomplete() && (facts.is(IN_DOUBT) || facts.has(MESSAGES_OPEN, ACKS_OPEN, TERMINATED));
     }
 
     /** Whether a topic or subscription waits for the end. */
     public boolean isOpen() {
-        return has(TERMINATED) || canEndSomewhere();
+        return facts.has(TERMINATED) || canEndSomewhere();
     }
 
     /** Whether an operator has ended the transaction everywhere but in terminated topics, where it can never end. */
     public boolean isGivenUp() {
-        return isGone() && has(TERMINATED) && has(OPERATOR_COMMIT, OPERATOR_ABORT) && !canEndSomewhere();
+        return facts.isGone()
+                && facts.has(TERMINATED)
+                && facts.has(OPERATOR_COMMIT, OPERATOR_ABORT)
+                && !canEndSomewhere();
     }
 
     /**
@@ -379,7 +284,8 @@ public final class Ruling {
         // The pulsar-admin extension up to 1.4.0 finds the decision in a command only if another option follows it.
         boolean search = needsSearch() || idMayBeReused();
         return offered().stream()
-                .map(end -> EndCommand.preview(transaction, end, topics, hasDeletedTopic || has(TERMINATED), search))
+                .map(end ->
+                        EndCommand.preview(transaction, end, topics, hasDeletedTopic || facts.has(TERMINATED), search))
                 .map(preview -> idMayBeReused() ? preview : preview + EndCommand.YES)
                 .toList();
     }
@@ -395,29 +301,14 @@ public final class Ruling {
     }
 
     public End end(Decision wanted) {
+        String effect = advice().effectWithCautions(wanted);
         if (wanted == ABORT) {
-            return new End(
-                    refusal(ABORT, riskOfAbort()),
-                    ABORT,
-                    (origin().isPresent() && offers(COMMIT)
-                                    ? HIDES_CONFIRMED
-                                    : "An abort hides its messages, and releases those that it has acknowledged.")
-                            + (has(TERMINATED) ? STAYS_BLOCKED : "")
-                            + sideEffect(ABORT),
-                    claimsId(ABORT) && (!isIncomplete() || has(LOSS_ACCEPTED)));
+            boolean isBinding = claimsId(ABORT) && (!facts.isIncomplete() || facts.has(LOSS_ACCEPTED));
+            return new End(refusal(ABORT, riskOfAbort()), ABORT, effect, isBinding);
         }
-        Optional<String> release = reasonToRelease();
-        return new End(
-                refusal(COMMIT, release.isPresent() ? Optional.empty() : riskOfAcknowledging()),
-                release.isPresent() ? ABORT : COMMIT,
-                "A commit delivers its messages, also late ones"
-                        + release.filter(reason -> has(ACKS_OPEN, ACKS_LATE))
-                                .map(reason ->
-                                        ". Its open acknowledgements are released and their messages come again, because "
-                                                + reason + ".")
-                                .orElse(release.isPresent() ? "." : ", and then applies its acknowledgements.")
-                        + (has(TERMINATED) ? LOST : "") + sideEffect(COMMIT),
-                claimsId(COMMIT));
+        return reasonToRelease().isPresent()
+                ? new End(refusal(COMMIT, Optional.empty()), ABORT, effect, claimsId(COMMIT))
+                : new End(refusal(COMMIT, riskOfAcknowledging()), COMMIT, effect, claimsId(COMMIT));
     }
 
     /**
@@ -426,47 +317,28 @@ public final class Ruling {
      * future messages with it, or if only the stored decision can show that a topic was given up.
      */
     public boolean claimsId(Decision end) {
-        return !isScalable() || has(TERMINATED) || (end == ABORT && has(MESSAGES_OPEN, MESSAGES_LATE));
-    }
-
-    private String sideEffect(Decision end) {
-        return (idMayBeReused() ? " " + COSTS_OF_REUSE : "")
-                + (jumps(end) && origin().isEmpty() ? (isScalable() ? PASSES_OTHERS : "") + " " + JUMPS : "");
-    }
-
-    /** What an offered end does beyond this transaction, for an output that has {@link #unexamined} but lacks {@link End#effect}. */
-    public Optional<String> warning() {
-        return Stream.of(Decision.values())
-                .filter(end -> offers(end) && !sideEffect(end).isEmpty())
-                .findFirst()
-                .map(end -> sideEffect(end).strip());
-    }
-
-    /** Whether this end moves the coordinator's counter. A broker that doubts the counter reports such an id as forgotten. */
-    private boolean jumps(Decision end) {
-        return isGone() && has(NEVER_ASSIGNED) && claimsId(end);
+        return !isScalable() || facts.has(TERMINATED) || (end == ABORT && facts.has(MESSAGES_OPEN, MESSAGES_LATE));
     }
 
     private Optional<String> refusal(Decision wanted, Optional<String> risk) {
-        if (mayBeRunning()) {
+        if (facts.mayBeRunning()) {
             return Optional.of(reason());
         }
         if (!offers(wanted) && mayOverrule(wanted)) {
-            return when(!has(LOSS_ACCEPTED), reason() + OVERRULE);
+            return when(!facts.has(LOSS_ACCEPTED), Refusals.againstRecord(reason()));
         }
         if (wanted == ABORT && idMayBeReused()) {
-            return Optional.of(reason()
-                    + "; an abort can hide committed messages, and the preview of --commit shows what that end costs");
+            return Optional.of(Refusals.abortOfReusedId(reason()));
         }
-        if (basis.equals(ABORT_MARKER) && has(LOSS_ACCEPTED)) {
+        if (basis.equals(ABORT_MARKER) && facts.has(LOSS_ACCEPTED)) {
             // The application may know of a commit whose markers are trimmed.
             return Optional.empty();
         }
         return basis.decision()
                 .filter(recorded -> recorded != wanted)
-                .map(recorded -> "the recorded decision is " + recorded + ": "
-                        + basis.evidence().get(0) + "; end it with --" + recorded)
-                .or(() -> has(LOSS_ACCEPTED) ? Optional.empty() : risk.or(this::riskOfGuessing));
+                .map(recorded ->
+                        Refusals.againstDecision(recorded, basis.evidence().get(0)))
+                .or(() -> facts.has(LOSS_ACCEPTED) ? Optional.empty() : risk.or(this::riskOfGuessing));
     }
 
     /** Whether the record against this end may belong to the other transaction with the id, or has no decision. */
@@ -474,87 +346,52 @@ public final class Ruling {
         if (!isAmbiguous()) {
             return scalable == ScalableState.OPEN;
         }
-        boolean isBound = is(COMMITTING)
-                || is(ABORTING)
-                || is(TIMED_OUT)
-                || (has(OPERATOR_COMMIT, OPERATOR_ABORT) && !scalable.confirms(wanted));
+        boolean isBound = facts.is(COMMITTING)
+                || facts.is(ABORTING)
+                || facts.is(TIMED_OUT)
+                || (facts.has(OPERATOR_COMMIT, OPERATOR_ABORT) && !scalable.confirms(wanted));
         return !isBound || basis.decision().equals(Optional.of(wanted));
     }
 
     private Optional<String> riskOfAbort() {
         if (basis.outcome() == Outcome.CONFLICT) {
-            return Optional.of(reason() + "; the abort hides committed messages, so it needs --accept-loss");
+            return Optional.of(Refusals.abortOfCommitted(reason()));
         }
         // A coordinator sends the abort to each topic that it lists, also to one that has committed.
-        boolean hides = is(IN_DOUBT) || has(MESSAGES_OPEN, MESSAGES_LATE, TERMINATED);
-        return when(
-                hides && isIncomplete() && !has(OPERATOR_ABORT),
-                "it may have been committed in a log that was not searched" + remedy());
-    }
-
-    private String remedy() {
-        return has(SEARCH_FAILED) ? RESTORE : SEARCH;
+        boolean hides = facts.is(IN_DOUBT) || facts.has(MESSAGES_OPEN, MESSAGES_LATE, TERMINATED);
+        return when(hides && facts.isIncomplete() && !facts.has(OPERATOR_ABORT), Refusals.unsearchedCommit(facts));
     }
 
     private Optional<String> riskOfAcknowledging() {
-        return when(
-                has(ACKS_OPEN) && isIncomplete(),
-                "its results may be aborted in a topic that was not searched" + remedy());
+        return when(facts.has(ACKS_OPEN) && facts.isIncomplete(), Refusals.unsearchedAbort(facts));
     }
 
     private Optional<String> riskOfGuessing() {
         return when(
-                basis.outcome() == Outcome.UNDECIDED && has(NOT_RECOVERED) && isIncomplete(),
-                "what is not recovered may have the decision" + remedy());
+                basis.outcome() == Outcome.UNDECIDED && facts.has(NOT_RECOVERED) && facts.isIncomplete(),
+                Refusals.unrecovered(facts));
     }
 
     /** In doubt, a message is delivered again rather than lost. */
     private Optional<String> reasonToRelease() {
-        if (has(ACKS_LATE)) {
-            return Optional.of("it has acknowledged after its end");
+        if (facts.has(ACKS_LATE)) {
+            return Optional.of(Clauses.ACKS_LATE);
         }
-        if (has(MESSAGES_ABORTED, TERMINATED) || basis.outcome() == Outcome.CONFLICT) {
-            return Optional.of("not all its messages can be delivered");
+        if (facts.has(MESSAGES_ABORTED, TERMINATED) || basis.outcome() == Outcome.CONFLICT) {
+            return Optional.of(Clauses.RESULTS_UNDELIVERABLE);
         }
-        if (!isGone() || has(LOSS_ACCEPTED) || (isScalable() && scalable.confirms(COMMIT))) {
+        if (!facts.isGone() || facts.has(LOSS_ACCEPTED) || (isScalable() && scalable.confirms(COMMIT))) {
             return Optional.empty();
         }
-        if (!is(ERASED)) {
+        if (!facts.is(ERASED)) {
             // The marker that would show a late acknowledgement may be trimmed.
-            return Optional.of("they may have been written after its end");
+            return Optional.of(Clauses.ACKS_MAY_BE_LATE);
         }
-        return when(
-                has(SEARCHED_ALL) && !has(MESSAGES_OPEN),
-                "no result waits for them, so they may be late or their results aborted");
+        return when(facts.has(SEARCHED_ALL) && !facts.has(MESSAGES_OPEN), Clauses.NO_RESULT);
     }
 
     private boolean canEndSomewhere() {
-        return has(MESSAGES_OPEN, MESSAGES_LATE, ACKS_OPEN, ACKS_LATE);
-    }
-
-    /**
-     * In this Pulsar cluster, only an operator can have committed an id that no coordinator has assigned, and that
-     * decision is stored. A broker that doubts the coordinator's counter also reports the id as forgotten, which counts first.
-     */
-    private boolean isIncomplete() {
-        boolean mayBeScalableCommit = isScalable() && !scalable.opposes(COMMIT);
-        return (is(ERASED) || is(FORGOTTEN) || is(IN_DOUBT) || mayBeScalableCommit) && !has(SEARCHED_ALL);
-    }
-
-    private boolean mayBeRunning() {
-        return coordinator.isEmpty() || is(RUNNING);
-    }
-
-    private boolean isGone() {
-        return is(ERASED) || is(FORGOTTEN) || is(NEVER_ASSIGNED);
-    }
-
-    private boolean is(Fact ofCoordinator) {
-        return coordinator.equals(Optional.of(ofCoordinator));
-    }
-
-    private boolean has(Fact... anyOf) {
-        return Stream.of(anyOf).anyMatch(facts::contains);
+        return facts.has(MESSAGES_OPEN, MESSAGES_LATE, ACKS_OPEN, ACKS_LATE);
     }
 
     private static Optional<String> when(boolean condition, String text) {

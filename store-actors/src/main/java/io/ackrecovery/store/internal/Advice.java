@@ -3,21 +3,19 @@ package io.ackrecovery.store.internal;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.LogNaming;
 import io.ackrecovery.store.hanging.AdminCommands;
-import io.ackrecovery.store.hanging.Decision;
-import io.ackrecovery.store.hanging.Ruling;
 import io.ackrecovery.store.internal.BookieAdvice.Disks;
 import io.ackrecovery.store.record.TxnId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The only table of what an operator should do, together with {@link BookieAdvice}, {@link CertificateAdvice}, {@link
- * CursorAdvice}, {@link NewLedgerAdvice}, {@link RepairAdvice}, {@link SnapshotAdvice}, {@link TieredStorageAdvice} and
- * {@link TopicAdvice}. This part is about logs, transactions and the Pulsar cluster. The command line, previews and {@code diagnose} present it, and print the text of a step before its command.
+ * The only table of what an operator should do, together with {@link BookieAdvice}, {@link Caution}, {@link
+ * CertificateAdvice}, {@link CursorAdvice}, {@link EndAdvice}, {@link NewLedgerAdvice}, {@link RepairAdvice}, {@link
+ * SnapshotAdvice}, {@link TieredStorageAdvice} and {@link TopicAdvice}. This part is about logs, transactions and the Pulsar
+ * cluster. The command line, previews and {@code diagnose} present it, and print the text of a step before its command.
  *
  * @param steps in the order in which to consider them
  */
@@ -30,6 +28,8 @@ public record Advice(List<Step> steps) {
             "Abort it only if its application will not commit it. A restarted job, for"
                     + " example in Flink, may still do so, and would lose these results. An abort hides its messages, and releases"
                     + " those that it has acknowledged.";
+
+    public static final String IF_NOT_COMMITTING = "If its application will not commit it, abort it.";
 
     public static final String BEFORE_DELETE =
             "A deletion cannot be undone. Before you delete a log, check that nothing uses it:"
@@ -215,34 +215,27 @@ public record Advice(List<Step> steps) {
         };
     }
 
-    /** @param mayReturn whether the data is only unavailable */
+    /**
+     * What a skip costs, and then its cautions.
+     *
+     * @param mayReturn whether the data is only unavailable
+     */
     public static List<String> beforeSkip(LogKind kind, boolean mayReturn) {
         List<String> warnings = new ArrayList<>();
-        if (mayReturn) {
-            warnings.add(
-                    "The ledger is unavailable, not known to be lost: if its storage comes back, the recovery continues."
-                            + " Skip it only if that is gone for good.");
-        }
-        warnings.addAll(
+        warnings.add(
                 switch (kind) {
                     case PENDING_ACKS ->
-                        List.of(
-                                "The topic's messages are not in this log. Those that the skipped entries acknowledged can be"
-                                        + " processed twice, and others can stay pending.");
+                        "The topic's messages are not in this log. Those that the skipped entries acknowledged can be"
+                                + " processed twice, and others can stay pending.";
                     case TRANSACTION_BUFFER ->
-                        List.of(
-                                "After a skip, the messages in the gap are lost. A transaction whose end was among them is in doubt, and you must end it.");
-                    case COORDINATOR ->
-                        List.of(
-                                "Stop transactional clients before a skip. The coordinator can lose the outcome of transactions, or forget them."
-                                        + " Pulsar can abort a forgotten one when a later one ends.",
-                                "Every broker must have the plug-in, because a stock broker lets transactions in doubt time out.",
-                                "New transaction ids are then at least 2^32 higher. With geo-replication, no client may fail over to another Pulsar cluster within a transaction.");
+                        "After a skip, the messages in the gap are lost. A transaction whose end was among them is in doubt, and you must end it.";
+                    case COORDINATOR -> "The coordinator can lose the outcome of transactions, or forget them.";
                 });
         if (mayReturn && kind == LogKind.TRANSACTION_BUFFER) {
             warnings.add(
                     "The transactional messages in the gap stay hidden, also committed ones, even if the storage returns.");
         }
+        warnings.addAll(Caution.lines(new Caution.Skip(kind, mayReturn)));
         return List.copyOf(warnings);
     }
 
@@ -325,40 +318,9 @@ public record Advice(List<Step> steps) {
                 + " --cluster and the URL of the configuration store as --configuration-store.");
     }
 
-    /** For a transaction that its client can still commit. */
+    /** For a transaction that its client can still commit. {@link #BEFORE_ABORT} must precede it. */
     public static Step toAbort(TxnId transaction) {
-        return Step.of(BEFORE_ABORT, AdminCommands.abort(transaction));
-    }
-
-    /** @param commands those of {@link Ruling#commands} */
-    public static Advice toEnd(Ruling ruling, List<String> commands) {
-        if (commands.isEmpty()) {
-            return new Advice(List.of(Step.of(
-                    "No end is safe now. Without --yes, end-transaction shows what --commit or --abort needs.")));
-        }
-        if (ruling.idMayBeReused()) {
-            return inOrder(new Step(
-                    "Both ends may be wrong. Check in the application which client has sent the open messages.",
-                    List.of(ruling.end(Decision.COMMIT).effect(), "This command is only a preview."),
-                    commands.get(0)));
-        }
-        String decided = ruling.outcome() == Ruling.Outcome.CONFLICT
-                ? "Its records contradict each other, and only this end is allowed. Check in the application first."
-                : "End it.";
-        List<Decision> ends = ruling.offered();
-        return new Advice(IntStream.range(0, commands.size())
-                .mapToObj(index -> {
-                    Decision end = ends.get(index);
-                    String action = ruling.decision().isPresent()
-                            ? decided
-                            : "If you know that it was " + (end == Decision.COMMIT ? "" : "not ") + "committed, " + end
-                                    + " it.";
-                    return new Step(
-                            action,
-                            List.of(ruling.end(end).effect(), "The " + end + " cannot be undone."),
-                            commands.get(index));
-                })
-                .toList());
+        return Step.of(IF_NOT_COMMITTING, AdminCommands.abort(transaction));
     }
 
     /** All steps without their commands. */

@@ -21,9 +21,7 @@ public final class RepairAdvice {
     public static final String LOST_ACKNOWLEDGEMENTS =
             "Acknowledged messages can come again, because some acknowledgements are lost.";
 
-    public static final String LOST_TRANSACTIONS =
-            "Transactions can be in doubt. They stay open until you end them. New ids are at least 2^32 higher."
-                    + " Let no client fail over to another Pulsar cluster within a transaction.";
+    public static final String LOST_TRANSACTIONS = "Transactions can be in doubt. They stay open until you end them.";
 
     public static final String LOST_SNAPSHOTS =
             "Some topics load more slowly once. Each is read from an older snapshot, or whole."

@@ -232,6 +232,21 @@ class RulingTest {
     }
 
     @Test
+    void aMissingCoordinatorChangesOnlyTheAdvice() {
+        assertAlways(Set.of(NEVER_ASSIGNED), (facts, existing) -> {
+            Set<Fact> without = Fact.union(facts, Set.of(Fact.NO_COORDINATOR));
+            Ruling missing = Ruling.of(without);
+            return commands(without).equals(commands(facts))
+                    && Stream.of(Decision.values())
+                            .allMatch(end -> missing.end(end)
+                                            .refusal()
+                                            .equals(existing.end(end).refusal())
+                                    && !missing.end(end).effect().contains("jumps"))
+                    && !missing.advice().explanation().toString().contains("jumps");
+        });
+    }
+
+    @Test
     void anIdThatWasNeverAssignedNeedsNoSearch() {
         Ruling ruling = Ruling.of(parse("never_assigned messages_open acks_open"));
 
@@ -348,7 +363,7 @@ class RulingTest {
         List<Fact> others = Stream.of(Fact.values())
                 .filter(fact ->
                         !coordinators().contains(fact) && !scalableRecords().contains(fact) && !given.contains(fact))
-                .filter(fact -> fact != Fact.ENTRIES_LOST)
+                .filter(fact -> fact != Fact.ENTRIES_LOST && fact != Fact.NO_COORDINATOR)
                 .toList();
         assertThat(IntStream.range(0, 1 << others.size())
                         .mapToObj(subset -> Fact.union(

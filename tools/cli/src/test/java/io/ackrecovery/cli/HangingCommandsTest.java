@@ -185,7 +185,7 @@ class HangingCommandsTest {
         assertThat(report.at("/transactions/0/why").asText()).isEqualTo("coordinator 3 does not exist");
         assertThat(report.at("/transactions/0/facts"))
                 .extracting(JsonNode::asText)
-                .containsExactly("never_assigned", "acks_open");
+                .containsExactly("never_assigned", "acks_open", "no_coordinator");
     }
 
     @Test

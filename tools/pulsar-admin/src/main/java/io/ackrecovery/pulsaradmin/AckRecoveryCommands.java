@@ -249,6 +249,7 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
             throw refusal(NO_MATCH);
         }
         out.details(details);
+        Cautions.printForDoubts(recoveries.api(), details, out);
         recoveries.requireComplete();
     }
 
@@ -335,8 +336,10 @@ public final class AckRecoveryCommands implements CustomCommandFactory, CustomCo
             }
             for (JsonNode doubtful : recoveries.details(recovery).path("inDoubt")) {
                 if (doubtful.asText().equals(transaction)) {
+                    List<String> lasting = Cautions.ofDoubts(recoveries.api(), recovery);
                     recoveries.end(recovery, transaction, isSet(options, COMMIT));
                     out.note("Transaction " + transaction + " has ended in " + Output.name(recovery));
+                    lasting.forEach(caution -> out.wrap("  ", caution));
                     return true;
                 }
             }

@@ -39,7 +39,10 @@ record DiagnosisText(Output out) {
                     + " in what was examined:");
             diagnosis.path("checked").forEach(line -> out.wrap("  ", line.asText()));
         }
-        List<Step> all = blocks.stream().flatMap(block -> steps(block).stream()).toList();
+        List<Step> all = blocks.stream()
+                .filter(block -> !endsSeveralTransactions(block))
+                .flatMap(block -> steps(block).stream())
+                .toList();
         List<Step> numbered = new ArrayList<>();
         boolean needsHeading = isOfTopic;
         for (List<JsonNode> block : blocks) {
@@ -47,14 +50,43 @@ record DiagnosisText(Output out) {
                 needsHeading = false;
                 out.paragraph("The Pulsar cluster is not healthy, which can affect this topic and its clients:");
             }
-            explain(block);
-            steps(block).forEach(step -> printStep(step, Collections.frequency(all, step) > 1, numbered));
+            if (endsSeveralTransactions(block)) {
+                printEachTransaction(block);
+            } else {
+                explain(block);
+                steps(block).forEach(step -> printStep(step, Collections.frequency(all, step) > 1, numbered));
+            }
             block.stream()
                     .flatMap(DiagnosisText::details)
                     .filter(line -> line.startsWith(MORE))
                     .distinct()
                     .forEach(link -> out.wrap("  ", link));
         }
+    }
+
+    private static boolean endsSeveralTransactions(List<JsonNode> block) {
+        return block.get(0).hasNonNull("transaction")
+                && steps(block).stream().anyMatch(step -> step.commands().size() > 1);
+    }
+
+    /** Each transaction has its own paragraph after the explanation, so that no block of commands ends several. */
+    private void printEachTransaction(List<JsonNode> block) {
+        List<String> shared = shared(block);
+        out.note("");
+        block.stream().map(each -> each.path("summary").asText()).distinct().forEach(out::note);
+        out.note("  For each of the " + block.size() + " transactions below:");
+        shared.stream().filter(line -> !line.startsWith(MORE)).forEach(line -> out.wrap("  ", line));
+        steps(block).stream()
+                .filter(step -> step.commands().isEmpty())
+                .forEach(step -> out.step(step.text(), List.of()));
+        for (JsonNode finding : block) {
+            out.note("");
+            printOwnDetails(finding, shared);
+            elements(finding.path("steps")).stream()
+                    .filter(step -> step.hasNonNull("command"))
+                    .forEach(out::step);
+        }
+        Cautions.remind(out, shared);
     }
 
     private static List<List<JsonNode>> blocks(JsonNode findings) {
@@ -70,10 +102,20 @@ record DiagnosisText(Output out) {
         return elements(finding.path("details")).stream().map(JsonNode::asText);
     }
 
-    private void explain(List<JsonNode> block) {
-        List<String> shared = details(block.get(0))
+    private static List<String> shared(List<JsonNode> block) {
+        return details(block.get(0))
                 .filter(line -> block.stream().allMatch(other -> details(other).anyMatch(line::equals)))
                 .toList();
+    }
+
+    private void printOwnDetails(JsonNode finding, List<String> shared) {
+        details(finding)
+                .filter(line -> !shared.contains(line) && !line.startsWith(MORE))
+                .forEach(line -> out.wrap("  ", line));
+    }
+
+    private void explain(List<JsonNode> block) {
+        List<String> shared = shared(block);
         out.note("");
         String effect = "";
         for (JsonNode finding : block) {
@@ -81,9 +123,7 @@ record DiagnosisText(Output out) {
                 effect = finding.path("summary").asText();
                 out.note(effect);
             }
-            details(finding)
-                    .filter(line -> !shared.contains(line) && !line.startsWith(MORE))
-                    .forEach(line -> out.wrap("  ", line));
+            printOwnDetails(finding, shared);
         }
         List<String> common =
                 shared.stream().filter(line -> !line.startsWith(MORE)).toList();

@@ -104,6 +104,7 @@ record EndHanging(
         } catch (PulsarAdminException refused) {
             print(previews, found);
             text.printEvidence(out);
+            printCautions(ruling, decision);
             text.printLink(out);
             throw refused;
         }
@@ -113,6 +114,7 @@ record EndHanging(
         }
         print(previews, found);
         text.printEvidence(out);
+        printCautions(ruling, decision);
         if (isOpen) {
             printEnds(ruling, decision);
         } else {
@@ -144,13 +146,22 @@ record EndHanging(
         return true;
     }
 
+    /** An operator can be about to force the named end, or to follow a refusal to an offered one. */
+    private void printCautions(JsonNode ruling, Optional<String> decision) {
+        List<String> offered = offered(ruling);
+        List<String> ends = Stream.of(COMMIT, ABORT)
+                .filter(end -> offered.isEmpty() || offered.contains(end) || decision.equals(Optional.of(end)))
+                .toList();
+        new RulingText(ruling).cautions(ends).forEach(paragraph -> out.wrap("  ", paragraph));
+    }
+
     private void printEnds(JsonNode ruling, Optional<String> decision) {
         RulingText text = new RulingText(ruling);
         List<String> ends = decision.map(List::of).orElseGet(() -> offered(ruling));
         for (String end : ends) {
             JsonNode refusal = ruling.path(end).path("refusal");
             out.step(
-                    text.step(end)
+                    text.action(end) + " " + text.cost(end)
                             + (refusal.isTextual()
                                     ? " The " + end + " would be refused: " + refusal.asText() + "."
                                     : ""),
@@ -312,6 +323,7 @@ record EndHanging(
         JsonNode ruling = ruling(facts, searchFailed);
         if (isConflict(ruling)) {
             out.note(new RulingText(ruling).cost(decision));
+            printLasting(ruling, facts, decision);
             List<Name> aborted = Stream.of(previews, answers)
                     .flatMap(each -> each.names("abortedIn").stream())
                     .distinct()
@@ -333,12 +345,18 @@ record EndHanging(
             // The result differs from what its name promises.
             out.wrap("  ", new RulingText(ruling).cost(decision));
         }
-        if (facts.contains("never_assigned")) {
-            out.wrap(
-                    "  ",
-                    "Keep transactional clients stopped until find-hanging and audit list no more such ids. After a migration, restart them with the service URL of this Pulsar cluster.");
-        } else if (ruling.hasNonNull("unexamined") && !facts.contains("searched_all")) {
+        if (ruling.hasNonNull("unexamined") && !facts.contains("searched_all") && !facts.contains("never_assigned")) {
             out.wrap("  ", "Topics that are not loaded may still hold it: bin/ack-recovery audit reads them.");
+        }
+        printLasting(ruling, facts, decision);
+    }
+
+    private void printLasting(JsonNode ruling, Set<String> facts, String decision) {
+        RulingText text = new RulingText(ruling);
+        text.lasting(decision).forEach(caution -> out.wrap("  ", caution));
+        if (!text.hasAdvice() && facts.contains("never_assigned")) {
+            out.wrap("  ", Cautions.NOT_KNOWN);
+            text.printLink(out);
         }
     }
 

@@ -43,7 +43,7 @@ record FindHanging(BrokerApi api, Output out) {
         boolean hangs = reports.values().stream()
                 .anyMatch(report -> report.path("count").asInt() > 0);
         if (hangs) {
-            out.note("The commands below cannot be undone. Without --yes, they only show what they would do.");
+            out.note("Without --yes, the commands below only show what they would do.");
         }
         new HangingText(out).print(reports, rulings);
         reports.forEach(this::printOmissions);

@@ -8,17 +8,28 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** Prints hanging transactions. Those with the same cause and ruling share their explanation. */
+/**
+ * Prints hanging transactions. Those with the same cause and ruling share their explanation. Each then has its own
+ * paragraph, so that no block of commands ends several.
+ */
 record HangingText(Output out) {
+
+    /** With more, a transaction and its explanation would not fit on one screen. */
+    private static final int MAX_PARTICIPANTS = 4;
+
+    private static final Pattern TOPICS = Pattern.compile("(?<= --topics )\\S+");
 
     private record Cause(String kind, JsonNode ruling) {}
 
     private record Found(String broker, JsonNode hanging) {}
 
     /**
-     * Prints each cause as a paragraph.
+     * Prints each cause with its transactions.
      *
      * @param reports by broker
      * @param rulings by transaction. Without one, a transaction has only the decision of its own broker
@@ -39,49 +50,77 @@ record HangingText(Output out) {
     /** Rulings that differ only in what is not printed are one cause. */
     private static JsonNode printed(JsonNode ruling) {
         ObjectNode copy = ruling.deepCopy();
-        copy.retain("outcome", "decision", "reason", "unexamined", "idMayBeReused", "warnings");
+        copy.retain("outcome", "decision", "reason", "unexamined", "idMayBeReused", "warnings", "advice");
         for (String end : List.of(EndHanging.COMMIT, EndHanging.ABORT)) {
-            copy.putObject(end).put("effect", ruling.path(end).path("effect").asText());
+            copy.putObject(end)
+                    .put("effect", ruling.path(end).path("effect").asText())
+                    .put("withheld", ruling.path(end).path("withheld").asBoolean());
         }
         return copy;
     }
 
     private void printCause(Cause cause, List<Found> found) {
-        long count = found.stream()
-                .map(each -> each.hanging().path("transaction"))
-                .distinct()
-                .count();
+        Map<String, List<Found>> byTransaction = found.stream()
+                .collect(Collectors.groupingBy(
+                        each -> each.hanging().path("transaction").asText(), LinkedHashMap::new, Collectors.toList()));
+        int count = byTransaction.size();
         out.note(RulingText.effectOnUsers(
                 all(found, "participants"), count + (count == 1 ? " hanging transaction" : " hanging transactions")));
-        found.forEach(this::printTransaction);
         out.wrap("  ", "Cause: " + (count == 1 ? "It " : "Each ") + describe(cause.kind()));
         RulingText ruling = new RulingText(cause.ruling());
         ruling.printEvidence(out);
-        cause.ruling().path("warnings").forEach(warning -> out.wrap("  ", warning.asText()));
-        Map<String, List<String>> byEnd = all(found, "commands").stream()
-                .map(JsonNode::asText)
-                .distinct()
-                .collect(Collectors.groupingBy(
-                        command -> command.contains(" --commit") ? EndHanging.COMMIT : EndHanging.ABORT,
-                        LinkedHashMap::new,
-                        Collectors.toList()));
-        byEnd.forEach((end, commands) -> out.step(ruling.step(end), commands));
-        if (byEnd.isEmpty()) {
-            out.step(EndHanging.NO_SAFE_END, List.of());
+        ruling.explanation().forEach(paragraph -> out.wrap("  ", paragraph));
+        byTransaction.forEach((transaction, reports) -> printTransaction(transaction, reports, ruling));
+        if (count > 1) {
+            Cautions.remind(out, ruling.explanation());
         }
         ruling.printLink(out);
         out.note("");
     }
 
-    private void printTransaction(Found found) {
-        out.wrap(
-                "  ",
-                "Transaction %s on broker %s, open for at least %s s"
-                        .formatted(
-                                found.hanging().path("transaction").asText(),
-                                found.broker(),
-                                found.hanging().path("ageInMillis").asLong() / 1000));
-        found.hanging().path("participants").forEach(each -> out.wrap("    ", Output.describe(each)));
+    /** @param reports those of all brokers that list the transaction */
+    private void printTransaction(String transaction, List<Found> reports, RulingText ruling) {
+        long age = reports.stream()
+                .mapToLong(each -> each.hanging().path("ageInMillis").asLong())
+                .max()
+                .orElseThrow();
+        out.paragraph("  Transaction %s on %s %s, open for at least %s s"
+                .formatted(
+                        transaction,
+                        reports.size() == 1 ? "broker" : "brokers",
+                        reports.stream().map(Found::broker).collect(Collectors.joining(", ")),
+                        age / 1000));
+        List<String> participants = all(reports, "participants").stream()
+                .map(Output::describe)
+                .distinct()
+                .toList();
+        participants.stream().limit(MAX_PARTICIPANTS).forEach(each -> out.wrap("    ", each));
+        if (participants.size() > MAX_PARTICIPANTS) {
+            out.wrap("    ", "And " + (participants.size() - MAX_PARTICIPANTS) + " more, which the preview lists.");
+        }
+        all(reports, "commands").stream()
+                .map(JsonNode::asText)
+                .collect(Collectors.groupingBy(
+                        command -> command.contains(" --commit") ? EndHanging.COMMIT : EndHanging.ABORT,
+                        LinkedHashMap::new,
+                        Collectors.toList()))
+                .forEach((end, commands) -> out.step(ruling.action(end), List.of(merged(commands))));
+    }
+
+    /** Each broker names only its own topics. Their names are encoded, so they contain no space or comma. */
+    private static String merged(List<String> commands) {
+        String topics = commands.stream()
+                .flatMap(command -> TOPICS.matcher(command).results())
+                .flatMap(names -> Stream.of(names.group().split(",", -1)))
+                .distinct()
+                .sorted()
+                .collect(Collectors.joining(","));
+        return commands.stream()
+                .map(TOPICS::matcher)
+                .filter(Matcher::find)
+                .findFirst()
+                .map(command -> command.replaceFirst(Matcher.quoteReplacement(topics)))
+                .orElse(commands.get(0));
     }
 
     private static List<JsonNode> all(List<Found> found, String field) {

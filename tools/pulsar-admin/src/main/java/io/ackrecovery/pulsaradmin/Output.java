@@ -141,7 +141,9 @@ record Output(PrintStream out, boolean json, int width) {
 
     /** The text has the cost of the commands, so nothing comes between them. */
     void step(String text, List<String> commands) {
-        wrap("  - ", text);
+        List<String> paragraphs = Cautions.paragraphs(text);
+        wrap("  - ", paragraphs.get(0));
+        paragraphs.stream().skip(1).forEach(caution -> wrap("    ", caution));
         commands.forEach(command -> line("      " + command));
     }
 
@@ -202,7 +204,9 @@ record Output(PrintStream out, boolean json, int width) {
     }
 
     static String entries(JsonNode gap) {
-        return gap.hasNonNull("entries") ? ", " + gap.get("entries") + " entries" : "";
+        return gap.hasNonNull("entries")
+                ? ", " + gap.get("entries") + (gap.get("entries").asLong() == 1 ? " entry" : " entries")
+                : "";
     }
 
     private void println(String line) {

@@ -3,6 +3,7 @@ package io.ackrecovery.pulsaradmin;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** The sentences of a broker's ruling, as {@code find-hanging} and {@code end-transaction} print them. */
 record RulingText(JsonNode ruling) {
@@ -51,31 +52,53 @@ record RulingText(JsonNode ruling) {
                     "Decision: " + ruling.get("outcome").asText() + ". Evidence: "
                             + ruling.path("reason").asText() + ".");
         }
-        if (ruling.hasNonNull("unexamined")) {
-            out.wrap("  ", ruling.get("unexamined").asText());
-        }
     }
 
-    /** When this end is right, and what it costs. */
-    String step(String end) {
-        return (condition(end) + " " + cost(end)).strip();
+    /** The paragraphs to read before the printed commands. */
+    List<String> explanation() {
+        if (hasAdvice()) {
+            return texts(ruling.at("/advice/explanation"));
+        }
+        List<String> ends = EndHanging.offered(ruling);
+        return Stream.of(
+                        cautions(List.of()),
+                        texts(ruling.path("warnings")),
+                        ends.stream().map(this::cost).toList(),
+                        List.of(ends.isEmpty() ? EndHanging.NO_SAFE_END : "An end cannot be undone."))
+                .flatMap(List::stream)
+                .filter(paragraph -> !paragraph.isEmpty())
+                .toList();
     }
 
-    private String condition(String end) {
-        if (EndHanging.idMayBeReused(ruling)) {
-            return "Both ends may be wrong. Check in the application which client has sent the open messages.";
+    /** What was not examined, and the cautions of these ends. */
+    List<String> cautions(List<String> ends) {
+        if (!hasAdvice()) {
+            return Stream.ofNullable(ruling.path("unexamined").textValue()).toList();
         }
-        if (EndHanging.isConflict(ruling)) {
-            return "Its records contradict each other, and only one end is allowed. Check in the application first.";
+        return Stream.concat(
+                        texts(ruling.at("/advice/notes")).stream(),
+                        ends.stream().flatMap(end -> texts(advice(end).path("cautions")).stream()))
+                .distinct()
+                .toList();
+    }
+
+    /** The cautions that still hold after this end. */
+    List<String> lasting(String end) {
+        return Cautions.lasting(advice(end).path("cautions"));
+    }
+
+    /** When this end is right. */
+    String action(String end) {
+        if (hasAdvice()) {
+            return advice(end).path("action").asText();
         }
-        return ruling.hasNonNull("decision")
-                ? "End it."
-                : "If you know that it was " + (end.equals(EndHanging.COMMIT) ? "" : "not ") + "committed, " + end
-                        + " it.";
+        boolean isClear =
+                ruling.hasNonNull("decision") && !EndHanging.isConflict(ruling) && !EndHanging.idMayBeReused(ruling);
+        return isClear ? "End it." : "Only if the application shows that this end is right, " + end + " it.";
     }
 
     String cost(String end) {
-        return effect(end)[0];
+        return hasAdvice() ? advice(end).path("effect").asText() : effect(end)[0];
     }
 
     void printLink(Output out) {
@@ -83,7 +106,20 @@ record RulingText(JsonNode ruling) {
         out.wrap("  ", "More: " + (effect.length > 1 ? effect[1] : "docs/hanging.md#find-and-end-them"));
     }
 
+    /** A broker of release 1.6.0 or earlier has its cautions within the other texts. */
+    boolean hasAdvice() {
+        return ruling.has("advice");
+    }
+
+    private JsonNode advice(String end) {
+        return ruling.path("advice").path(end);
+    }
+
     private String[] effect(String end) {
         return ruling.path(end).path("effect").asText().split(MORE, 2);
+    }
+
+    private static List<String> texts(JsonNode array) {
+        return Output.elements(array).stream().map(JsonNode::asText).toList();
     }
 }

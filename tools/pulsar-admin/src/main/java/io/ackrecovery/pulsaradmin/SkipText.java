@@ -1,6 +1,7 @@
 package io.ackrecovery.pulsaradmin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
 
 /** Prints what a skip would lose, or what it has skipped. */
 record SkipText(Output out, JsonNode recovery, JsonNode preview) {
@@ -29,8 +30,10 @@ record SkipText(Output out, JsonNode recovery, JsonNode preview) {
             // The printed commands have --yes, and after the skip there is no preview.
             printTransactions();
         }
-        if (isCoordinator()) {
-            out.wrap("  ", "Keep transactional clients stopped until you have ended what find-hanging and audit list.");
+        List<String> lasting = Cautions.lasting(preview.path("notes"));
+        lasting.forEach(caution -> out.wrap("  ", caution));
+        if (isCoordinator() && lasting.isEmpty()) {
+            out.wrap("  ", Cautions.NOT_KNOWN);
         }
         out.wrap("  ", "Diagnose again: a second loss stops the recovery once more.");
         out.wrap("  ", "More: docs/operations.md#3-confirm");

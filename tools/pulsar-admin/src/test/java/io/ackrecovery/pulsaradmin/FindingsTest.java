@@ -3,13 +3,17 @@ package io.ackrecovery.pulsaradmin;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.store.hanging.Decision;
 import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.hanging.Ruling;
 import io.ackrecovery.store.internal.Advice;
+import io.ackrecovery.store.internal.Caution;
+import io.ackrecovery.store.internal.EndAdvice;
 import io.ackrecovery.store.record.TxnId;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -23,10 +27,13 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.pulsar.admin.cli.extensions.CommandExecutionContext;
 import org.apache.pulsar.client.admin.PulsarAdmin;
+import org.apache.pulsar.client.admin.PulsarAdminException;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvFileSource;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The whole output of the commands for transactions and skips, with the real rule and advice behind a scripted broker. */
@@ -34,6 +41,7 @@ class FindingsTest {
 
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String TOPIC = "persistent://shop/live/orders";
+    private static final String TABLES = "../../store-actors/src/test/resources/cautions/";
     private static final String FOREIGN = "never_assigned messages_open";
 
     @AutoClose
@@ -47,15 +55,20 @@ class FindingsTest {
 
     @BeforeAll
     static void start() throws IOException {
-        broker = new ScriptedBroker()
-                .on("GET cluster", 200, "{\"state\":\"none\"}")
-                .on("GET brokers", 200, "{\"brokers\":[\"broker-1\"]}");
+        broker =
+                new ScriptedBroker().on("GET cluster", 200, "{\"state\":\"none\",\"nodes\":[{\"name\":\"broker-1\"}]}");
         admin = PulsarAdmin.builder().serviceHttpUrl(broker.url()).build();
+    }
+
+    @BeforeEach
+    void listOneBroker() {
+        answer("GET brokers", Map.of("brokers", List.of("broker-1")));
     }
 
     @ParameterizedTest
     @CsvSource({
         "foreign, unknown_to_coordinator, never_assigned messages_open",
+        "no-coordinator, unknown_to_coordinator, never_assigned no_coordinator messages_open",
         "forgotten, unknown_to_coordinator, forgotten messages_open",
         "lost-log, unknown_to_coordinator, forgotten never_assigned messages_open",
         "late-acknowledgement, unknown_to_coordinator, forgotten commit_marker acks_late",
@@ -73,17 +86,104 @@ class FindingsTest {
         String found = run("find-hanging", Map.of());
 
         Printed.assertIsAsInFile("find-hanging-" + name, found);
-        assertThat(Printed.rows(found)).isLessThanOrEqualTo(30);
+        assertThat(Printed.rows(found)).isLessThanOrEqualTo(Printed.ROWS);
     }
 
     @Test
-    void fiftyTransactionsHaveNoSentenceTwice() throws Exception {
+    void fiftyTransactionsShareTheirExplanationAndNoCommand() throws Exception {
         script(50, "unknown_to_coordinator", FOREIGN);
         String found = run("find-hanging", Map.of());
 
-        Printed.assertIsAsInFile("find-hanging-fifty", found);
-        assertThat(found.lines()).doesNotHaveDuplicates();
-        assertThat(found.replaceAll("\\s+", " ").split("\\. ", -1)).doesNotHaveDuplicates();
+        assertThat(found.lines().filter(line -> !line.isEmpty() && !line.startsWith("  - If you know")))
+                .doesNotHaveDuplicates();
+        assertThat(found.lines().filter(line -> line.endsWith(" --yes"))).hasSize(100);
+        Printed.assertEachCommandStandsAlone(found);
+        assertThat(found.split("\n\n", -1)).hasSize(53).allMatch(paragraph -> Printed.rows(paragraph) <= Printed.ROWS);
+    }
+
+    @Test
+    void aTransactionOnTwoBrokersHasOnePairOfCommands() throws Exception {
+        script(1, "unknown_to_coordinator", FOREIGN);
+        JsonNode report = report(1, "unknown_to_coordinator", FOREIGN);
+        broker.on("GET brokers", 200, "{\"brokers\":[\"broker-1\",\"broker-2\"]}")
+                .on("GET hanging/now?broker=broker-2", 200, report.toString().replace("orders", "refunds"));
+
+        assertThat(run("find-hanging", Map.of()).lines().filter(line -> line.endsWith(" --yes")))
+                .hasSize(2)
+                .allMatch(command -> command.contains(" --topics " + TOPIC + ",persistent://shop/live/refunds --"));
+    }
+
+    @ParameterizedTest
+    @CsvFileSource(files = TABLES + "ends.csv")
+    void anEndFollowsItsCautionsAndRepeatsThoseThatLast(String end, String facts, String before, String after)
+            throws Exception {
+        script(1, "unknown_to_coordinator", facts);
+        String found = run("find-hanging", Map.of());
+        String preview =
+                run("end-transaction", Map.of("--transaction", "(0,900)", "--give-up", true, "--" + end, true));
+
+        assertThat(Printed.cautions(found.substring(0, found.indexOf("pulsar-admin ack-recovery end-"))))
+                .isEqualTo(before);
+        assertThat(Printed.cautions(preview)).isEqualTo(before);
+        assertThat(List.of(found, preview)).allMatch(output -> Printed.rows(output) <= Printed.ROWS);
+
+        script(1, "unknown_to_coordinator", facts + " searched_all");
+        String result = run("end-transaction", Map.of("--transaction", "(0,900)", "--" + end, true, "--yes", true));
+
+        assertThat(Printed.cautions(result)).isEqualTo(after);
+    }
+
+    /** This is also what an extension of release 1.6.0 prints of a later broker's ruling. */
+    @ParameterizedTest
+    @CsvFileSource(files = TABLES + "ends.csv")
+    void theReleasedFieldsOfARulingHaveItsCautionsToo(String end, String facts, String before) throws Exception {
+        script(1, "unknown_to_coordinator", facts);
+        answer(rulingRequest(facts), view(ruling(facts)).without("advice"));
+
+        assertThat(Printed.cautions(run("find-hanging", Map.of()))).isEqualTo(before);
+    }
+
+    @Test
+    void theShortFormForATransactionInDoubtHasTheCautionsToo() throws Exception {
+        Map<String, Object> coordinator = Map.of(
+                "id", "log",
+                "kind", "transaction_coordinator",
+                "topic", "persistent://pulsar/system/transaction_coordinator_assign-partition-0",
+                "inDoubt", List.of("(0,900)"));
+        for (String query : List.of("", "&phase=recovered")) {
+            answer(
+                    "GET recoveries?scope=node&namespace=pulsar%2Fsystem" + query,
+                    Map.of("recoveries", List.of(coordinator)));
+        }
+        answer("GET recoveries/log", coordinator);
+        answer("POST recoveries/log/commit", Map.of());
+        answer(rulingRequest("in_doubt"), view(ruling("in_doubt")));
+
+        assertThat(List.of(
+                        run("status", Map.of("--namespace", "pulsar/system")),
+                        run(
+                                "end-transaction",
+                                Map.of("--namespace", "pulsar/system", "--transaction", "(0,900)", "--commit", true))))
+                .map(Printed::cautions)
+                .containsOnly("STOP_CLIENTS NO_STOCK_BROKER");
+    }
+
+    @Test
+    void aTransactionWithManyParticipantsFitsATerminal() throws Exception {
+        script(1, "unknown_to_coordinator", FOREIGN);
+        JsonNode report = report(1, "unknown_to_coordinator", FOREIGN);
+        for (int i = 0; i < 99; i++) {
+            ((ArrayNode) report.at("/transactions/0/participants"))
+                    .addObject()
+                    .put("topic", TOPIC)
+                    .put("subscription", "billing-" + i)
+                    .put("state", "holds back the acknowledged messages of 1 entry");
+        }
+        answer("GET hanging/now?broker=broker-1", report);
+        String found = run("find-hanging", Map.of());
+
+        assertThat(found).contains("And 96 more");
+        assertThat(Printed.rows(found)).isLessThanOrEqualTo(Printed.ROWS);
     }
 
     @ParameterizedTest
@@ -99,12 +199,29 @@ class FindingsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "subscription, PENDING_ACKS",
-        "transaction_buffer, TRANSACTION_BUFFER",
-        "transaction_coordinator, COORDINATOR"
-    })
-    void aSkipPrintsItsPreviewOrItsResult(String kind, LogKind log) throws Exception {
+    @CsvFileSource(files = TABLES + "losses.csv")
+    void aSkipPrintsItsPreviewOrItsResult(LogKind log, String cautions) throws Exception {
+        String kind = scriptLoss(log, false);
+        String preview = run("skip", Map.of());
+        String result = run("skip", Map.of("--yes", true));
+
+        Printed.assertIsAsInFile("skip-" + kind + "-preview", preview);
+        Printed.assertIsAsInFile("skip-" + kind + "-result", result);
+        assertThat(List.of(preview, result)).map(Printed::cautions).containsOnly(cautions);
+
+        scriptLoss(log, true);
+
+        assertThat(Printed.cautions(run("skip", Map.of()))).isEqualTo(("SKIP_ONLY_IF_GONE " + cautions).strip());
+        assertThat(Printed.cautions(run("skip", Map.of("--yes", true)))).isEqualTo(cautions);
+    }
+
+    /** Returns the kind of the recovery. */
+    private static String scriptLoss(LogKind log, boolean mayReturn) {
+        String kind = switch (log) {
+            case PENDING_ACKS -> "subscription";
+            case TRANSACTION_BUFFER -> "transaction_buffer";
+            case COORDINATOR -> "transaction_coordinator";
+        };
         ObjectNode recovery = JSON.createObjectNode()
                 .put("id", "log")
                 .put("kind", kind)
@@ -127,11 +244,9 @@ class FindingsTest {
                         "gap",
                         Map.of("where", "ledger 52 from entry 0", "entries", 4),
                         "notes",
-                        Advice.beforeSkip(log, false)));
+                        Advice.beforeSkip(log, mayReturn)));
         answer("POST recoveries/log/skip", Map.of());
-
-        Printed.assertIsAsInFile("skip-" + kind + "-preview", run("skip", Map.of()));
-        Printed.assertIsAsInFile("skip-" + kind + "-result", run("skip", Map.of("--yes", true)));
+        return kind;
     }
 
     @Test
@@ -149,10 +264,23 @@ class FindingsTest {
                         "  Then go on.");
     }
 
-    private static void script(int count, String kind, String names) {
-        Set<String> facts = new TreeSet<>(List.of(names.split(" ", -1)));
-        Ruling ruling = Ruling.of(
-                facts.stream().map(name -> Fact.named(name).orElseThrow()).collect(Collectors.toSet()));
+    private static Set<String> facts(String names) {
+        return new TreeSet<>(List.of(names.split(" ", -1)));
+    }
+
+    private static Ruling ruling(String names) {
+        return Ruling.of(facts(names).stream()
+                .map(name -> Fact.named(name).orElseThrow())
+                .collect(Collectors.toSet()));
+    }
+
+    private static String rulingRequest(String names) {
+        return "GET ruling?facts=" + String.join("%2C", facts(names));
+    }
+
+    private static JsonNode report(int count, String kind, String names) {
+        Set<String> facts = facts(names);
+        Ruling ruling = ruling(names);
         List<?> transactions = IntStream.range(0, count)
                 .mapToObj(index -> {
                     TxnId id = new TxnId(0, 900L + index);
@@ -171,11 +299,14 @@ class FindingsTest {
                             ruling.commands(id, List.of(TOPIC), false));
                 })
                 .toList();
-        answer(
-                "GET hanging/now?broker=broker-1",
-                Map.of("checkedAt", "now", "count", count, "transactions", transactions));
-        answer("GET ruling?facts=" + String.join("%2C", facts), view(ruling));
-        for (String command : List.of("preview", "commit")) {
+        return JSON.valueToTree(Map.of("checkedAt", "now", "count", count, "transactions", transactions));
+    }
+
+    private static void script(int count, String kind, String names) {
+        Set<String> facts = facts(names);
+        answer("GET hanging/now?broker=broker-1", report(count, kind, names));
+        answer(rulingRequest(names), view(ruling(names)));
+        for (String command : List.of("preview", "commit", "abort")) {
             answer(
                     "POST " + EndHanging.path("(0,900)", command) + "?broker=broker-1",
                     Map.of(
@@ -211,7 +342,19 @@ class FindingsTest {
                 .put("unexamined", ruling.unexamined().orElse(null))
                 .put("needsSearch", ruling.needsSearch())
                 .put("idMayBeReused", ruling.idMayBeReused());
+        EndAdvice advice = ruling.advice();
+        ObjectNode words = view.putObject("advice")
+                .putPOJO("explanation", advice.explanation())
+                .putPOJO("notes", advice.notes());
         for (Decision decision : Decision.values()) {
+            words.putObject(decision.toString())
+                    .put("action", advice.action(decision))
+                    .put("effect", advice.effect(decision))
+                    .putPOJO(
+                            "cautions",
+                            advice.cautions(List.of(decision)).stream()
+                                    .map(Caution::line)
+                                    .toList());
             Ruling.End end = ruling.end(decision);
             view.putObject(decision.toString())
                     .put("refusal", end.refusal().orElse(null))
@@ -228,6 +371,16 @@ class FindingsTest {
 
     private static String run(String name, Map<String, Object> options) throws Exception {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
+        try {
+            run(name, options, text);
+        } catch (PulsarAdminException failed) {
+            // The result of a conflict is printed, and then reported as a failure.
+            assertThat(failed).hasMessageContaining("committed only in part");
+        }
+        return text.toString(UTF_8);
+    }
+
+    private static void run(String name, Map<String, Object> options, ByteArrayOutputStream text) throws Exception {
         Context context = new Context(admin, new Properties());
         new AckRecoveryCommands(new Output(new PrintStream(text, true, UTF_8), false, Printed.COLUMNS))
                 .commands(context).stream()
@@ -235,6 +388,5 @@ class FindingsTest {
                         .findFirst()
                         .orElseThrow()
                         .execute(options, context);
-        return text.toString(UTF_8);
     }
 }

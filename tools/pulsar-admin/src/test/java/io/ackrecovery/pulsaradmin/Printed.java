@@ -4,16 +4,24 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ackrecovery.store.internal.Caution;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** What an operator reads. {@code -Dfindings.update=true} rewrites the files in {@code src/test/resources/findings}. */
 public final class Printed {
 
     public static final int COLUMNS = 100;
+    public static final int ROWS = 40;
+
+    private static final Pattern TRANSACTION = Pattern.compile("--transaction \\S+|--least-sig-bits \\d+");
 
     private Printed() {}
 
@@ -39,6 +47,27 @@ public final class Printed {
         assertThat(output.replaceAll("VERDICT .*|\\b(FILE|TOPIC|URL)\\b", ""))
                 .as("capitals")
                 .doesNotContainPattern("\\b[A-Z]{3,}\\b");
+    }
+
+    /** The names of the cautions in an output, in the order of their table. */
+    public static String cautions(String output) {
+        String unwrapped = output.replaceAll("\\s+", " ");
+        return Stream.of(Caution.values())
+                .filter(caution -> unwrapped.contains(caution.line()))
+                .map(Caution::name)
+                .collect(Collectors.joining(" "));
+    }
+
+    /** No two commands are on adjacent lines, and no paragraph has the commands of two transactions. */
+    public static void assertEachCommandStandsAlone(String output) {
+        assertThat(output).doesNotContainPattern("pulsar-admin .*\n *pulsar-admin ");
+        assertThat(output.split("\n\n", -1))
+                .allSatisfy(paragraph -> assertThat(TRANSACTION
+                                .matcher(paragraph)
+                                .results()
+                                .map(MatchResult::group)
+                                .distinct())
+                        .hasSizeLessThan(2));
     }
 
     /** The rows of a terminal, in which a long command takes several. */

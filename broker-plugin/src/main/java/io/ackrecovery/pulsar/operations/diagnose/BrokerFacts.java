@@ -82,6 +82,7 @@ record BrokerFacts(
      * @param isChecked whether the periodic check for hanging transactions is on and has a result
      * @param old the transactions that the coordinators of this broker have had open for long
      * @param hasSkipped whether a recent skip in this broker outdates the periodic checks of all
+     * @param cautions the lasting ones of the hanging transactions; null from a broker of release 1.6.0 or earlier
      */
     record Transactions(
             int readyCoordinators,
@@ -89,12 +90,13 @@ record BrokerFacts(
             Sample hanging,
             Sample old,
             List<HangingReport.NotKnown> notKnown,
-            boolean hasSkipped) {
+            boolean hasSkipped,
+            @Nullable List<String> cautions) {
 
         static final Transactions NONE = new Transactions(0, false, Sample.NONE, Sample.NONE, List.of());
 
         Transactions(int ready, boolean isChecked, Sample hanging, Sample old, List<HangingReport.NotKnown> notKnown) {
-            this(ready, isChecked, hanging, old, notKnown, false);
+            this(ready, isChecked, hanging, old, notKnown, false, List.of());
         }
     }
 

@@ -12,6 +12,7 @@ import io.ackrecovery.log.TopicNames;
 import io.ackrecovery.log.bookkeeper.Stages;
 import io.ackrecovery.log.internal.loss.CopyFacts;
 import io.ackrecovery.pulsar.logs.SnapshotScans;
+import io.ackrecovery.pulsar.logs.StoredDecisions;
 import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.record.TxnId;
 import java.time.Duration;
@@ -134,9 +135,13 @@ record BrokerSources(
         CompletionStage<Gathered> answers =
                 brokers.askAll(count -> DiagnosisRequests.aboutBroker(onlyCoordinators, caller));
         CompletableFuture<Optional<BookieFacts>> bookies = orEmpty(fromMetadata(() -> BookieFacts.of(broker)));
+        CompletableFuture<List<Long>> decided = onlyCoordinators
+                ? CompletableFuture.completedFuture(List.of())
+                : fromMetadata(() -> StoredDecisions.of(broker).coordinators()).exceptionally(failure -> List.of());
         return orEmpty(partitions(Investigation.COORDINATORS).thenApply(List::size))
                 .thenCompose(coordinators -> bookies.thenCombineAsync(
-                        answers, (listed, gathered) -> ClusterFacts.of(gathered, listed, coordinators), thread));
+                        answers, (listed, gathered) -> ClusterFacts.of(gathered, listed, coordinators), thread))
+                .thenCombine(decided, ClusterFacts::withDecisionsIn);
     }
 
     private static <T> CompletableFuture<Optional<T>> orEmpty(CompletableFuture<T> facts) {

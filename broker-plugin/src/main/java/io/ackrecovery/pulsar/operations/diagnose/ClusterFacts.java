@@ -20,6 +20,7 @@ import java.util.stream.Stream;
  * @param missing see {@link Gathered#missing}
  * @param bookies empty if the metadata store has not answered, like {@code coordinators}
  * @param coordinators the number of configured coordinators
+ * @param decidedCoordinators those of which an operator has ended a transaction, whether they exist or not
  */
 record ClusterFacts(
         List<BrokerFacts> brokers,
@@ -27,23 +28,28 @@ record ClusterFacts(
         Optional<BookieFacts> bookies,
         Optional<Integer> coordinators,
         EmptiedBookies emptied,
-        boolean hasSearched) {
+        boolean hasSearched,
+        List<Long> decidedCoordinators) {
 
     ClusterFacts(
             List<BrokerFacts> brokers,
             SortedMap<String, String> missing,
             Optional<BookieFacts> bookies,
             Optional<Integer> coordinators) {
-        this(brokers, missing, bookies, coordinators, EmptiedBookies.NONE, false);
+        this(brokers, missing, bookies, coordinators, EmptiedBookies.NONE, false, List.of());
     }
 
     ClusterFacts with(EmptiedBookies found) {
-        return new ClusterFacts(brokers, missing, bookies, coordinators, found, true);
+        return new ClusterFacts(brokers, missing, bookies, coordinators, found, true, decidedCoordinators);
     }
 
     /** With the result of a search that an earlier diagnosis has run. */
     ClusterFacts withEarlier(EmptiedBookies found) {
-        return new ClusterFacts(brokers, missing, bookies, coordinators, found, false);
+        return new ClusterFacts(brokers, missing, bookies, coordinators, found, false, decidedCoordinators);
+    }
+
+    ClusterFacts withDecisionsIn(List<Long> decided) {
+        return new ClusterFacts(brokers, missing, bookies, coordinators, emptied, hasSearched, decided);
     }
 
     static ClusterFacts of(Gathered gathered, Optional<BookieFacts> bookies, Optional<Integer> coordinators) {

@@ -67,7 +67,7 @@ record ClusterFindings(ClusterFacts seen) {
                 .forEach(group -> found.add(recoveries(group)));
         found.addAll(new StorageFindings(seen).all());
         held(Cause.TRANSACTION_HANGING, Transactions::hanging, "transaction hangs.", "transactions hang.")
-                .ifPresent(draft -> found.add(draft.step(Advice.toFindHanging())));
+                .ifPresent(draft -> found.add(withCautions(draft).step(Advice.toFindHanging())));
         notKnown().ifPresent(found::add);
         held(
                         Cause.TRANSACTION_RUNNING,
@@ -294,6 +294,15 @@ record ClusterFindings(ClusterFacts seen) {
 
     private Stream<Transactions> transactions() {
         return seen.brokers().stream().map(BrokerFacts::transactions);
+    }
+
+    private Draft withCautions(Draft hanging) {
+        transactions()
+                .flatMap(broker -> Stream.ofNullable(broker.cautions()))
+                .flatMap(List::stream)
+                .distinct()
+                .forEach(hanging::detail);
+        return hanging;
     }
 
     /** The transactions of all brokers without duplicates, the oldest first. */

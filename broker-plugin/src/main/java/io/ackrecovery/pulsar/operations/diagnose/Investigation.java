@@ -220,8 +220,12 @@ final class Investigation {
                 .flatMap(found -> found.facts().transactions().stream())
                 .filter(each -> each.id().equals(id))
                 .findFirst()
-                .orElseGet(() ->
-                        new Known(id, reply == null ? Set.of(Fact.NEVER_ASSIGNED) : Set.of(), null, null, List.of()));
+                .orElseGet(() -> new Known(
+                        id,
+                        reply == null ? Set.of(Fact.NEVER_ASSIGNED, Fact.NO_COORDINATOR) : Set.of(),
+                        null,
+                        null,
+                        List.of()));
         if (known.facts().isEmpty() || known.facts().contains(Fact.RUNNING)) {
             return CompletableFuture.completedFuture(
                     new Transaction(known, coordinator, Set.of(), holds, List.of(), false));

@@ -12,7 +12,10 @@ import io.ackrecovery.pulsar.operations.diagnose.BrokerFacts.Held;
 import io.ackrecovery.pulsar.operations.diagnose.BrokerFacts.Sample;
 import io.ackrecovery.pulsar.operations.hanging.access.CoordinatorAnswer;
 import io.ackrecovery.pulsar.operations.hanging.access.Coordinators;
+import io.ackrecovery.pulsar.operations.hanging.access.Requests;
 import io.ackrecovery.pulsar.runtime.DiagnoseSettings;
+import io.ackrecovery.store.hanging.Ruling;
+import io.ackrecovery.store.internal.Caution;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -133,7 +136,20 @@ record LocalSummary(
                 sample(hanging, report.incomplete()),
                 sample(old, false),
                 report.notKnown(),
-                hasSkipped.test(ready));
+                hasSkipped.test(ready),
+                lastingCautions(report));
+    }
+
+    static List<String> lastingCautions(HangingReport report) {
+        return report.transactions().stream()
+                .map(HangingReport.Hanging::facts)
+                .distinct()
+                .flatMap(facts -> Ruling.of(Requests.facts(facts)).advice().cautions().stream())
+                .filter(Caution::lasts)
+                .distinct()
+                .sorted()
+                .map(Caution::line)
+                .toList();
     }
 
     /** Empty if the transaction has not used a topic. Its beginning is 0 if its first record was skipped. */

@@ -7,6 +7,7 @@ import io.ackrecovery.pulsar.operations.hanging.evidence.TransactionLookup;
 import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.hanging.Ruling;
 import io.ackrecovery.store.internal.Advice;
+import io.ackrecovery.store.internal.EndAdvice;
 import io.ackrecovery.store.internal.TopicAdvice;
 import io.ackrecovery.store.record.TxnId;
 import java.util.ArrayList;
@@ -109,6 +110,7 @@ record TransactionFindings(Observations seen, long now) {
                         "when its client ends it, or at its timeout"
                                 + (timesOutAt == null ? "" : " in " + Draft.span(timesOutAt - now)),
                         timesOutAt)
+                .detail(Advice.BEFORE_ABORT)
                 .step(Advice.toAbort(transaction.known().id()));
     }
 
@@ -194,7 +196,7 @@ record TransactionFindings(Observations seen, long now) {
                     .detail(
                             facts.contains(Fact.NEVER_ASSIGNED)
                                     ? "No coordinator of this Pulsar cluster has assigned its id."
-                                    : "Its coordinator no longer has it. When a later transaction ends here, Pulsar can abort it, even if it was committed.");
+                                    : "Its coordinator no longer has it.");
         }
         return withEnds(draft, transaction);
     }
@@ -221,13 +223,14 @@ record TransactionFindings(Observations seen, long now) {
                     .lasts();
         }
         draft.detail("Decision: " + ruling.outcome() + ". Evidence: " + ruling.reason() + ".");
-        ruling.unexamined().ifPresent(draft::detail);
+        EndAdvice advice = ruling.advice();
+        advice.explanation().forEach(draft::detail);
         List<String> topics = Stream.concat(
                         transaction.holds().stream().map(Hold::topic),
                         listed.stream().filter(each -> !each.deleted()).map(Participant::topic))
                 .toList();
         List<String> commands = ruling.commands(
                 transaction.known().id(), topics, listed.stream().anyMatch(Participant::deleted));
-        return draft.steps(Advice.toEnd(ruling, commands));
+        return draft.steps(new Advice(advice.steps(commands)));
     }
 }

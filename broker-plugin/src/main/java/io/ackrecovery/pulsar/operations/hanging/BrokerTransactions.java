@@ -8,6 +8,7 @@ import io.ackrecovery.admin.hanging.Participant;
 import io.ackrecovery.admin.hanging.RulingView;
 import io.ackrecovery.admin.hanging.SearchProgress;
 import io.ackrecovery.admin.hanging.TransactionRequest;
+import io.ackrecovery.admin.internal.AdvisedRuling;
 import io.ackrecovery.admin.recoveries.Caller;
 import io.ackrecovery.admin.recoveries.Refusal;
 import io.ackrecovery.pulsar.brokers.BrokerDirectory;
@@ -37,7 +38,6 @@ import io.ackrecovery.pulsar.runtime.HangingSettings;
 import io.ackrecovery.store.hanging.Decision;
 import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.hanging.Ruling;
-import io.ackrecovery.store.internal.Advice;
 import io.ackrecovery.store.preview.LossBook;
 import io.ackrecovery.store.record.TxnId;
 import io.ackrecovery.supervisor.policy.Causes;
@@ -66,7 +66,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs the periodic check and the commands for hanging transactions of one broker. Thread-safe; no method blocks. */
-public final class BrokerTransactions implements HangingTransactions, AutoCloseable {
+public final class BrokerTransactions implements HangingTransactions, AdvisedRuling.Source, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(BrokerTransactions.class);
 
@@ -262,26 +262,12 @@ public final class BrokerTransactions implements HangingTransactions, AutoClosea
 
     @Override
     public RulingView rule(List<String> facts) {
-        Ruling ruling = Ruling.of(Requests.facts(facts));
-        return new RulingView(
-                ruling.outcome().toString(),
-                ruling.decision().map(Decision::toString).orElse(null),
-                ruling.reason(),
-                ruling.unexamined().orElse(null),
-                ruling.needsSearch(),
-                view(ruling, Decision.COMMIT),
-                view(ruling, Decision.ABORT),
-                ruling.evidence(),
-                ruling.idMayBeReused());
+        return advise(facts).ruling();
     }
 
-    private static RulingView.End view(Ruling ruling, Decision decision) {
-        Ruling.End end = ruling.end(decision);
-        return new RulingView.End(
-                end.refusal().orElse(null),
-                end.acknowledgements().toString(),
-                end.effect() + " " + Advice.more(ruling.section()),
-                !ruling.offers(decision));
+    @Override
+    public AdvisedRuling advise(List<String> facts) {
+        return RulingViews.of(Ruling.of(Requests.facts(facts)));
     }
 
     @Override

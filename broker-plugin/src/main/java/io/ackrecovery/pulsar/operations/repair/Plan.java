@@ -3,6 +3,7 @@ package io.ackrecovery.pulsar.operations.repair;
 import io.ackrecovery.pulsar.operations.repair.Damage.Kind;
 import io.ackrecovery.pulsar.operations.repair.Damage.Trait;
 import io.ackrecovery.store.internal.Advice;
+import io.ackrecovery.store.internal.Caution;
 import io.ackrecovery.store.internal.RepairAdvice;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -100,6 +101,7 @@ record Plan(List<Damage> damaged) {
         ifAny.accept(each -> each.hasLostSnapshots() && each.hasSegments(), RepairAdvice.LOST_SEGMENTS);
         ifAny.accept(each -> each.kind() == Kind.TOPIC && !each.schemas().isEmpty(), RepairAdvice.LOST_SCHEMAS);
         ifAny.accept(Damage::hasLostPolicies, RepairAdvice.LOST_POLICIES);
+        all.addAll(Caution.lines(new Caution.Repair(damaged.stream().anyMatch(Stage.PROTECT::appliesTo))));
         return all;
     }
 

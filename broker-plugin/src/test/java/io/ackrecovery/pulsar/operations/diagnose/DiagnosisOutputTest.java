@@ -72,7 +72,7 @@ class DiagnosisOutputTest {
         assertThat(diagnosis.findValuesAsText("cause")).contains(TermNames.of(cause));
         Printed.assertIsAsInFile(TermNames.of(cause), output);
         assertThat(output).containsSubsequence("\n  Cause: ", "\n  - ", "\n  More: docs/");
-        assertThat(Printed.rows(output)).isLessThanOrEqualTo(30);
+        assertThat(Printed.rows(output)).isLessThanOrEqualTo(Printed.ROWS);
     }
 
     @Test

@@ -18,7 +18,6 @@ import io.ackrecovery.pulsar.operations.diagnose.TopicFacts.State;
 import io.ackrecovery.pulsar.operations.diagnose.TopicFacts.Subscription;
 import io.ackrecovery.pulsar.operations.hanging.evidence.TransactionLookup;
 import io.ackrecovery.store.hanging.AdminCommands;
-import io.ackrecovery.store.hanging.Decision;
 import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.hanging.Ruling;
 import io.ackrecovery.store.internal.Advice;
@@ -157,7 +156,7 @@ class ExplainerTest {
         assertThat(found.endsAt()).isEqualTo("2026-01-01T15:00:00Z");
         assertThat(found.entries()).isEqualTo(269);
         assertThat(found.endsByItself()).isTrue();
-        assertThat(found.steps().get(0).text()).contains("would lose");
+        assertThat(found.details()).anyMatch(line -> line.contains("would lose"));
         assertThat(commands(found))
                 .containsExactly("pulsar-admin transactions abort-transaction --most-sig-bits 0 --least-sig-bits 17");
         assertThat(cluster.requests).doesNotContain("logs");
@@ -195,11 +194,10 @@ class ExplainerTest {
             Ruling ruling = Ruling.of(EnumSet.of(coordinator, recorded, Fact.MESSAGES_OPEN));
             Finding found = only(cause);
             assertThat(commands(found)).isEqualTo(ruling.commands(ID, List.of(TOPIC), false));
-            assertThat(found.steps())
-                    .filteredOn(step -> step.command() != null)
-                    .allSatisfy(step -> assertThat(step.text())
-                            .contains(ruling.end(step.command().contains("--commit") ? Decision.COMMIT : Decision.ABORT)
-                                    .effect()));
+            assertThat(found.details()).containsSequence(ruling.advice().explanation());
+            assertThat(ruling.offered())
+                    .allSatisfy(end -> assertThat(found.details().toString())
+                            .contains(ruling.advice().effect(end)));
         }
     }
 

@@ -10,6 +10,7 @@ import io.ackrecovery.log.survey.FoundLog;
 import io.ackrecovery.pulsar.operations.repair.Damage.Compacted;
 import io.ackrecovery.pulsar.operations.repair.Damage.Trait;
 import io.ackrecovery.pulsar.operations.repair.LedgerLoss.End;
+import io.ackrecovery.pulsaradmin.Printed;
 import io.ackrecovery.store.internal.RepairAdvice;
 import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
@@ -25,6 +26,7 @@ import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvFileSource;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -214,6 +216,21 @@ class PlanTest {
                         RepairAdvice.forWaitingNamespace("t/n"),
                         TOPIC + " is still damaged.",
                         elsewhere + " is still damaged.");
+    }
+
+    /** The command prints the consequences both in its preview and in its result. */
+    @ParameterizedTest
+    @CsvFileSource(files = "../store-actors/src/test/resources/cautions/losses.csv")
+    void theConsequencesHaveTheCautionsOfALoss(LogKind kind, String cautions) {
+        Damage log = switch (kind) {
+            case PENDING_ACKS -> SUBSCRIPTION;
+            case TRANSACTION_BUFFER -> TOPIC;
+            case COORDINATOR -> COORDINATOR;
+        };
+
+        assertThat(Printed.cautions(
+                        new Plan(List.of(lost(log, HOLES))).consequences().toString()))
+                .isEqualTo(cautions);
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.ackrecovery.admin.hanging.HangingReport;
 import io.ackrecovery.admin.hanging.HangingTransactions;
 import io.ackrecovery.admin.hanging.Participant;
 import io.ackrecovery.admin.hanging.TransactionRequest;
+import io.ackrecovery.admin.internal.AdvisedRuling;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -51,7 +52,8 @@ public record HangingRequests(Optional<HangingTransactions> transactions) {
         List<String> facts = Stream.of(request.parameter(FACTS).split(","))
                 .filter(name -> !name.isEmpty())
                 .toList();
-        return CompletableFuture.completedStage(Answer.ok(here().rule(facts)));
+        return CompletableFuture.completedStage(
+                Answer.ok(here() instanceof AdvisedRuling.Source source ? source.advise(facts) : here().rule(facts)));
     }
 
     public CompletionStage<Answer> search(Request request, String transaction) {

@@ -12,7 +12,9 @@ import io.ackrecovery.admin.hanging.HangingReport;
 import io.ackrecovery.admin.hanging.Participant;
 import io.ackrecovery.admin.hanging.RulingView;
 import io.ackrecovery.admin.hanging.SearchProgress;
+import io.ackrecovery.admin.internal.AdvisedRuling;
 import io.ackrecovery.admin.recoveries.Answer;
+import io.ackrecovery.admin.recoveries.Json;
 import io.ackrecovery.admin.recoveries.Request;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,7 +33,12 @@ class HangingApiTest {
         Description.assertHasFieldsOf("NotKnownTransactions", HangingReport.NotKnown.class);
         Description.assertHasFieldsOf("Participant", Participant.class);
         Description.assertHasFieldsOf("EndPreview", EndPreview.class);
-        Description.assertHasFieldsOf("Ruling", RulingView.class);
+        assertThat(Description.fields("Ruling"))
+                .containsExactlyInAnyOrderElementsOf(() -> Json.tree(
+                                new AdvisedRuling(new RulingView("undecided", null, "", null, false, null, null), null))
+                        .fieldNames());
+        Description.assertHasFieldsOf("Advice", AdvisedRuling.Advice.class);
+        Description.assertHasFieldsOf("AdviceEnd", AdvisedRuling.End.class);
         Description.assertHasFieldsOf("RulingEnd", RulingView.End.class);
         Description.assertHasFieldsOf("SearchProgress", SearchProgress.class);
     }

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -28,12 +29,12 @@ record AuditSteps(ReportText text, Colors paint) {
         printCommands(
                 "Logs without a subscription take up storage.",
                 Advice.BEFORE_DELETE,
-                "delete:",
+                command -> text.command(LABEL.formatted("delete:"), command),
                 logs.stream().map(LogReport::deleteCommand));
         printCommands(
                 "Open transactions keep logs from being trimmed, so their loads take longer.",
                 Advice.BEFORE_ABORT,
-                "abort:",
+                this::printAbort,
                 logs.stream()
                         .map(LogReport::shrinking)
                         .filter(held -> held != null && !hangingIds.contains(held.heldBy()))
@@ -66,14 +67,21 @@ record AuditSteps(ReportText text, Colors paint) {
         return users + " are blocked, now or at the next load.";
     }
 
-    private void printCommands(String effect, String warning, String label, Stream<@Nullable String> commands) {
+    private void printCommands(
+            String effect, String warning, Consumer<String> print, Stream<@Nullable String> commands) {
         List<String> distinct = commands.filter(Objects::nonNull).distinct().toList();
         if (!distinct.isEmpty()) {
             text.sentences("", effect);
             detail("warning:", warning);
-            distinct.forEach(command -> text.command(LABEL.formatted(label), command));
+            distinct.forEach(print);
             end("docs/audit.md#printed-commands");
         }
+    }
+
+    /** Each abort is a decision of its own, so no two of them form a block. */
+    private void printAbort(String command) {
+        detail("remedy:", Advice.IF_NOT_COMMITTING);
+        text.command(LABEL.formatted("abort:"), command);
     }
 
     private void end(String section) {

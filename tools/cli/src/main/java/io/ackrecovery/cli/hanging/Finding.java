@@ -93,6 +93,9 @@ record Finding(
                         absence == Absence.FORGOTTEN || absence == Absence.ERASED
                                 ? Fact.FORGOTTEN
                                 : Fact.NEVER_ASSIGNED));
+        if (absence == Absence.NO_COORDINATOR) {
+            facts.add(Fact.NO_COORDINATOR);
+        }
         ofOperator.map(Fact::ofOperator).ifPresent(facts::add);
         if (facts.contains(Fact.OPERATOR_COMMIT) && facts.removeAll(Set.of(Fact.TIMED_OUT, Fact.ABORTING))) {
             // As a coordinator loads it.

@@ -8,7 +8,7 @@ import java.io.PrintWriter;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -20,6 +20,9 @@ import java.util.stream.Collectors;
 public record HangingTable(PrintWriter out, Colors paint, boolean all) {
 
     private static final int SHORT_LIST = 20;
+
+    /** With more, a transaction and its explanation would not fit on one screen. */
+    private static final int FEW_PARTICIPANTS = 4;
 
     /** Prints nothing if nothing hangs and everything is known. */
     public void print(HangingReport report) {
@@ -33,15 +36,15 @@ public record HangingTable(PrintWriter out, Colors paint, boolean all) {
                 .sorted(Comparator.comparingLong(HangingTransaction::atLeastSeconds)
                         .reversed())
                 .toList();
-        shown(oldest).stream()
+        shown(oldest, SHORT_LIST).stream()
                 .collect(Collectors.groupingBy(HangingTable::explanation, LinkedHashMap::new, Collectors.toList()))
                 .values()
                 .forEach(same -> printCause(text, same));
-        printOmitted(oldest);
+        printOmitted(oldest, SHORT_LIST);
         if (!report.transactions().isEmpty()) {
             out.println("These commands need the plug-in.");
         }
-        list(report.notKnown(), what -> text.sentences("", "Not known: " + what));
+        list(report.notKnown(), SHORT_LIST, what -> text.sentences("", "Not known: " + what));
         if (!report.equals(HangingReport.NONE)) {
             out.println();
         }
@@ -60,46 +63,35 @@ public record HangingTable(PrintWriter out, Colors paint, boolean all) {
 
     /** Equal for transactions that share their explanation. */
     private static List<Object> explanation(HangingTransaction found) {
-        return List.of(
-                found.kind(),
-                found.ruling().reason(),
-                found.ruling().unexamined(),
-                advice(found).text());
+        Ruling ruling = found.ruling();
+        return List.of(found.kind(), ruling.reason(), ruling.advice().explanation(), ruling.section());
     }
 
-    private static Advice advice(HangingTransaction found) {
-        return Advice.toEnd(found.ruling(), found.commands());
-    }
-
+    /** Each transaction has its own paragraph after the explanation, so that no block of commands ends several. */
     private void printCause(ReportText text, List<HangingTransaction> same) {
         text.sentences("", effect(same), paint::bad);
         HangingTransaction first = same.get(0);
         boolean sharesWhy = same.stream().allMatch(found -> found.why().equals(first.why()));
-        for (HangingTransaction found : same) {
-            printTransaction(text, found);
-            if (!sharesWhy) {
-                text.sentences(label("why"), found.why());
-            }
-        }
-        if (same.size() > 1) {
-            out.println("  For each of these:");
-        }
         if (sharesWhy) {
             text.sentences(label("why"), first.why());
         }
         Ruling ruling = first.ruling();
         text.sentences(label("decision"), ruling.outcome().toString());
         text.sentences(label("evidence"), ruling.reason());
-        ruling.unexamined().ifPresent(caveat -> text.sentences(label("note"), caveat));
-        List<Advice.Step> steps = advice(first).steps();
-        for (int step = 0; step < steps.size(); step++) {
-            text.sentences(label("remedy"), steps.get(step).text());
-            for (HangingTransaction found : same) {
-                Optional.ofNullable(advice(found).steps().get(step).command())
-                        .ifPresent(command -> text.command(label("end"), command));
+        ruling.advice().explanation().forEach(paragraph -> text.sentences(label("note"), paragraph));
+        for (HangingTransaction found : same) {
+            out.println();
+            printTransaction(text, found);
+            if (!sharesWhy) {
+                text.sentences(label("why"), found.why());
+            }
+            for (Advice.Step step : found.ruling().advice().steps(found.commands())) {
+                text.sentences(label("remedy"), step.text());
+                text.command(label("end"), Objects.requireNonNull(step.command()));
             }
         }
         text.sentences(label("more"), ruling.section());
+        out.println();
     }
 
     private static String effect(List<HangingTransaction> same) {
@@ -135,6 +127,7 @@ public record HangingTable(PrintWriter out, Colors paint, boolean all) {
                 found.participants().stream()
                         .sorted(Comparator.comparing(one -> !one.state().fails()))
                         .toList(),
+                FEW_PARTICIPANTS,
                 one -> text.sentences(label(one.state().name()), one.participant() + ": " + one.detail()));
         if (found.coordinatorEntry() != null) {
             text.sentences(
@@ -154,18 +147,18 @@ public record HangingTable(PrintWriter out, Colors paint, boolean all) {
         return "    %-11s ".formatted(what + ":");
     }
 
-    private <T> void list(List<T> items, Consumer<T> print) {
-        shown(items).forEach(print);
-        printOmitted(items);
+    private <T> void list(List<T> items, int max, Consumer<T> print) {
+        shown(items, max).forEach(print);
+        printOmitted(items, max);
     }
 
-    private <T> List<T> shown(List<T> items) {
-        return all ? items : items.subList(0, Math.min(items.size(), SHORT_LIST));
+    private <T> List<T> shown(List<T> items, int max) {
+        return all ? items : items.subList(0, Math.min(items.size(), max));
     }
 
-    private void printOmitted(List<?> items) {
-        if (!all && items.size() > SHORT_LIST) {
-            out.printf("... and %d more (use --all to list them)%n", items.size() - SHORT_LIST);
+    private void printOmitted(List<?> items, int max) {
+        if (!all && items.size() > max) {
+            out.printf("... and %d more (use --all to list them)%n", items.size() - max);
         }
     }
 }

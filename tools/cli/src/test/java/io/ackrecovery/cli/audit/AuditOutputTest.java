@@ -8,12 +8,14 @@ import io.ackrecovery.cli.hanging.HangingReport;
 import io.ackrecovery.cli.hanging.HangingTransaction;
 import io.ackrecovery.cli.hanging.ParticipantReport;
 import io.ackrecovery.cli.internal.ReportText;
+import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.bookkeeper.SnapshotDamage;
 import io.ackrecovery.log.internal.loss.EmptiedBookies;
 import io.ackrecovery.log.survey.LogFilter;
 import io.ackrecovery.store.hanging.Fact;
 import io.ackrecovery.store.hanging.HangingKind;
 import io.ackrecovery.store.hanging.Ruling;
+import io.ackrecovery.store.internal.Caution;
 import io.ackrecovery.store.internal.StockRisk;
 import io.ackrecovery.store.record.TxnId;
 import java.io.IOException;
@@ -25,13 +27,19 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvFileSource;
 
 /** What {@code audit} prints in a terminal for each kind of finding. */
 class AuditOutputTest {
 
     private static final String TOPIC = "persistent://shop/live/orders";
+    private static final String TABLES = "../../store-actors/src/test/resources/cautions/";
+    private static final BookieStates WRITABLE = new BookieStates(3, 0, 0);
     private static final LogReport HEALTHY = log(Kind.subscription, "billing", null, null);
 
     @Test
@@ -76,8 +84,53 @@ class AuditOutputTest {
 
     @Test
     void transactionsWithOneCauseShareTheirExplanation() throws IOException {
-        Set<Fact> facts = Set.of(Fact.NEVER_ASSIGNED, Fact.MESSAGES_OPEN);
-        List<HangingTransaction> both = Stream.of(new TxnId(0, 900), new TxnId(0, 901))
+        compare("hanging", Set.of(), hanging(2, "never_assigned messages_open"), EmptiedBookies.NONE, HEALTHY);
+    }
+
+    @ParameterizedTest
+    @CsvFileSource(files = TABLES + "ends.csv")
+    void anEndFollowsItsCautions(String end, String facts, String cautions) {
+        String one = print(Set.of(), hanging(1, facts), EmptiedBookies.NONE, WRITABLE, HEALTHY);
+        String five = print(Set.of(), hanging(5, facts), EmptiedBookies.NONE, WRITABLE, HEALTHY);
+
+        assertThat(cautionsBefore("pulsar-admin ack-recovery end-", five)).isEqualTo(cautions);
+        assertThat(five.split("\n\n", -1))
+                .filteredOn(paragraph -> paragraph.contains("pulsar-admin ack-recovery end-"))
+                .hasSize(5);
+        String finding = one.substring(one.indexOf("Consumers of"), one.indexOf("These commands need"));
+        assertThat(finding.lines()
+                        .mapToInt(line -> 1 + Math.max(0, line.length() - 1) / 100)
+                        .sum())
+                .isLessThanOrEqualTo(40);
+    }
+
+    @ParameterizedTest
+    @CsvFileSource(files = TABLES + "losses.csv")
+    void aSkipFollowsItsCautions(LogKind kind, String cautions) {
+        LogReport stops = switch (kind) {
+            case PENDING_ACKS -> log(Kind.subscription, "billing", lost(52), null);
+            case TRANSACTION_BUFFER -> log(Kind.topic, null, lost(52), null);
+            case COORDINATOR -> log(Kind.coordinator, null, lost(52), null);
+        };
+        String output = print(Set.of(), HangingReport.NONE, EmptiedBookies.NONE, WRITABLE, stops);
+
+        assertThat(cautionsBefore("pulsar-admin ack-recovery skip", output)).isEqualTo(cautions);
+    }
+
+    private static String cautionsBefore(String command, String output) {
+        String unwrapped = output.substring(0, output.indexOf(command)).replaceAll("\\s+", " ");
+        return Stream.of(Caution.values())
+                .filter(caution -> unwrapped.contains(caution.line()))
+                .map(Caution::name)
+                .collect(Collectors.joining(" "));
+    }
+
+    private static HangingReport hanging(int count, String names) {
+        Set<Fact> facts = Stream.of(names.split(" ", -1))
+                .map(name -> Fact.named(name).orElseThrow())
+                .collect(Collectors.toSet());
+        List<HangingTransaction> all = IntStream.range(0, count)
+                .mapToObj(index -> new TxnId(0, 900L + index))
                 .map(id -> new HangingTransaction(
                         id.toString(),
                         HangingKind.UNKNOWN_TO_COORDINATOR,
@@ -91,7 +144,7 @@ class AuditOutputTest {
                         Ruling.of(facts).commands(id, List.of(TOPIC), false),
                         Fact.names(facts)))
                 .toList();
-        compare("hanging", Set.of(), new HangingReport(both, List.of()), EmptiedBookies.NONE, HEALTHY);
+        return new HangingReport(all, List.of());
     }
 
     private static CauseReport lost(long ledger, String... toRepair) {
@@ -109,7 +162,9 @@ class AuditOutputTest {
             Kind kind, String subscription, CauseReport cause, SnapshotReport snapshot, String... onStock) {
         LogVerdict verdict = cause == null ? LogVerdict.LOADS : LogVerdict.STOPS;
         return new LogReport(
-                "shop/live/persistent/orders-" + subscription + "__transaction_pending_ack",
+                kind == Kind.coordinator
+                        ? LogKind.logOfCoordinator(0)
+                        : "shop/live/persistent/orders-" + subscription + "__transaction_pending_ack",
                 kind,
                 TOPIC,
                 subscription,
@@ -142,7 +197,7 @@ class AuditOutputTest {
     private static void compare(
             String name, Set<String> bookies, HangingReport hanging, EmptiedBookies emptied, LogReport... logs)
             throws IOException {
-        compare(name, bookies, hanging, emptied, new BookieStates(3, 0, 0), logs);
+        compare(name, bookies, hanging, emptied, WRITABLE, logs);
     }
 
     private static void compare(
@@ -153,6 +208,20 @@ class AuditOutputTest {
             BookieStates states,
             LogReport... logs)
             throws IOException {
+        String text = print(bookies, hanging, emptied, states, logs);
+        Path file = Path.of("src/test/resources/findings/audit-" + name + ".txt");
+        if (Boolean.getBoolean("findings.update")) {
+            Files.writeString(file, text);
+        }
+        assertThat(file).hasContent(text);
+    }
+
+    private static String print(
+            Set<String> bookies,
+            HangingReport hanging,
+            EmptiedBookies emptied,
+            BookieStates states,
+            LogReport... logs) {
         StringWriter text = new StringWriter();
         new AuditTable(new ReportText(new PrintWriter(text), 100), Colors.NONE, false)
                 .print(AuditReport.of(
@@ -166,10 +235,6 @@ class AuditOutputTest {
                         hanging,
                         emptied,
                         states));
-        Path file = Path.of("src/test/resources/findings/audit-" + name + ".txt");
-        if (Boolean.getBoolean("findings.update")) {
-            Files.writeString(file, text.toString());
-        }
-        assertThat(file).hasContent(text.toString());
+        return text.toString();
     }
 }

@@ -14,11 +14,11 @@ public sealed interface CoordinatorAnswer {
         if (this instanceof Here here) {
             return Set.of(Fact.ofCoordinator(here.status(), inDoubt, !here.isRunning(now)));
         }
-        return this instanceof Forgotten forgotten ? Set.of(forgotten.how()) : Set.of();
+        return this instanceof Forgotten forgotten ? forgotten.facts() : Set.of();
     }
 
     default boolean isUnassigned() {
-        return this instanceof Forgotten absent && absent.how() == Fact.NEVER_ASSIGNED;
+        return this instanceof Forgotten absent && absent.facts().contains(Fact.NEVER_ASSIGNED);
     }
 
     /** A coordinator in this broker has the transaction. */
@@ -44,7 +44,11 @@ public sealed interface CoordinatorAnswer {
     /** The coordinator is ready and does not have the transaction, or does not exist. */
     record Forgotten(Fact how, TransactionCounter counter) implements CoordinatorAnswer {
 
-        public static final Forgotten NO_COORDINATOR = new Forgotten(Fact.NEVER_ASSIGNED, new TransactionCounter(-1));
+        public static final Forgotten NO_COORDINATOR = new Forgotten(Fact.NO_COORDINATOR, new TransactionCounter(-1));
+
+        public Set<Fact> facts() {
+            return how == Fact.NO_COORDINATOR ? Set.of(Fact.NEVER_ASSIGNED, how) : Set.of(how);
+        }
     }
 
     record NotKnown(String reason) implements CoordinatorAnswer {}

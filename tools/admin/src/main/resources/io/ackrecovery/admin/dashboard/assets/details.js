@@ -1,6 +1,6 @@
 // The dialog with the details of a recovery and its commands.
 
-import {IS_BROKER} from "./finding.js";
+import {element, IS_BROKER, lasting, paragraphs} from "./finding.js";
 import {fullName, item, number, phase, plural, progressText, shortCause, shortName, timeLeft, waiting} from "./format.js";
 import {historyItem} from "./history.js";
 import {command, request} from "./requests.js";
@@ -19,6 +19,7 @@ export class Details {
   #access;
   #recovery = null;
   #preview = null;
+  #cautions = new Set();
 
   /**
    * @param access see command() in requests.js
@@ -37,6 +38,8 @@ export class Details {
   open(recovery) {
     this.#showMessage("");
     this.#clearPreview();
+    this.#cautions.clear();
+    this.#showCautions([]);
     this.#show(recovery);
     byId("details-gaps").replaceChildren();
     byId("close-recovery").hidden = true;
@@ -95,9 +98,25 @@ export class Details {
     if (ok && key === this.#recovery.key) {
       byId("details-gaps").replaceChildren(...body.gaps.map((gap) => item(gapText(gap))));
       byId("close-recovery").hidden = body.closable === false;
-      this.#showInDoubt(body.inDoubt);
       this.#showHistory(body.history);
+      // The buttons act at once, so their cautions must be there first.
+      const cautions = body.inDoubt.length > 0 && body.kind === "transaction_coordinator" ? await this.#cautionsOfDoubts() : [];
+      if (key === this.#recovery.key) {
+        this.#showCautions(cautions);
+        this.#showInDoubt(body.inDoubt);
+      }
     }
+  }
+
+  async #cautionsOfDoubts() {
+    const {ok, body} = await request(this.#access, "GET", "api/v1/ruling?facts=in_doubt");
+    return ok && body.advice ? body.advice.commit.cautions : [];
+  }
+
+  /** A caution stays until the dialog is closed, because it outlasts the skip and the last transaction in doubt. */
+  #showCautions(more) {
+    more.forEach((caution) => this.#cautions.add(caution));
+    byId("details-cautions").replaceChildren(...paragraphs([...this.#cautions]));
   }
 
   #showInDoubt(transactions) {
@@ -135,7 +154,7 @@ export class Details {
     this.#showMessage("");
     this.#preview = body;
     byId("preview-gap").textContent = body.gap === null ? body.lastCause : gapText(body.gap);
-    byId("preview-notes").replaceChildren(...body.notes.map(item));
+    byId("preview-notes").replaceChildren(...body.notes.map((note) => element("li", ...paragraphs([note]))));
     byId("preview-transactions-section").hidden = body.gap === null || body.gap.where === "snapshot";
     byId("preview-transactions").hidden = body.transactionCount === 0;
     byId("preview-transactions-title").textContent =
@@ -159,9 +178,10 @@ export class Details {
   }
 
   async #skip() {
-    const consent = {preview: this.#preview.preview};
-    if (await this.#command("skip", consent, "Accepted: the recovery continues without the lost data.")) {
+    const {preview, notes} = this.#preview;
+    if (await this.#command("skip", {preview}, "Accepted: the recovery continues without the lost data.")) {
       this.#clearPreview();
+      this.#showCautions(lasting(notes));
     }
   }
 

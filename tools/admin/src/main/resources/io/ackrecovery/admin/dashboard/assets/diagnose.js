@@ -24,9 +24,23 @@ function explanation(same, details, buttons = () => []) {
     ...[...links].map((line) => link(line.slice(MORE.length)))];
 }
 
+/** Each transaction has its own commands after the explanation, so that no block of them ends several. */
+function transactions(same, shared) {
+  const headlines = [...new Set(same.map((found) => found.summary))].map((summary) => element("h3", summary));
+  const common = same.map((found) => ({...found, steps: found.steps.filter(({command}) => !command)}));
+  const own = (found) => [element("h4", `Transaction ${found.transaction}`),
+    ...paragraphs(withoutLink(found.details).filter((line) => !shared.includes(line))),
+    element("ul", ...found.steps.filter(({command}) => command).map(({text, command}) => step(text, [command])))];
+  return element("article", ...headlines, ...explanation(common, [`For each of the ${same.length} transactions below:`, ...shared]),
+    ...same.flatMap(own));
+}
+
 function block(same) {
   const where = same[0].scope === "cluster" ? "In the Pulsar cluster: " : "";
   const shared = same[0].details.filter((line) => same.every((found) => found.details.includes(line)));
+  if (same.length > 1 && same[0].transaction && same[0].steps.some(({command}) => command)) {
+    return transactions(same, shared);
+  }
   const own = groups(same, (found) => found.summary).flatMap((alike) => [element("h3", where + alike[0].summary),
     ...paragraphs(alike.flatMap((found) => withoutLink(found.details)).filter((line) => !shared.includes(line)))]);
   return element("article", ...own, ...explanation(same, same.length > 1 ? ["For each of these:", ...shared] : shared));

@@ -13,6 +13,9 @@ export function element(tag, ...children) {
 
 const CAUTION = /(Lasting caution:|Caution:)(?= )/;
 
+/** The texts that still hold after their step, and that its result repeats. */
+export const lasting = (texts) => texts.filter((text) => text.startsWith("Lasting caution: "));
+
 /** Each caution begins a paragraph, with its label in bold. */
 export const paragraphs = (lines) => lines.flatMap((line) => {
   const [first, ...cautions] = line.split(CAUTION);

@@ -1,6 +1,6 @@
 // The hanging transactions of one broker or all, with the commands that end them.
 
-import {element, groups, link, MORE, paragraphs, step} from "./finding.js";
+import {element, groups, link, paragraphs, step} from "./finding.js";
 import {plural, shortName, span, topicName} from "./format.js";
 import {request} from "./requests.js";
 import {addMissing, missingText, reportUrl} from "./scope.js";
@@ -29,37 +29,33 @@ function effect(same) {
   return topics.length > 0 ? `Consumers of ${who} are blocked.` : `Acknowledgements of ${who} stay pending.`;
 }
 
-function condition({decision, outcome, commands}, end) {
-  // A command lacks --yes if the id may belong to two transactions.
-  if (!commands[0].endsWith(" --yes")) {
-    return "Both ends may be wrong. Check in the application which client has sent the open messages. This command is only a preview.";
-  }
-  if (decision === null) {
-    return `If you know that it was ${end === "commit" ? "" : "not "}committed, ${end} it.`;
-  }
-  return outcome === "conflict" ? "Its records contradict each other, and only this end is allowed. Check in the application first." : "End it.";
+/** The broker has the words for a ruling. If it does not answer with them, the report's warnings stand in. */
+async function adviceFor(access, {facts, warnings}) {
+  const {ok, body} = facts?.length > 0 ? await request(access, "GET", `api/v1/ruling?facts=${facts.join(",")}`) : {ok: false};
+  const preview = (end) => ({action: `Read the preview before you ${end} it. That cannot be undone.`});
+  return (ok && body.advice)
+    || {explanation: warnings ?? [], commit: preview("commit"), abort: preview("abort"), section: "docs/hanging.md#find-and-end-them"};
 }
 
-function transactionLines({transaction, kind, participants, node, index}) {
+/** Each transaction has its own commands, so that no block of them ends several. */
+function transactionItem({transaction, kind, participants, commands, node, index}, advice) {
   const age = element("span");
   age.dataset.index = index;
-  return [element("p", `${transaction}${node ? ` on ${node}` : ""} ${KINDS[kind] ?? kind}`, age),
-    ...paragraphs(participants.map((each) => `${topicName(each)}${each.subscription === null ? "" : `, subscription ${each.subscription}`}: ${each.state}`))];
+  return element("li", element("p", element("b", transaction), `${node ? ` on ${node}` : ""} ${KINDS[kind] ?? kind}`, age),
+    ...paragraphs(participants.map((each) => `${topicName(each)}${each.subscription === null ? "" : `, subscription ${each.subscription}`}: ${each.state}`)),
+    element("ul", ...commands.map((command) => step(advice[command.includes(" --commit") ? "commit" : "abort"].action, [command]))));
 }
 
-/** Transactions with the same facts. If the broker does not say what each end costs, their warnings stand in for that. */
+/** Transactions with the same facts share their explanation. */
 async function causeItem(access, same) {
   const [first] = same;
-  const {ok, body: ruling} = first.facts?.length > 0 ? await request(access, "GET", `api/v1/ruling?facts=${first.facts.join(",")}`) : {ok: false};
-  const costAndLink = (end) => (ok ? ruling[end].effect : "Read its cost in the preview first.").split(` ${MORE}`);
-  const endOf = (command) => (command.includes(" --commit") ? "commit" : "abort");
-  const steps = groups(same.flatMap((each) => each.commands), endOf)
-    .map((commands) => step(`${condition(first, endOf(commands[0]))} ${costAndLink(endOf(commands[0]))[0]}`, commands));
-  return element("li", element("b", effect(same)), ...same.flatMap(transactionLines),
-    ...paragraphs([first.reason && `Decision: ${first.outcome}. Evidence: ${first.reason}.`, ...(ok ? [ruling.unexamined] : first.warnings ?? [])].filter(Boolean)),
-    element("p", steps.length > 0 ? "An end cannot be undone. Without --yes, a command shows what it would do." : "No end is safe now."),
-    element("ul", ...steps),
-    link(costAndLink("commit")[1] ?? "docs/hanging.md#find-and-end-them"));
+  const advice = await adviceFor(access, first);
+  const transactions = element("ul", ...same.map((each) => transactionItem(each, advice)));
+  transactions.className = "plain";
+  return element("li", element("b", effect(same)),
+    ...paragraphs([first.reason && `Decision: ${first.outcome}. Evidence: ${first.reason}.`, ...advice.explanation].filter(Boolean)),
+    link(advice.section),
+    transactions);
 }
 
 function notes({count, transactions, notKnown, incomplete, missing}) {

@@ -1,9 +1,11 @@
-package io.ackrecovery.store.hanging;
+package io.ackrecovery.store.internal;
 
+import io.ackrecovery.store.hanging.Decision;
+import io.ackrecovery.store.hanging.Fact;
 import java.util.Set;
 
 /** What a scalable coordinator has recorded under an id. Of answers from different times, the first here counts. */
-enum ScalableState {
+public enum ScalableState {
     COMMITTED("has recorded its commit"),
     ABORTED("has recorded its abort"),
     OPEN("has it open until its client or its timeout ends it"),
@@ -29,16 +31,16 @@ enum ScalableState {
         return facts.contains(Fact.SCALABLE_UNKNOWN) ? UNKNOWN : NOT_ASSIGNED;
     }
 
-    boolean confirms(Decision end) {
+    public boolean confirms(Decision end) {
         return this == (end == Decision.COMMIT ? COMMITTED : ABORTED);
     }
 
     /** The client of an open transaction can still decide against either end. */
-    boolean opposes(Decision end) {
+    public boolean opposes(Decision end) {
         return this == OPEN || this == (end == Decision.COMMIT ? ABORTED : COMMITTED);
     }
 
-    String clause() {
+    public String clause() {
         return "its scalable coordinator " + predicate;
     }
 }

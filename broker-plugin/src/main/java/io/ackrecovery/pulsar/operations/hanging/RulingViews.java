@@ -1,0 +1,53 @@
+package io.ackrecovery.pulsar.operations.hanging;
+
+import io.ackrecovery.admin.hanging.RulingView;
+import io.ackrecovery.admin.internal.AdvisedRuling;
+import io.ackrecovery.store.hanging.Decision;
+import io.ackrecovery.store.hanging.Ruling;
+import io.ackrecovery.store.internal.Advice;
+import io.ackrecovery.store.internal.Caution;
+import io.ackrecovery.store.internal.EndAdvice;
+import java.util.List;
+
+/** Turns a {@link Ruling} into the answer of the admin API, from which pulsar-admin and the dashboard take their words. */
+final class RulingViews {
+
+    private RulingViews() {}
+
+    static AdvisedRuling of(Ruling ruling) {
+        EndAdvice advice = ruling.advice();
+        return new AdvisedRuling(
+                new RulingView(
+                        ruling.outcome().toString(),
+                        ruling.decision().map(Decision::toString).orElse(null),
+                        ruling.reason(),
+                        ruling.unexamined().orElse(null),
+                        ruling.needsSearch(),
+                        view(ruling, Decision.COMMIT),
+                        view(ruling, Decision.ABORT),
+                        ruling.evidence(),
+                        ruling.idMayBeReused()),
+                new AdvisedRuling.Advice(
+                        advice.explanation(),
+                        advice.notes(),
+                        view(advice, Decision.COMMIT),
+                        view(advice, Decision.ABORT),
+                        advice.section()));
+    }
+
+    private static RulingView.End view(Ruling ruling, Decision decision) {
+        Ruling.End end = ruling.end(decision);
+        return new RulingView.End(
+                end.refusal().orElse(null),
+                end.acknowledgements().toString(),
+                end.effect() + " " + Advice.more(ruling.section()),
+                !ruling.offers(decision));
+    }
+
+    private static AdvisedRuling.End view(EndAdvice advice, Decision decision) {
+        return new AdvisedRuling.End(
+                advice.action(decision),
+                advice.effect(decision),
+                advice.cautions(List.of(decision)).stream().map(Caution::line).toList());
+    }
+}

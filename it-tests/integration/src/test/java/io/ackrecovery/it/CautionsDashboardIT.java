@@ -1,0 +1,227 @@
+package io.ackrecovery.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ackrecovery.it.support.Accessibility;
+import io.ackrecovery.it.support.BrokerCluster;
+import io.ackrecovery.it.support.Browser;
+import io.ackrecovery.it.support.Coordinators;
+import io.ackrecovery.it.support.HangingCases;
+import io.ackrecovery.it.support.HangingResource;
+import io.ackrecovery.it.support.Pause;
+import io.ackrecovery.it.support.RecoveryResource;
+import io.ackrecovery.it.support.RunningBroker;
+import io.ackrecovery.log.LogKind;
+import io.ackrecovery.store.hanging.Fact;
+import io.ackrecovery.store.hanging.Ruling;
+import io.ackrecovery.store.internal.Caution;
+import io.ackrecovery.store.record.TxnId;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.pulsar.client.api.transaction.Transaction;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvFileSource;
+
+/** The cautions on the dashboard, in a real browser. */
+@Tag("long")
+@Timeout(value = 4, unit = TimeUnit.MINUTES)
+class CautionsDashboardIT {
+
+    private static final String TABLES = "../../store-actors/src/test/resources/cautions/";
+    private static final String NAMESPACE = "persistent://public/default/";
+    private static final Duration HOUR = Duration.ofHours(1);
+
+    private static BrokerCluster cluster;
+    private static RunningBroker broker;
+    private static Browser browser;
+
+    @BeforeAll
+    static void start() throws Exception {
+        assumeTrue(Browser.isInstalled(), "chromium and chromium-driver are not installed");
+        cluster = new BrokerCluster();
+        broker = cluster.run(BrokerCluster.OURS, HangingResource::configure);
+        browser = Browser.start();
+        browser.show(1366, 768, false);
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        if (browser != null) {
+            browser.close();
+            broker.close();
+            cluster.close();
+        }
+    }
+
+    /** Only the list of transactions is made up. The page asks the real broker what follows from their facts. */
+    @ParameterizedTest
+    @CsvFileSource(files = TABLES + "ends.csv")
+    void anEndFollowsItsCautions(String end, String names, String cautions) {
+        List<String> facts = List.of(names.split(" ", -1));
+        Ruling ruling = Ruling.of(
+                facts.stream().map(name -> Fact.named(name).orElseThrow()).collect(Collectors.toSet()));
+        List<?> transactions = Stream.of(new TxnId(0, 900), new TxnId(0, 901))
+                .map(id -> Map.of(
+                        "transaction",
+                        id.toString(),
+                        "kind",
+                        "overdue",
+                        "ageInMillis",
+                        0,
+                        "facts",
+                        facts,
+                        "participants",
+                        List.of(),
+                        "commands",
+                        ruling.commands(id, List.of(NAMESPACE + "orders"), false)))
+                .toList();
+        open();
+        browser.script("""
+                const real = fetch;
+                const report = JSON.stringify({count: 2, notKnown: [], transactions: %s});
+                window.fetch = (url, options) => (/hanging/.test(url) ? Promise.resolve(new Response(report)) : real(url, options));
+                import("./assets/hanging.js").then((page) => page.watchHanging({headers: () => ({})}));
+                """.formatted(new ObjectMapper().valueToTree(transactions)));
+        Pause.until(() -> browser.text("#hanging").contains("'(0,901)'"));
+
+        String shown = browser.text("#hanging");
+        assertThat(cautions(shown.substring(0, shown.indexOf("pulsar-admin ack-recovery end-"))))
+                .isEqualTo(cautions);
+        assertEachStepHasOneTransaction("#hanging");
+    }
+
+    @ParameterizedTest
+    @CsvFileSource(files = TABLES + "losses.csv")
+    void aSkipFollowsItsCautionsAndRepeatsThem(LogKind kind, String cautions) throws Exception {
+        loseLedger(kind);
+        open();
+        Pause.until(() -> browser.text("#health").contains("has stopped"));
+        browser.script("document.querySelectorAll('#health details').forEach((each) => { each.open = true; })");
+
+        String finding = browser.text("#health details");
+        assertThat(cautions(finding.substring(0, finding.indexOf("Preview the skip"))))
+                .isEqualTo(cautions);
+
+        Pause.until(() -> browser.text("#scroll").contains("stopped"));
+        browser.click("#health details li p button");
+        Pause.until(() -> !browser.text("#preview-notes").isEmpty());
+        assertThat(cautions(browser.text("#preview-notes"))).isEqualTo(cautions);
+
+        browser.click("#consent");
+        browser.click("#confirm-skip");
+        Pause.until(() -> browser.text("#message").startsWith("Accepted"));
+        assertThat(cautions(browser.text("#details"))).isEqualTo(cautions);
+        Pause.until(() -> browser.text("#details-phase").contains("recovered"));
+        if (kind == LogKind.COORDINATOR) {
+            assertDoubtsKeepTheirCautions();
+        }
+    }
+
+    private static void assertDoubtsKeepTheirCautions() throws Exception {
+        Pause.until(() -> browser.text("#details-doubt").contains("Commit"));
+        browser.screenshot(Path.of("target/screenshots/cautions-after-skip.png"));
+        assertThat(Accessibility.violations(browser)).isEmpty();
+
+        // An operator who comes later has not seen the skip.
+        open();
+        Pause.until(() -> browser.text("#scroll").contains("coordinator"));
+        browser.script(
+                "[...document.querySelectorAll('#scroll .row')].find((row) => row.innerText.includes('coordinator')).click()");
+        Pause.until(() -> browser.text("#details-doubt").contains("Commit"));
+        assertThat(cautions(browser.text("#details"))).isEqualTo("STOP_CLIENTS NO_STOCK_BROKER");
+
+        browser.click("#details-doubt button");
+        Pause.until(() -> browser.text("#message").contains("has ended"));
+        assertThat(cautions(browser.text("#details"))).isEqualTo("STOP_CLIENTS NO_STOCK_BROKER");
+    }
+
+    @Test
+    void theDiagnosisOfATopicGivesEachTransactionItsOwnCommands() throws Exception {
+        String topic = NAMESPACE + "foreign";
+        HangingCases cases = new HangingCases(broker);
+        for (int i = 0; i < 2; i++) {
+            Transaction transaction = cases.send(topic, HOUR);
+            cases.failOver(transaction, 5, 0);
+            broker.client().produce(topic, transaction, 2, 1);
+        }
+        open();
+        browser.click("#diagnose");
+        browser.type("#diagnose-topic", topic + "\n");
+        Pause.until(() -> browser.text("#diagnose-result").contains("end-transaction"));
+        browser.screenshot(Path.of("target/screenshots/cautions-diagnosis.png"));
+
+        assertThat(browser.text("#diagnose-result"))
+                .containsOnlyOnce(Caution.DO_NOT_ADD_COORDINATOR.line())
+                .containsSubsequence(
+                        Caution.DO_NOT_ADD_COORDINATOR.line(), "--commit", "--abort", "--commit", "--abort");
+        assertEachStepHasOneTransaction("#diagnose-result");
+        assertThat(Accessibility.violations(browser)).isEmpty();
+        broker.unload(topic);
+    }
+
+    private static void loseLedger(LogKind kind) throws Exception {
+        String topic = NAMESPACE + kind;
+        switch (kind) {
+            case PENDING_ACKS -> {
+                broker.writeDamagedLog(topic);
+                broker.unload(topic);
+                broker.broker().getAdminClient().topics().getSubscriptions(topic);
+            }
+            case TRANSACTION_BUFFER -> {
+                Transaction open = new HangingCases(broker).send(topic, HOUR);
+                long lost = Collections.max(broker.ledgersOf(topic));
+                broker.unload(topic);
+                broker.client().produce(topic, 1);
+                broker.unload(topic);
+                broker.broker().getBookKeeperClient().deleteLedger(lost);
+                broker.broker().getAdminClient().topics().getSubscriptions(topic);
+                open.abort();
+            }
+            case COORDINATOR -> {
+                Coordinators coordinators = Coordinators.of(broker.broker());
+                new HangingCases(broker).send(topic, HOUR);
+                coordinators.unload(0);
+                coordinators.loadEventually(0);
+                coordinators.commit(coordinators.begin(0));
+                long lost = Collections.max(coordinators.ledgers(0));
+                coordinators.unload(0);
+                broker.broker().getBookKeeperClient().deleteLedger(lost);
+                coordinators.connect(0);
+                new RecoveryResource(broker, Coordinators.log(0)).await("stopped");
+            }
+        }
+    }
+
+    private static void open() {
+        browser.open(broker.api() + "/");
+        Pause.until(() -> browser.text("#live").equals("live"));
+    }
+
+    private static void assertEachStepHasOneTransaction(String section) {
+        assertThat(browser.script("""
+                        const steps = new Set([...document.querySelectorAll('%s .command')].map((each) => each.closest('ul')));
+                        return [...steps].map((each) => new Set(each.innerText.match(/--transaction \\S+/g)).size)
+                        """.formatted(section))).hasToString("[1,1]");
+    }
+
+    private static String cautions(String text) {
+        String unwrapped = text.replaceAll("\\s+", " ");
+        return Stream.of(Caution.values())
+                .filter(caution -> unwrapped.contains(caution.line()))
+                .map(Caution::name)
+                .collect(Collectors.joining(" "));
+    }
+}

@@ -1,0 +1,68 @@
+package io.ackrecovery.pulsaradmin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.apache.pulsar.client.admin.PulsarAdminException;
+
+/** Recognizes the cautions among a broker's texts by their labels. Their words come only from the broker. */
+final class Cautions {
+
+    /** A broker of release 1.6.0 or earlier does not say which of its cautions hold after a step. */
+    static final String NOT_KNOWN =
+            "This broker does not say what to avoid now. Start no client with transactions before you have read docs/hanging.md.";
+
+    private static final String PLAIN = "Caution: ";
+    private static final String LASTING = "Lasting caution: ";
+    private static final Pattern BEFORE_LABEL = Pattern.compile(" (?=" + PLAIN + "|" + LASTING + ")");
+
+    private Cautions() {}
+
+    /** The texts that the result of a step must repeat. */
+    static List<String> lasting(JsonNode texts) {
+        return Output.elements(texts).stream()
+                .map(JsonNode::asText)
+                .filter(text -> text.startsWith(LASTING))
+                .toList();
+    }
+
+    /** What holds while this recovery has transactions in doubt, and after their end. */
+    static List<String> ofDoubts(BrokerApi api, JsonNode recovery) throws Exception {
+        if (!recovery.path("kind").asText().equals("transaction_coordinator")) {
+            return List.of();
+        }
+        try {
+            RulingText ruling = new RulingText(api.ruling(Set.of("in_doubt")));
+            return ruling.hasAdvice() ? ruling.lasting(EndHanging.COMMIT) : List.of(NOT_KNOWN);
+        } catch (PulsarAdminException noRuling) {
+            // The commands for transactions in doubt also work on a broker without the tools for hanging ones.
+            return List.of(NOT_KNOWN);
+        }
+    }
+
+    /** The command for a transaction in doubt acts at once, so the list of those must have its cautions. */
+    static void printForDoubts(BrokerApi api, List<JsonNode> recoveries, Output out) throws Exception {
+        Set<String> cautions = new LinkedHashSet<>();
+        for (JsonNode recovery : recoveries) {
+            if (!out.json() && !recovery.path("inDoubt").isEmpty()) {
+                cautions.addAll(ofDoubts(api, recovery));
+            }
+        }
+        cautions.forEach(out::note);
+    }
+
+    /** Ends a list of transactions, which can have pushed their explanation off the screen. */
+    static void remind(Output out, List<String> explanation) {
+        out.note("");
+        if (explanation.stream().anyMatch(text -> text.startsWith(PLAIN) || text.startsWith(LASTING))) {
+            out.note("  Before you end any of these transactions, read the cautions above them.");
+        }
+    }
+
+    /** Begins a paragraph at each caution. */
+    static List<String> paragraphs(String text) {
+        return List.of(BEFORE_LABEL.split(text, -1));
+    }
+}
