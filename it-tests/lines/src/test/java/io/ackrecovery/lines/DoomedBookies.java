@@ -3,9 +3,8 @@ package io.ackrecovery.lines;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ackrecovery.it.support.BrokerCluster;
-import io.ackrecovery.it.support.Interception;
+import io.ackrecovery.it.support.FullDisks;
 import io.ackrecovery.it.support.OperatorShell;
-import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RepairResource;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.TransactionClient;
@@ -16,18 +15,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
-import org.apache.bookkeeper.bookie.BookieStateManager;
-import org.apache.bookkeeper.bookie.StateManager;
-import org.apache.bookkeeper.client.BKException;
 import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.pulsar.broker.ServiceConfiguration;
@@ -171,31 +165,12 @@ final class DoomedBookies implements AutoCloseable {
 
     private void setWritable(List<Integer> bookies) throws Exception {
         for (int bookie : ALL) {
-            StateManager state = cluster.bookies().get(bookie).getBookie().getStateManager();
-            boolean isWritable = bookies.contains(bookie);
-            // Otherwise a bookie's first disk check, ten seconds after its start, makes it writable again.
-            ((AtomicBoolean) Interception.field(BookieStateManager.class, "forceReadOnly", state)).set(!isWritable);
-            (isWritable ? state.transitionToWritableMode() : state.transitionToReadOnlyMode()).get();
+            new FullDisks(cluster).setWritable(bookie, bookies.contains(bookie));
         }
     }
 
-    /** Asks the placement policy, which learns of a change later than the registry. */
     private void awaitWritable(int count) {
-        Pause.until(() -> canPlace(count) && !canPlace(count + 1));
-    }
-
-    private boolean canPlace(int count) {
-        try {
-            return bookKeeper()
-                            .getClientCtx()
-                            .getPlacementPolicy()
-                            .newEnsemble(count, 1, 1, Map.of(), new HashSet<>())
-                            .getResult()
-                            .size()
-                    == count;
-        } catch (BKException.BKNotEnoughBookiesException tooFew) {
-            return false;
-        }
+        FullDisks.awaitWritable(bookKeeper(), count);
     }
 
     void stop(List<Integer> bookies) throws Exception {
