@@ -142,7 +142,7 @@ public final class GivenUpEnd {
         if (!isRemembered && !hasWarned) {
             hasWarned = true;
             LOG.warn(
-                    "The guard given-up-end is full and ends no further transactions: coordinator={}",
+                    "The guard given-up-end is full: coordinator={}",
                     transaction.id().getMostSigBits());
         }
         return isRemembered;
