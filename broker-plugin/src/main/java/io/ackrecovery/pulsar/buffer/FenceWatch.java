@@ -8,9 +8,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reloads a topic that the write of our property has fenced: its answer was lost, or it has met a termination, which
- * does not take the lock of the metadata. Pulsar closes a fenced topic only when a client sends or subscribes. Until then, consumers get
- * nothing and no transaction can end.
+ * Reloads a topic that the write of our property has fenced. Either its answer was lost, or it has met a termination,
+ * for which Pulsar 4 does not take the lock of the metadata. Pulsar closes a fenced topic only when a client sends or
+ * subscribes. Until then, consumers get nothing and no transaction can end.
  */
 record FenceWatch(PersistentTopic topic) {
     private static final Logger LOG = LoggerFactory.getLogger(FenceWatch.class);

@@ -20,12 +20,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Pulsar terminates a topic without the lock of its metadata, so it can overtake the write of the plug-in's property. */
+/** Pulsar 4 terminates a topic without the lock of its metadata, so it can overtake the write of the plug-in's property. */
 @ExtendWith(SharedCluster.class)
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 class EarlyTerminationIT {
 
     private static final String TOPIC = "persistent://public/default/terminated-early";
+    private static final boolean WAITS_FOR_THE_WRITE = Release.isAtLeast("5.0.2");
 
     @Test
     void aTerminationThatMeetsTheWriteCanBeRepeated(BrokerCluster cluster) throws Exception {
@@ -35,12 +36,17 @@ class EarlyTerminationIT {
             broker.client().subscribe(TOPIC).close();
             broker.client().produce(TOPIC, 3);
 
-            assertThatThrownBy(terminateDuringTheWrite(broker, zooKeeper)::get).hasStackTraceContaining("BadVersion");
+            CompletableFuture<?> termination = terminateDuringTheWrite(broker, zooKeeper);
 
-            Awaitility.await()
-                    .atMost(Pause.TIMEOUT)
-                    .ignoreExceptions()
-                    .until(() -> topics.terminateTopic(TOPIC) != null);
+            if (WAITS_FOR_THE_WRITE) {
+                assertThat(termination).succeedsWithin(Pause.TIMEOUT);
+            } else {
+                assertThatThrownBy(termination::get).hasStackTraceContaining("BadVersion");
+                Awaitility.await()
+                        .atMost(Pause.TIMEOUT)
+                        .ignoreExceptions()
+                        .until(() -> topics.terminateTopic(TOPIC) != null);
+            }
             broker.unload(TOPIC);
             try (Consumer<Integer> consumer = broker.client().subscribe(TOPIC)) {
                 assertThat(broker.loaded(TOPIC).getManagedLedger().isTerminated())
@@ -50,7 +56,7 @@ class EarlyTerminationIT {
         }
     }
 
-    /** Holds up the thread on which the managed ledger gets its answers, until the termination has sent its own write. */
+    /** Holds up the thread on which the managed ledger gets its answers, until the termination gets no further. */
     private static CompletableFuture<?> terminateDuringTheWrite(RunningBroker broker, ZooKeeperRelay zooKeeper)
             throws Exception {
         ManagedLedgerImpl log = (ManagedLedgerImpl) broker.loaded(TOPIC).getManagedLedger();
@@ -62,7 +68,7 @@ class EarlyTerminationIT {
             Pause.until(() -> writesOfTheProperty(zooKeeper, log) == 1);
             CompletableFuture<?> termination =
                     broker.broker().getAdminClient().topics().terminateTopicAsync(TOPIC);
-            Pause.until(() -> writesOfTheProperty(zooKeeper, log) == 2);
+            Pause.until(() -> WAITS_FOR_THE_WRITE ? log.isTerminated() : writesOfTheProperty(zooKeeper, log) == 2);
             answers.complete(null);
             return termination;
         } finally {

@@ -17,6 +17,7 @@ import static io.ackrecovery.lines.MetadataWrite.NODE_DELETION;
 import static io.ackrecovery.lines.MetadataWrite.REQUIRED_FROM;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.base.Throwables;
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.Coordinators;
 import io.ackrecovery.it.support.HangingCases;
@@ -232,8 +233,7 @@ class LostAnswersIT {
                 .topics()
                 .deleteAsync(kind.topic(), true)
                 .handle((deleted, failure) -> failure == null
-                        || failure instanceof NotFoundException
-                        || failure.getCause() instanceof NotFoundException)
+                        || Throwables.getCausalChain(failure).stream().anyMatch(NotFoundException.class::isInstance))
                 .get());
 
         ANSWERS.await();
