@@ -2,6 +2,7 @@ package io.ackrecovery.log.bookkeeper;
 
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.bookkeeper.LedgerReader.Lane;
+import io.ackrecovery.log.internal.Priority;
 import io.ackrecovery.log.internal.ReadWindows;
 import io.ackrecovery.log.internal.bookie.BookieSource;
 import io.ackrecovery.log.internal.bookie.Digests;
@@ -74,7 +75,11 @@ record LedgerOpener(
     Lane lane(String log, long bytes) {
         ReadWindows windows = ReadWindows.of(client, batches.timing());
         windows.matchBudget(batches.budget().shared());
-        return new Lane(windows, windows.priority(LogKind.of(log) == LogKind.COORDINATOR, bytes), batches.hedgeAfter());
+        // Up to the last slash, the managed ledgers of all topics in a namespace have the same name.
+        Priority priority = keepsHeaders
+                ? windows.priorityOfTopic(log.substring(0, log.lastIndexOf('/') + 1), bytes)
+                : windows.priority(LogKind.of(log) == LogKind.COORDINATOR, bytes);
+        return new Lane(windows, priority, batches.hedgeAfter());
     }
 
     CompletableFuture<LedgerReader> open(Ledger ledger, Lane lane) {

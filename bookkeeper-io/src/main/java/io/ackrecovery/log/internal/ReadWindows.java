@@ -1,8 +1,6 @@
 package io.ackrecovery.log.internal;
 
-import com.google.common.collect.HashMultiset;
 import com.google.common.collect.MapMaker;
-import com.google.common.collect.Multiset;
 import io.ackrecovery.log.internal.LedgerProbes.Probe;
 import io.ackrecovery.log.internal.Read.Result;
 import java.time.Duration;
@@ -32,7 +30,6 @@ public final class ReadWindows {
     /** The entries that a stock broker has in flight for each of its replay threads. */
     public static final int STOCK_ENTRIES_PER_THREAD = 100;
 
-    private static final int DEFAULT_STOCK_THREADS = 8;
     private static final long DEFAULT_MAX_BYTES = 32 << 20;
 
     /** About one read of a stock broker, with entries of 100 kB. */
@@ -65,10 +62,8 @@ public final class ReadWindows {
     /** See {@link Interleaving}. Weak, because a log can be closed while it lags. */
     private final Map<Priority, Interleaving.Lag> lagging = new WeakHashMap<>();
 
-    /** Has the log of each read that is not done. */
-    private final Multiset<Priority> reading = HashMultiset.create();
+    private final StockReplays stock = new StockReplays();
 
-    private int stockThreads = DEFAULT_STOCK_THREADS;
     private long maxBytes = DEFAULT_MAX_BYTES;
     private long budgetBytes = Long.MAX_VALUE;
 
@@ -107,10 +102,15 @@ public final class ReadWindows {
 
     /** Lets the windows together begin with the load of a stock broker that has so many replay threads. */
     public synchronized void matchStockThreads(int threads) {
-        stockThreads = threads;
+        stock.setThreads(threads);
     }
 
-    /** Sets the bytes that the windows in use divide among them. They do not grow beyond that. */
+    /** Lowers the limit in bytes to what a stock broker has in flight if it reads in batches of up to this size. */
+    public synchronized void matchStockBatches(long bytes) {
+        stock.setMaxBatchBytes(bytes);
+    }
+
+    /** Sets the most bytes that the windows in use divide among them. They do not grow beyond that. */
     public synchronized void limitBytes(long most) {
         maxBytes = most;
     }
@@ -125,11 +125,16 @@ public final class ReadWindows {
         return new Priority(urgent, bytes, ++lastNumber);
     }
 
+    /** For the messages of a topic that are being opened as a log. */
+    public synchronized Priority priorityOfTopic(String namespace, long bytes) {
+        return new Priority(false, bytes, ++lastNumber, Optional.of(namespace));
+    }
+
     /** How many entries a read of these copies should have at most. A larger one would hold up other readers. */
     public synchronized int entriesPerRead(List<String> copies) {
         long now = timing.nanos();
         Window window = choose(copies, now);
-        return window.entriesPerRead(share(busy.size() + (busy.contains(window) ? 0 : 1)), stockLogs());
+        return window.entriesPerRead(share(busy.size() + (busy.contains(window) ? 0 : 1)), stock.logs());
     }
 
     /**
@@ -142,7 +147,7 @@ public final class ReadWindows {
             long now = timing.nanos();
             ticket = new Ticket(this, read, priority, awaited, hedgeAfter.toNanos(), ++lastNumber);
             ticket.submittedAt = now;
-            reading.add(priority);
+            stock.onSubmitted(priority, read.requestTo(ticket.notAsked.get(0)));
 
             enqueue(ticket, choose(ticket.notAsked, now), false, now);
         }
@@ -207,7 +212,7 @@ public final class ReadWindows {
     }
 
     private long bytesPerWindow() {
-        return maxBytes / Math.max(1, busy.size());
+        return Math.min(maxBytes, stock.bytesInFlight()) / Math.max(1, busy.size());
     }
 
     /**
@@ -215,17 +220,12 @@ public final class ReadWindows {
      * each log fetch what its bookie has read ahead.
      */
     private int places() {
-        long logs = Math.max(2, Math.min(stockThreads, budgetBytes / BUDGET_PER_LARGE_LOG));
+        long logs = Math.max(2, Math.min(stock.threads(), budgetBytes / BUDGET_PER_LARGE_LOG));
         return (int) Math.max(1, logs / mostBusy);
     }
 
-    /** How many logs a stock broker would be reading: one on each thread. */
-    private int stockLogs() {
-        return Math.max(1, Math.min(stockThreads, reading.elementSet().size()));
-    }
-
     private int share(int windowsInUse) {
-        int stockLoad = STOCK_ENTRIES_PER_THREAD * stockLogs();
+        int stockLoad = STOCK_ENTRIES_PER_THREAD * stock.logs();
         return Math.max(Limit.MIN_SHARE, Math.min(Window.MAX_MESSAGES, stockLoad / Math.max(1, windowsInUse)));
     }
 
@@ -386,7 +386,7 @@ public final class ReadWindows {
     private void finish(Ticket ticket, boolean complete) {
         if (!ticket.finished) {
             ticket.finished = true;
-            reading.remove(ticket.priority);
+            stock.onDone(ticket.priority);
             effects.add(() -> ticket.done.complete(complete));
         }
     }
@@ -404,7 +404,7 @@ public final class ReadWindows {
             ticking = false;
             keepTicking();
             long now = timing.nanos();
-            windows.values().forEach(window -> window.interleaving.forgetPaused(reading::contains, now));
+            windows.values().forEach(window -> window.interleaving.forgetPaused(stock::isReading, now));
             for (Window window : List.copyOf(busy)) {
                 window.inFlight().forEach(turn -> checkInFlight(turn, now));
                 window.waiting().forEach(turn -> moveIfFaster(turn, now));

@@ -38,6 +38,10 @@ final class Turn {
         return request.entries();
     }
 
+    boolean passes(Turn other) {
+        return ticket.priority.passes(other.ticket.priority);
+    }
+
     /** Notes that the bookie has responded. Called for each entry, so it takes no lock. */
     void onResponse(long now) {
         if (firstResponseNanos == Long.MAX_VALUE) {

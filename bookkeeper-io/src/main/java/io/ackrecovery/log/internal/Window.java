@@ -22,6 +22,9 @@ import java.util.function.ToLongFunction;
  * <p>When the bookie falls silent, the reads in flight count as hanging. The cause can be one stuck thread, so hanging
  * reads leave a part of the window to the ledgers for which the bookie answers a {@link LedgerProbes probe}. An answer
  * to a hanging read shows that the bookie was only slow, and ends this state.
+ *
+ * <p>A ledger can also be slow without hanging, and its reads then keep their room for long. So the reads of a log leave
+ * the same part of the window to the logs that {@linkplain Priority#passes pass} it, such as much shorter ones.
  */
 final class Window {
     /** A bookie with Pulsar's settings refuses a read if 2,500 wait for one of its threads. */
@@ -103,24 +106,51 @@ final class Window {
                 && waiting.stream().allMatch(interleaving::lags);
     }
 
-    /** Moves the first waiting turn that is allowed and needs no probe into the window, if it fits. */
+    /**
+     * Moves the first waiting turn that is allowed and needs no probe into the window, if it fits. If it does not, only a
+     * turn that passes it can overtake it.
+     */
     Optional<Turn> admit(Predicate<Turn> isAllowed, int share, long maxBytes, long now) {
+        Turn blocked = null;
         for (Turn turn : waiting) {
-            if (!needsProbe(turn) && isAllowed.test(turn)) {
-                return admit(turn, share, maxBytes, now);
+            if ((blocked == null || turn.passes(blocked)) && !needsProbe(turn) && isAllowed.test(turn)) {
+                if (fits(turn, blocked != null, share, maxBytes)) {
+                    begin(turn, share, now);
+                    return Optional.of(turn);
+                }
+                blocked = turn;
             }
         }
         return Optional.empty();
     }
 
-    /** A window that is empty, or has only hanging reads, has room for a read of any size. */
-    private Optional<Turn> admit(Turn next, int share, long maxBytes, long now) {
-        boolean fits = weight + next.entries() <= widened(limit.get(share), Turn::entries)
-                && messages + next.request.messages() <= widened(MAX_MESSAGES, turn -> turn.request.messages())
-                && bytes + next.request.bytes() <= widened(maxBytes, turn -> turn.request.bytes());
-        if (!fits && inFlight.size() > hanging.size()) {
-            return Optional.empty();
+    /**
+     * A window that has only reads which the turn can pass has room for a read of any size.
+     *
+     * @param overtakes whether an earlier turn lacks room. This one then gets only the quarter, so as not to starve it
+     */
+    private boolean fits(Turn next, boolean overtakes, int share, long maxBytes) {
+        List<Turn> passed = inFlight.stream()
+                .filter(turn -> hangs(turn) || next.passes(turn))
+                .toList();
+        Bounds bounds = new Bounds(passed, overtakes);
+        return passed.size() == inFlight.size()
+                || (weight + next.entries() <= bounds.of(limit.get(share), Turn::entries)
+                        && messages + next.request.messages()
+                                <= bounds.of(MAX_MESSAGES, turn -> turn.request.messages())
+                        && bytes + next.request.bytes() <= bounds.of(maxBytes, turn -> turn.request.bytes()));
+    }
+
+    /** Raises the bounds of the window so that the passed reads leave a quarter of each. */
+    private record Bounds(List<Turn> passed, boolean onlyQuarter) {
+        long of(long usual, ToLongFunction<Turn> size) {
+            long withQuarter =
+                    passed.isEmpty() ? 0 : passed.stream().mapToLong(size).sum() + usual / READS;
+            return onlyQuarter ? withQuarter : Math.max(usual, withQuarter);
         }
+    }
+
+    private void begin(Turn next, int share, long now) {
         remove(next);
         inFlight.add(next);
         weight += next.entries();
@@ -133,14 +163,6 @@ final class Window {
             owesResponse = true;
             silentSince = now;
         }
-        return Optional.of(next);
-    }
-
-    /** Raises a bound so that the hanging reads leave a quarter of it. */
-    private long widened(long bound, ToLongFunction<Turn> size) {
-        return hanging.isEmpty()
-                ? bound
-                : Math.max(bound, hanging.stream().mapToLong(size).sum() + bound / READS);
     }
 
     private boolean needsProbe(Turn turn) {

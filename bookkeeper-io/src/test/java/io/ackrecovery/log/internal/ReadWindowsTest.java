@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -141,12 +142,8 @@ class ReadWindowsTest {
     void stripedLedgersNeedNoPlace() {
         largeLogs();
 
-        Ticket striped = submit(new TestRead(1, 100_000, 1, "a") {
-            @Override
-            public boolean isStriped() {
-                return true;
-            }
-        });
+        Ticket striped =
+                windows.submit(new StripedRead(100_000), windows.priority(false, LARGE_LOG_BYTES), true, HEDGE_AFTER);
 
         assertThat(striped.isUnsent()).isFalse();
     }
@@ -297,6 +294,98 @@ class ReadWindowsTest {
         assertThat(windows.bytesPerRead()).isEqualTo(8 << 20);
     }
 
+    /** Each log has far more entries of this size than fit, and a read for each. */
+    private void fill(List<Priority> logs, int entryBytes) {
+        for (int i = 0; i < 100; i++) {
+            for (Priority log : logs) {
+                windows.submit(new StripedRead(entryBytes), log, true, HEDGE_AFTER);
+            }
+        }
+    }
+
+    /** One entry, which needs no place. */
+    private final class StripedRead extends TestRead {
+        StripedRead(int bytes) {
+            super(1, bytes, 1, "a");
+        }
+
+        @Override
+        public boolean isStriped() {
+            return true;
+        }
+    }
+
+    private List<Priority> topics(int count, int namespaces) {
+        return IntStream.range(0, count)
+                .mapToObj(topic -> windows.priorityOfTopic("namespace" + topic % namespaces, 1 << 30))
+                .toList();
+    }
+
+    /** By hash, 4 namespaces use 3.8 of 32 threads, and 12 use 3.9 of 4. */
+    @ParameterizedTest(name = "{0} namespaces, {1} threads")
+    @CsvSource({"1, 32, 6", "4, 32, 22", "12, 4, 23", "12, 1, 6", "24, 32, 64"})
+    void topicsGetOneBatchForEachThreadThatStockWouldUse(int namespaces, int threads, int mebibytes) {
+        windows.limitBytes(64 << 20);
+        windows.matchStockBatches(6 << 20);
+        windows.matchStockThreads(threads);
+
+        fill(topics(24, namespaces), 1 << 20);
+
+        assertThat(unanswered("a")).hasSize(mebibytes);
+    }
+
+    @Test
+    void logsWithSmallEntriesAddOnlyWhatStockWouldReadOfThem() {
+        windows.matchStockBatches(6 << 20);
+        for (int log = 0; log < 4; log++) {
+            windows.submit(new TestRead(100, 3_000, 1, "a"), windows.priority(false, 1 << 30), true, HEDGE_AFTER);
+        }
+
+        fill(topics(1, 1), 1 << 20);
+
+        assertThat(Window.READS * windows.bytesPerRead()).isBetween(6L << 20, (6L << 20) + 4 * 3_000);
+    }
+
+    @Test
+    void theLimitInBytesFallsWhenReplaysEnd() {
+        windows.matchStockBatches(6 << 20);
+        fill(topics(4, 4), 1 << 20);
+        answerRounds(400, "a", ofMillis(1));
+
+        fill(topics(1, 1), 1 << 20);
+
+        assertThat(unanswered("a")).hasSize(6);
+    }
+
+    @ParameterizedTest(name = "urgent: {0}, {1} MiB next to urgent: {2}, 1024 MiB")
+    @CsvSource({"false, 127, false, 1", "false, 128, false, 0", "true, 2048, false, 1", "false, 127, true, 1"})
+    void aFullWindowHasAQuarterMoreForCoordinatorsAndMuchShorterLogs(
+            boolean urgent, long mebibytes, boolean othersAreUrgent, int quarters) {
+        windows.limitBytes(8 << 20);
+        fill(List.of(windows.priority(othersAreUrgent, 1 << 30)), 1 << 20);
+
+        fill(List.of(windows.priority(urgent, mebibytes << 20)), 1 << 20);
+
+        assertThat(unanswered("a")).hasSize(8 + 2 * quarters);
+    }
+
+    @Test
+    void readsInAdvanceOfAShortLogLeaveTheRestOfTheWindowToAwaitedReads() {
+        windows.limitBytes(8 << 20);
+        Priority longLog = windows.priority(false, 1 << 30);
+        Priority shortLog = windows.priority(false, 100 << 20);
+        windows.submit(new StripedRead(1 << 20), longLog, true, HEDGE_AFTER);
+        Ticket ofWholeWindow = windows.submit(new StripedRead(8 << 20), longLog, true, HEDGE_AFTER);
+
+        for (int i = 0; i < 10; i++) {
+            windows.submit(new StripedRead(1 << 20), shortLog, false, HEDGE_AFTER);
+        }
+        assertThat(unanswered("a")).hasSize(1 + 2);
+
+        answer("a", ofMillis(1), Result.COMPLETE);
+        assertThat(ofWholeWindow.isUnsent()).isFalse();
+    }
+
     @Test
     void aSingleLogFillsItsWindowWithTwoReads() {
         assertThat(windows.entriesPerRead(List.of("a"))).isEqualTo(ReadWindows.STOCK_ENTRIES_PER_THREAD / 2);
@@ -398,7 +487,7 @@ class ReadWindowsTest {
 
     @Test
     void servesAwaitedReadsFirstThenCoordinatorsThenShortLogs() {
-        submit(new TestRead(STOCK_LOAD, 0, 1, "a"));
+        windows.submit(new TestRead(STOCK_LOAD, 0, 1, "a"), windows.priority(true, 1), true, HEDGE_AFTER);
         List<Read> expected =
                 Stream.<Read>generate(() -> new TestRead(1, 0, 1, "a")).limit(5).toList();
         windows.submit(expected.get(4), windows.priority(true, 1), false, HEDGE_AFTER);

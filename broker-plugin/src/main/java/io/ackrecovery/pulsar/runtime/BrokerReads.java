@@ -30,8 +30,8 @@ final class BrokerReads implements AutoCloseable {
      */
     private static final long MAX_BYTES = 64 << 20;
 
-    /** A stock broker with batch reads delays other readers much less. */
-    private static final long MAX_BYTES_IF_STOCK_BATCHES = 6 << 20;
+    /** About one frame of BookKeeper's protocol, which limits a batch read of a stock broker. */
+    private static final long STOCK_BATCH_BYTES = 6 << 20;
 
     private static final int DEFAULT_OFFLOADER_THREADS = 2;
 
@@ -48,9 +48,10 @@ final class BrokerReads implements AutoCloseable {
             return;
         }
         windows.matchStockThreads(broker.getConfiguration().getNumTransactionReplayThreadPoolSize());
-        windows.limitBytes(Math.min(
-                DirectMemoryUtils.jvmMaxDirectMemory() / PARTS_OF_DIRECT_MEMORY,
-                StockBatchReads.areOn(broker.getConfiguration()) ? MAX_BYTES_IF_STOCK_BATCHES : MAX_BYTES));
+        windows.limitBytes(Math.min(DirectMemoryUtils.jvmMaxDirectMemory() / PARTS_OF_DIRECT_MEMORY, MAX_BYTES));
+        if (StockBatchReads.areOn(broker.getConfiguration())) {
+            windows.matchStockBatches(STOCK_BATCH_BYTES);
+        }
         Supplier<List<Reads>> reads =
                 () -> Stream.concat(windows.use().stream(), OffloaderCalls.OF_PROCESS.use().stream())
                         .map(use -> new Reads(use.bookie(), use.inFlight(), use.waiting()))

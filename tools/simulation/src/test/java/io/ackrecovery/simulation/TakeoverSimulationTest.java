@@ -76,8 +76,8 @@ public class TakeoverSimulationTest {
                 new Mutation(
                         "send every read at once",
                         Path.of("bookkeeper-io/src/main/java/io/ackrecovery/log/internal/Window.java"),
-                        "if (!fits && inFlight.size() > hanging.size()) {",
-                        "if (false) {"),
+                        "if (fits(turn, blocked != null, share, maxBytes)) {",
+                        "if (true) {"),
                 Mutation.inSupervisor(
                         "SupervisedRecovery",
                         "take waiting for a stall",

@@ -2,31 +2,16 @@ package io.ackrecovery.log.bookkeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import io.ackrecovery.log.LogEntry;
 import io.ackrecovery.log.bookkeeper.SizedLogs.Storage;
 import io.ackrecovery.simulation.time.EventLoop;
-import io.ackrecovery.simulation.time.VirtualSystem;
-import io.ackrecovery.store.LogRecovery;
-import io.ackrecovery.store.PendingAckFailurePolicy;
-import io.ackrecovery.store.RecoverySettings;
 import io.ackrecovery.store.record.MessageRecordReader;
 import io.ackrecovery.store.replay.RecordHandler;
-import io.ackrecovery.supervisor.RecoverySupervisor;
-import io.ackrecovery.supervisor.policy.AttemptGivenUp;
-import io.ackrecovery.supervisor.policy.Verdict;
 import io.ackrecovery.supervisor.status.Outcome;
-import io.ackrecovery.supervisor.status.RecoveryObserver;
-import io.ackrecovery.supervisor.status.RecoveryPhase;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -36,7 +21,6 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.Cancellable;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -55,22 +39,12 @@ class BudgetSimulationTest {
     private static final int THREADS = 8;
     private static final int NANOS_PER_BYTE = 40;
 
-    private final Config config = ConfigFactory.parseString("ack-recovery.log.replay-bytes = " + BUDGET)
-            .withFallback(ConfigFactory.load());
-    private final RecoverySettings settings = RecoverySettings.create(config);
-    private final Map<String, Outcome> outcomes = new HashMap<>();
-    private final Map<String, Throwable> failures = new HashMap<>();
-    private final Set<String> closed = new HashSet<>();
-
     /** When each thread of the targets is free again. */
     private final long[] busyUntil = new long[THREADS];
 
+    private SizedNode node;
     private EventLoop loop;
-    private VirtualSystem system;
     private SizedLogs logs;
-    private ActorRef<RecoverySupervisor.Command> supervisor;
-    private ActorRef<Outcome> inbox;
-    private ActorRef<RecoverySupervisor.Closed> closeInbox;
 
     static LongStream seeds() {
         Long only = Long.getLong("simulation.seed");
@@ -102,7 +76,7 @@ class BudgetSimulationTest {
         }
 
         runUntilComplete(staying, Duration.ofMinutes(5));
-        runUntil(() -> closed.size() == leaving.size() && logs.reservedBytes() == 0, Duration.ofSeconds(3));
+        runUntil(() -> node.closed.size() == leaving.size() && logs.reservedBytes() == 0, Duration.ofSeconds(3));
 
         assertThat(logs.heldBytes(0)).isZero();
     }
@@ -179,69 +153,43 @@ class BudgetSimulationTest {
     }
 
     private void start(long seed) {
-        loop = new EventLoop(seed);
-        system = new VirtualSystem(loop, config);
-        loop.begin();
-        logs = new SizedLogs(loop, settings.log());
-        RecoveryObserver observer = new RecoveryObserver() {
-            @Override
-            public void attemptFailed(String id, int attempt, RecoveryPhase phase, Throwable cause, Verdict verdict) {
-                if (!(cause instanceof AttemptGivenUp)) {
-                    failures.put(id, cause);
-                }
-            }
-        };
-        system.spawn(
-                RecoverySupervisor.create(
-                        LogRecovery.factory(logs, settings.store()),
-                        PendingAckFailurePolicy.standard(),
-                        settings.supervisor(),
-                        observer,
-                        loop::nanos,
-                        new SplittableRandom(seed)),
-                "supervisor",
-                started -> supervisor = started);
-        system.<Outcome>inbox(outcome -> outcomes.put(outcome.id(), outcome), started -> inbox = started);
-        system.<RecoverySupervisor.Closed>inbox(answer -> closed.add(answer.id()), started -> closeInbox = started);
-        runUntil(() -> supervisor != null && inbox != null && closeInbox != null, Duration.ZERO);
+        node = new SizedNode(seed, BUDGET);
+        loop = node.loop;
+        logs = node.logs;
     }
 
     @AfterEach
     void stop() {
-        system.close();
-        loop.close();
+        node.close();
     }
 
     private Target recover(Storage storage, int[] sizes, int thread) {
         Target target = new Target(storage, sizes, thread);
-        supervisor.tell(new RecoverySupervisor.Recover<>(target.log, LogRecovery.of(target.log, target), false, inbox));
+        node.recover(target.log, target);
         return target;
     }
 
     private void close(Target target) {
         target.close();
-        supervisor.tell(new RecoverySupervisor.Close(target.log, closeInbox));
+        node.close(target.log);
     }
 
     private void runUntilComplete(List<Target> targets, Duration limit) {
-        runUntil(() -> targets.stream().allMatch(target -> outcomes.containsKey(target.log)), limit);
+        runUntil(() -> targets.stream().allMatch(target -> node.outcomes.containsKey(target.log)), limit);
         for (Target target : targets) {
-            assertThat(outcomes.get(target.log)).isInstanceOf(Outcome.Complete.class);
+            assertThat(node.outcomes.get(target.log)).isInstanceOf(Outcome.Complete.class);
             assertThat(target.applied).isEqualTo(target.sizes.length);
             if (target.storage != Storage.FLAKY) {
-                assertThat(failures).doesNotContainKey(target.log);
+                assertThat(node.failures).doesNotContainKey(target.log);
             }
         }
     }
 
     private void runUntil(BooleanSupplier condition, Duration limit) {
-        long end = loop.nanos() + limit.toNanos();
-        while (!condition.getAsBoolean()) {
-            assertThat(loop.runOne() || loop.advance(end))
-                    .as("done within %s; %d outcomes", limit, outcomes.size())
-                    .isTrue();
-            assertThat(logs.heldBytes(LIMIT)).as("bytes held").isLessThanOrEqualTo(LIMIT);
-        }
+        node.runUntil(
+                condition,
+                limit,
+                () -> assertThat(logs.heldBytes(LIMIT)).as("bytes held").isLessThanOrEqualTo(LIMIT));
     }
 
     /** Queues each batch on a thread that it shares with others, as a pending-ack handle does. */

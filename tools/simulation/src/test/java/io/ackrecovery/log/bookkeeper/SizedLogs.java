@@ -6,6 +6,7 @@ import io.ackrecovery.log.LogBatch;
 import io.ackrecovery.log.LogPosition;
 import io.ackrecovery.log.PendingAckLog;
 import io.ackrecovery.log.PendingAckLogs;
+import io.ackrecovery.log.internal.ReadWindows;
 import io.ackrecovery.log.internal.Timing;
 import io.ackrecovery.log.internal.loss.Losses;
 import io.ackrecovery.log.internal.offload.OffloaderCalls;
@@ -16,6 +17,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.buffer.UnpooledHeapByteBuf;
 import java.lang.ref.WeakReference;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -25,7 +27,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.bookkeeper.client.BKException;
 import org.apache.bookkeeper.client.api.BookKeeper;
@@ -76,7 +77,12 @@ final class SizedLogs implements PendingAckLogs, Timing {
 
     /** Returns the name of the new log. */
     String add(Storage storage, int[] sizes) {
-        logs.add(new Stored(logs.size(), storage, sizes));
+        return add(storage, sizes, Duration.ZERO);
+    }
+
+    /** @param delay of each answer, in addition to that of healthy storage */
+    String add(Storage storage, int[] sizes, Duration delay) {
+        logs.add(new Stored(logs.size(), storage, sizes, delay));
         return Integer.toString(logs.size() - 1);
     }
 
@@ -126,19 +132,27 @@ final class SizedLogs implements PendingAckLogs, Timing {
         });
     }
 
-    private BookKeeperLog view(String name, Stored log) {
-        ManagedLedgerConfig config = new ManagedLedgerConfig()
-                .setLedgerOffloader(Reflection.newProxy(
-                        LedgerOffloader.class,
-                        (self, method, arguments) -> method.getName().equals("readOffloaded") ? log.open() : null));
-        BookKeeper client = clients.computeIfAbsent(
-                log.storage,
+    ReadWindows windows(Storage storage) {
+        return ReadWindows.of(client(storage), this);
+    }
+
+    private BookKeeper client(Storage storage) {
+        return clients.computeIfAbsent(
+                storage,
                 first -> Reflection.newProxy(BookKeeper.class, (self, method, arguments) -> new OpenBuilderBase() {
                     @Override
                     public CompletableFuture<ReadHandle> execute() {
                         return logs.get((int) ledgerId).open();
                     }
                 }));
+    }
+
+    private BookKeeperLog view(String name, Stored log) {
+        ManagedLedgerConfig config = new ManagedLedgerConfig()
+                .setLedgerOffloader(Reflection.newProxy(
+                        LedgerOffloader.class,
+                        (self, method, arguments) -> method.getName().equals("readOffloaded") ? log.open() : null));
+        BookKeeper client = client(log.storage);
         LedgerChain chain = new LedgerChain(name, new LogPosition(log.id, log.sizes.length - 1), List.of(log.listed()));
         return new BookKeeperLog(
                 new LedgerOpener(client, config, batches), chain, new LogPosition(log.id, -1), Set.of(), Losses.NONE) {
@@ -164,9 +178,11 @@ final class SizedLogs implements PendingAckLogs, Timing {
         private final Storage storage;
         private final int[] sizes;
         private final long length;
+        private final Duration delay;
         private boolean hangs;
 
-        Stored(long id, Storage storage, int[] sizes) {
+        Stored(long id, Storage storage, int[] sizes, Duration delay) {
+            this.delay = delay;
             this.id = id;
             this.storage = storage;
             this.sizes = sizes;
@@ -204,7 +220,7 @@ final class SizedLogs implements PendingAckLogs, Timing {
                 entries.add(LedgerEntryImpl.create(id, entry, size, new WatchedBuffer(size)));
             }
             boolean fails = storage == Storage.FLAKY && loop.random().nextInt(10) == 0;
-            loop.after(TimeUnit.MILLISECONDS.toNanos(loop.random().nextInt(1, 10)), () -> {
+            loop.after(delay.plusMillis(loop.random().nextInt(1, 10)).toNanos(), () -> {
                 if (fails) {
                     answer.completeExceptionally(new BKException.BKTimeoutException());
                 } else {

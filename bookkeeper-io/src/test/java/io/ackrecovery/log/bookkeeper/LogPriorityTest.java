@@ -15,8 +15,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** The size in bytes by which the reads of logs are ordered. */
-class LogSizeTest {
+/** What the queues of reads know about a log: its size in bytes, and the namespace of a topic. */
+class LogPriorityTest {
     @AutoClose
     private static final RealLogs logs = RealLogs.start();
 
@@ -62,9 +62,27 @@ class LogSizeTest {
                             logs.over(writer),
                             Answers.of(ManagedLedgerLog.ofTopic(topic, LogPosition.EARLIEST, Set.of(), Losses.NONE)),
                             Answers.of(others.open(name, Set.of()))))
-                    .extracting(LogSizeTest::bytesOf)
+                    .extracting(LogPriorityTest::bytesOf)
                     .containsOnly(501_000L);
         }
+    }
+
+    @Test
+    void onlyTheTopicsOfOneNamespaceShareAReplayThreadOfStock() {
+        BatchReads batches = BatchReads.through(logs.client, READS);
+        LedgerOpener topics = LedgerOpener.ofMessages(logs.client, logs::config, batches);
+        LedgerOpener others = new LedgerOpener(logs.client, logs.config(), batches);
+
+        assertThat(namespaceOf(topics, "tenant/ns/persistent/a"))
+                .isPresent()
+                .isEqualTo(namespaceOf(topics, "tenant/ns/persistent/b%2Fc"))
+                .isNotEqualTo(namespaceOf(topics, "other/ns/persistent/a"));
+        assertThat(namespaceOf(others, "tenant/ns/persistent/a-sub__transaction_pending_ack"))
+                .isEmpty();
+    }
+
+    private static Optional<String> namespaceOf(LedgerOpener opener, String log) {
+        return opener.lane(log, 1).priority().namespace();
     }
 
     private static long bytesOf(PendingAckLog log) {
