@@ -42,7 +42,8 @@ final class Sides implements AutoCloseable {
     private final Map<String, Process> processes = new LinkedHashMap<>();
     private boolean awaitsCompilers;
 
-    Sides(Options options) throws IOException {
+    /** @param jvmOptions in addition to those of this process */
+    Sides(Options options, String... jvmOptions) throws IOException {
         boolean isControl = Boolean.parseBoolean(options.text("--control", "false"));
         for (String side : inOrder(0)) {
             String provider = (side.equals("ours") && !isControl) || options.hasEarlier()
@@ -51,6 +52,7 @@ final class Sides implements AutoCloseable {
             List<String> command = new ArrayList<>();
             command.add(ProcessHandle.current().info().command().orElse("java"));
             command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
+            command.addAll(List.of(jvmOptions));
             command.addAll(List.of("-cp", options.classPath(side.equals("stock")), Benchmarks.class.getName()));
             command.addAll(List.of("side", "--provider", provider, "--benchmark"));
             command.addAll(options.words());
@@ -141,9 +143,13 @@ final class Sides implements AutoCloseable {
 
     /** The main loop of a side. Ends with its input. */
     static void serve(Options options) throws Exception {
-        try (ProductionCluster cluster =
-                new ProductionCluster(options.text("--provider", ""), options::configure, BookieSettings.ofPulsar())) {
-            Workload workload = switch (options.text("--benchmark", "")) {
+        String benchmark = options.text("--benchmark", "");
+        try (ProductionCluster cluster = benchmark.equals(ServerTakeover.NAME)
+                ? ServerTakeover.newCluster(options)
+                : new ProductionCluster(
+                        options.text("--provider", ""), options::configure, BookieSettings.ofPulsar())) {
+            Workload workload = switch (benchmark) {
+                case ServerTakeover.NAME -> new ServerTakeover(cluster, options);
                 case "steady" -> new SteadyBenchmark(cluster, options);
                 case "long-replay" -> new LongReplayBenchmark(cluster, options);
                 case "takeover" -> new TakeoverBenchmark(cluster, options);

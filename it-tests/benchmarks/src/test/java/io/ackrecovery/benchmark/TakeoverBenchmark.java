@@ -6,6 +6,7 @@ import io.ackrecovery.it.support.ProductionCluster;
 import io.ackrecovery.it.support.ProductionCluster.Fault;
 import io.ackrecovery.it.support.ProductionCluster.Quorums;
 import io.ackrecovery.it.support.Takeover;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,7 +17,8 @@ import java.util.concurrent.TimeUnit;
 
 /** Brokers load many healthy logs at once while a neighbour reads other ledgers, on each of two {@link Sides}. */
 final class TakeoverBenchmark implements Sides.Workload {
-    private static final List<String> CASES = List.of("small", "large", "long", "hanging", "busy-small", "busy-large");
+    private static final List<String> CASES =
+            List.of("small", "large", "long", "hanging", "busy-small", "busy-large", ServerTakeover.NAME);
     private static final List<String> COUNTS = List.of("failed others", "refused", "quarantines");
     private static final int SUBSCRIPTIONS = 10;
     private static final int RECORDS = 400;
@@ -50,6 +52,18 @@ final class TakeoverBenchmark implements Sides.Workload {
             throw new IllegalArgumentException("--case must be some of " + CASES + ", not " + cases);
         }
         Findings findings = new Findings(options);
+        List<String> usual =
+                cases.stream().filter(name -> !name.equals(ServerTakeover.NAME)).toList();
+        if (!usual.isEmpty()) {
+            compare(usual, options, findings);
+        }
+        if (cases.contains(ServerTakeover.NAME)) {
+            ServerTakeover.compare(options, findings);
+        }
+        findings.write();
+    }
+
+    private static void compare(List<String> cases, Options options, Findings findings) throws IOException {
         try (Sides sides = new Sides(options).awaitingCompilers()) {
             for (String name : cases) {
                 for (String brokers : options.list("--brokers", "1,2")) {
@@ -67,7 +81,6 @@ final class TakeoverBenchmark implements Sides.Workload {
                 }
             }
         }
-        findings.write();
     }
 
     private static List<String> rates(String name, Options options) {

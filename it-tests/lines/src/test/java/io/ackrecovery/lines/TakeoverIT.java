@@ -18,12 +18,14 @@ import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.SubscriptionLogs;
 import io.ackrecovery.it.support.Takeover;
 import java.net.http.HttpTimeoutException;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.apache.bookkeeper.proto.BookieServer;
 import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl;
 import org.awaitility.Awaitility;
@@ -96,6 +98,23 @@ class TakeoverIT {
                 .withMessages(10, 20, 128_000);
 
         assertConsiderate(takeover, 1_000, 2);
+    }
+
+    /** A stock broker of 5.0 has about five such messages in flight for each namespace. */
+    @Test
+    void topicsOfSeveralNamespacesGetMoreInFlightThanThoseOfOne() throws Exception {
+        Takeover takeover = new Takeover(cluster, "namespaces", 1, 6, Quorums.MIRRORED).withMessages(6, 15, 1_000_000);
+        takeover.unload();
+        limitReads(BookieLoad.UNLIMITED);
+        cluster.delayReads(
+                takeover.logs().stream().flatMap(log -> log.ledgers().stream()).collect(Collectors.toSet()),
+                Duration.ofMillis(400));
+
+        List<CompletableFuture<Double>> loading = takeover.load();
+
+        Pause.until(() -> cluster.loads().stream().mapToInt(BookieLoad::pending).sum() > 10);
+        awaitAll(loading);
+        assertReplayed(takeover);
     }
 
     @Test

@@ -1,7 +1,10 @@
 package io.ackrecovery.it.support;
 
+import java.util.BitSet;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.apache.pulsar.broker.transaction.pendingack.proto.PendingAckMetadata;
 import org.apache.pulsar.broker.transaction.pendingack.proto.PendingAckMetadataEntry;
 import org.apache.pulsar.broker.transaction.pendingack.proto.PendingAckOp;
 import org.apache.pulsar.common.api.proto.CommandAck.AckType;
@@ -13,6 +16,8 @@ public final class Acks {
     private static final long LEDGER = 1_000_000;
 
     private static final int PER_TRANSACTION = 100;
+    private static final int BATCH_SIZE = 1_000;
+    private static final int BATCHES_PER_ENTRY = 14;
 
     private Acks() {}
 
@@ -24,13 +29,34 @@ public final class Acks {
         return IntStream.range(0, count).mapToObj(Acks::entry);
     }
 
+    /** Like {@link #distinct}, but each entry has 2.6 kB: it acknowledges one message in each of 14 batches of 1,000. */
+    public static Stream<byte[]> ofLargeBatches(int count) {
+        BitSet remaining = new BitSet();
+        remaining.set(1, BATCH_SIZE);
+        return IntStream.range(0, count).mapToObj(index -> {
+            PendingAckMetadataEntry entry = empty(index);
+            for (int batch = 0; batch < BATCHES_PER_ENTRY; batch++) {
+                PendingAckMetadata ack = entry.addPendingAckMetadata()
+                        .setLedgerId(LEDGER)
+                        .setEntryId((long) index * BATCHES_PER_ENTRY + batch)
+                        .setBatchSize(BATCH_SIZE);
+                LongStream.of(remaining.toLongArray()).forEach(ack::addAckSet);
+            }
+            return entry.toByteArray();
+        });
+    }
+
     private static byte[] entry(int index) {
-        PendingAckMetadataEntry entry = new PendingAckMetadataEntry()
+        PendingAckMetadataEntry entry = empty(index);
+        entry.addPendingAckMetadata().setLedgerId(LEDGER).setEntryId(index).setBatchSize(1);
+        return entry.toByteArray();
+    }
+
+    private static PendingAckMetadataEntry empty(int index) {
+        return new PendingAckMetadataEntry()
                 .setPendingAckOp(PendingAckOp.ACK)
                 .setAckType(AckType.Individual)
                 .setTxnidMostBits(0)
                 .setTxnidLeastBits(1_000_000 + index / PER_TRANSACTION);
-        entry.addPendingAckMetadata().setLedgerId(LEDGER).setEntryId(index).setBatchSize(1);
-        return entry.toByteArray();
     }
 }

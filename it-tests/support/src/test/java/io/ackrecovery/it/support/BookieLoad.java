@@ -109,6 +109,11 @@ public final class BookieLoad {
         return refused.get();
     }
 
+    /** The requests to read that are unanswered now. */
+    public int pending() {
+        return pending.get();
+    }
+
     /** The highest number of requests to read that were unanswered at once. */
     public int mostPending() {
         return mostPending.get();

@@ -41,9 +41,16 @@ public final class Takeover {
 
     /** @param brokerCount how many brokers share the topics */
     public Takeover(ProductionCluster cluster, String name, int brokerCount, Quorums quorums) throws Exception {
+        this(cluster, name, brokerCount, brokerCount, quorums);
+    }
+
+    /** @param namespaceCount the brokers get the namespaces in turn, and those get the topics in turn */
+    public Takeover(ProductionCluster cluster, String name, int brokerCount, int namespaceCount, Quorums quorums)
+            throws Exception {
         this.cluster = cluster;
         brokers = cluster.brokers().subList(0, brokerCount);
-        for (RunningBroker broker : brokers) {
+        while (namespaces.size() < namespaceCount) {
+            RunningBroker broker = brokers.get(namespaces.size() % brokerCount);
             String namespace = name + "-" + namespaces.size();
             namespaces.add(cluster.createNamespace(broker, namespace, quorums));
             broker.broker()
@@ -55,6 +62,12 @@ public final class Takeover {
 
     /** Adds topics whose subscriptions each have a pending-ack log with this many records. */
     public Takeover withSubscriptions(int topics, int subscriptionsEach, int records) throws Exception {
+        return withSubscriptions(
+                topics, subscriptionsEach, Acks.distinct(records).toList());
+    }
+
+    /** Adds topics whose subscriptions each have a pending-ack log with these entries. */
+    public Takeover withSubscriptions(int topics, int subscriptionsEach, List<byte[]> records) throws Exception {
         List<Callable<Log>> writes = new ArrayList<>();
         for (int i = 0; i < topics; i++) {
             String topic = newTopic();
@@ -66,15 +79,15 @@ public final class Takeover {
         return write(writes);
     }
 
-    private Log writeLog(String topic, String subscription, int records) throws Exception {
+    private Log writeLog(String topic, String subscription, List<byte[]> records) throws Exception {
         load(topic)
                 .thenCompose(loaded -> loaded.createSubscription(subscription, InitialPosition.Earliest, false, null))
                 .thenCompose(created ->
                         ((PersistentSubscription) created).getPendingAckHandle().pendingAckHandleFuture())
                 .get(1, TimeUnit.MINUTES);
         List<Position> written = SubscriptionLogs.write(
-                owners.get(topic).broker(), topic, subscription, ENTRIES_PER_LEDGER, Acks.distinct(records));
-        return new Log(topic, subscription, records, ledgersOf(written));
+                owners.get(topic).broker(), topic, subscription, ENTRIES_PER_LEDGER, records.stream());
+        return new Log(topic, subscription, records.size(), ledgersOf(written));
     }
 
     /** Adds topics with one {@link ClientLog} each. */
@@ -111,9 +124,9 @@ public final class Takeover {
     }
 
     private String newTopic() {
-        int broker = owners.size() % brokers.size();
-        String topic = namespaces.get(broker) + "topic-" + owners.size();
-        owners.put(topic, brokers.get(broker));
+        int namespace = owners.size() % namespaces.size();
+        String topic = namespaces.get(namespace) + "topic-" + owners.size();
+        owners.put(topic, brokers.get(namespace % brokers.size()));
         return topic;
     }
 
