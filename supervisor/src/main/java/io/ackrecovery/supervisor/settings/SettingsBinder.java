@@ -3,6 +3,7 @@ package io.ackrecovery.supervisor.settings;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
+import io.ackrecovery.supervisor.internal.DurationText;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
@@ -17,7 +18,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
@@ -214,15 +214,6 @@ public final class SettingsBinder {
 
     /** Formats a value as in a configuration: 250ms, 10s, 5m, 1h, 1d. */
     private static String text(Object value) {
-        if (!(value instanceof Duration duration)) {
-            return value.toString();
-        }
-        long millis = duration.toMillis();
-        for (TimeUnit unit : List.of(TimeUnit.DAYS, TimeUnit.HOURS, TimeUnit.MINUTES, TimeUnit.SECONDS)) {
-            if (millis != 0 && millis % unit.toMillis(1) == 0) {
-                return millis / unit.toMillis(1) + unit.name().substring(0, 1).toLowerCase(Locale.ROOT);
-            }
-        }
-        return millis + "ms";
+        return value instanceof Duration duration ? DurationText.of(duration) : value.toString();
     }
 }

@@ -48,7 +48,7 @@ class BackoffTest {
     void rejectsInvalidBounds() {
         assertThatThrownBy(() -> new Backoff(Duration.ZERO, Duration.ofSeconds(1)))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("ack-recovery.supervisor.backoff.min must be from 1ms to 1d: 0ms");
+                .hasMessage("ack-recovery.supervisor.backoff.min must be from 1ms to 1d: 0s");
         assertThatThrownBy(() -> new Backoff(Duration.ofSeconds(2), Duration.ofSeconds(1)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("ack-recovery.supervisor.backoff.max must be from 2s to 1d: 1s");

@@ -3,6 +3,7 @@ package io.ackrecovery.cli;
 import io.ackrecovery.cli.internal.TopicEntries;
 import io.ackrecovery.log.survey.ClusterAddress;
 import io.ackrecovery.log.survey.ReadOnlyCluster;
+import io.ackrecovery.supervisor.internal.DurationText;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -61,7 +62,8 @@ public final class PulsarClusterOptions {
             throw CommandFailed.usage("missing option --broker-conf or --metadata-url");
         }
         if (connectTimeout.toSeconds() < 1 || connectTimeout.toMinutes() > 10) {
-            throw CommandFailed.usage("--connect-timeout " + connectTimeout.toSeconds() + "s: must be from 1s to 10m");
+            throw CommandFailed.usage(
+                    "--connect-timeout " + DurationText.of(connectTimeout) + ": must be from 1s to 10m");
         }
         Properties conf = brokerConf == null ? new Properties() : BrokerConfFile.read(brokerConf);
         topicEntries = TopicEntries.of(conf);

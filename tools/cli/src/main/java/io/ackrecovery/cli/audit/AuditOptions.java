@@ -5,6 +5,7 @@ import io.ackrecovery.cli.internal.TopicEntries;
 import io.ackrecovery.log.LogKind;
 import io.ackrecovery.log.survey.ClusterAddress;
 import io.ackrecovery.log.survey.LogFilter;
+import io.ackrecovery.supervisor.internal.DurationText;
 import java.time.Duration;
 import java.util.Set;
 
@@ -32,7 +33,7 @@ record AuditOptions(
             throw CommandFailed.usage("--parallelism " + parallelism + ": must be from 1 to " + MAX_PARALLELISM);
         }
         if (logTimeout.toSeconds() < 1 || logTimeout.toHours() > 24) {
-            throw CommandFailed.usage("--log-timeout " + logTimeout.toSeconds() + "s: must be from 1s to 24h");
+            throw CommandFailed.usage("--log-timeout " + DurationText.of(logTimeout) + ": must be from 1s to 24h");
         }
         bookies = Set.copyOf(bookies);
     }

@@ -2,6 +2,7 @@ package io.ackrecovery.cli.hanging;
 
 import io.ackrecovery.cli.CommandFailed;
 import io.ackrecovery.cli.internal.TopicEntries;
+import io.ackrecovery.supervisor.internal.DurationText;
 import java.time.Duration;
 import java.time.InstantSource;
 import picocli.CommandLine.Option;
@@ -33,7 +34,7 @@ public final class HangingOptions {
     /** For the commands of this project only, because {@link TopicEntries} is no API. */
     public HangingCheck check(LogAccess access, TopicEntries topicEntries, InstantSource clock) {
         if (pause.compareTo(MAX_PAUSE) > 0) {
-            throw CommandFailed.usage("--confirm-after " + pause.toSeconds() + "s: must be from 0s to 1h");
+            throw CommandFailed.usage("--confirm-after " + DurationText.of(pause) + ": must be from 0s to 1h");
         }
         return new HangingCheck(
                 () -> StoredTransactionLogs.connect(access, topicEntries),

@@ -2,6 +2,7 @@ package io.ackrecovery.cli.simulate;
 
 import io.ackrecovery.cli.CommandFailed;
 import io.ackrecovery.simulation.Policy;
+import io.ackrecovery.supervisor.internal.DurationText;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -28,7 +29,7 @@ record SimulateOptions(List<Policy> policies, int logs, int brokers, Duration ou
         inRange("--brokers", brokers, MAX_BROKERS);
         if (outage.compareTo(MIN_OUTAGE) < 0 || outage.compareTo(MAX_OUTAGE) > 0) {
             throw CommandFailed.usage(
-                    "--outage " + outage.toSeconds() + "s: must be from 1s to " + MAX_OUTAGE.toHours() + "h");
+                    "--outage " + DurationText.of(outage) + ": must be from 1s to " + MAX_OUTAGE.toHours() + "h");
         }
         policies = List.copyOf(policies);
     }
