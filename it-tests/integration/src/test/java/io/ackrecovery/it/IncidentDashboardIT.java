@@ -43,6 +43,8 @@ class IncidentDashboardIT {
             browser.show(1366, 768, false);
             browser.open(broker.api() + "/");
             Pause.until(() -> browser.text("#health h2").equals("3 findings in the Pulsar cluster")
+                    && browser.text("#health").contains("5 transactions hang")
+                    && browser.text("#health").contains("2 long transactions")
                     && browser.text("#hanging-title").startsWith("5 hanging transactions")
                     && !browser.text("#hanging code").isEmpty());
             browser.screenshot(PICTURES.resolve("incident.png"));

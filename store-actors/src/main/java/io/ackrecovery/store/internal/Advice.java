@@ -185,7 +185,7 @@ public record Advice(List<Step> steps) {
             case REFUSED -> "Correct managedLedgerPassword, the digest type or the path, then retry.";
             case UNAVAILABLE, SNAPSHOT_UNAVAILABLE ->
                 "Restore access to the bookies and the metadata store, then retry.";
-            case MOVED -> "Check that the new owner of the log serves the topic. Otherwise retry.";
+            case MOVED -> "If the new owner of the log does not serve the topic, retry.";
             case OTHER ->
                 "This failure is unknown. If the error names a setting, correct it; otherwise report a bug. Then retry.";
         };
