@@ -29,9 +29,9 @@ public final class OfflineAdvice {
                 .text();
     }
 
-    /** The steps of such a text, which reports store as one field. */
+    /** The steps of such a text, which reports store as one field. A step ends with a retry, or precedes "Otherwise". */
     public static List<String> steps(String text) {
-        return List.of(text.split("(?<=\\.) (?=Otherwise )"));
+        return List.of(text.split("(?<=retry\\.) |(?<=\\.) (?=Otherwise )"));
     }
 
     /** Deletes a log that nothing uses; empty if Pulsar's tools cannot address it, because it is in no namespace. */
