@@ -129,7 +129,7 @@ class ActiveFeaturesTest {
     void aWrongAddressIsAnErrorOnlyInACluster(String address) {
         with("ackRecoveryClusterBindAddress", address);
         assertThatThrownBy(() -> with("ackRecoveryClusterEnabled", "true"))
-                .isInstanceOf(IllegalArgumentException.class)
+                .isInstanceOf(IllegalStateException.class)
                 .hasMessageContainingAll("ackRecoveryClusterBindAddress = " + address, "without a port");
     }
 
