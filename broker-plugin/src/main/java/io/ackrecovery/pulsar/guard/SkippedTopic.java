@@ -14,12 +14,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.bookkeeper.mledger.ManagedLedgerException;
 import org.apache.bookkeeper.mledger.impl.ManagedLedgerFactoryImpl;
+import org.apache.commons.lang3.StringUtils;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.loadbalance.extensions.ExtensibleLoadManagerImpl;
 import org.apache.pulsar.broker.namespace.NamespaceEphemeralData;
 import org.apache.pulsar.broker.namespace.NamespaceService;
 import org.apache.pulsar.client.api.transaction.TransactionBufferClient;
 import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.common.naming.NamespaceName;
 import org.apache.pulsar.common.naming.TopicName;
 import org.apache.pulsar.transaction.coordinator.TransactionMetadataStore;
 import org.apache.pulsar.transaction.coordinator.TransactionSubscription;
@@ -95,7 +97,7 @@ public final class SkippedTopic {
             if (reached.contains(topic)) {
                 continue;
             }
-            requests.add(deliveredOrDeleted(
+            requests.add(deliveredOrGone(
                     topic,
                     true,
                     commit
@@ -108,7 +110,7 @@ public final class SkippedTopic {
                 continue;
             }
             String name = acked.getSubscription();
-            requests.add(deliveredOrDeleted(
+            requests.add(deliveredOrGone(
                     topic,
                     false,
                     commit
@@ -120,14 +122,15 @@ public final class SkippedTopic {
 
     /**
      * The result of a skipped request is null. An unload can take any time, so only the metadata store can show that
-     * the topic was deleted.
+     * the topic is gone.
      */
-    private CompletableFuture<Void> deliveredOrDeleted(
+    private CompletableFuture<Void> deliveredOrGone(
             String topic, boolean needsMarker, CompletableFuture<TxnID> request) {
         CompletableFuture<Void> delivered = request.thenCompose(result -> result == null
                 ? CompletableFuture.failedFuture(new ManagedLedgerException("topic " + topic + " is being moved"))
                 : CompletableFuture.completedFuture(null));
         return delivered.exceptionallyCompose(failure -> mayExist(topic)
+                .thenCombine(mayBeServed(topic), Boolean::logicalAnd)
                 .thenCombine(
                         needsMarker ? isTerminated(topic) : CompletableFuture.completedFuture(false),
                         (exists, terminated) -> exists && !terminated)
@@ -147,6 +150,21 @@ public final class SkippedTopic {
         return broker.getPulsarResources()
                 .getTopicResources()
                 .persistentTopicExists(TopicName.get(topic))
+                .exceptionally(unknown -> true);
+    }
+
+    /** No broker acquires a namespace whose policies exclude this Pulsar cluster, although its topics still exist. */
+    private CompletableFuture<Boolean> mayBeServed(String topic) {
+        NamespaceName namespace = TopicName.get(topic).getNamespaceObject();
+        // The older form of a name has three parts, and can name its Pulsar cluster itself.
+        if (StringUtils.countMatches(namespace.toString(), '/') > 1) {
+            return CompletableFuture.completedFuture(true);
+        }
+        return broker.getPulsarResources()
+                .getNamespaceResources()
+                .getPoliciesAsync(namespace)
+                .thenApply(policies -> policies.isEmpty()
+                        || broker.getBrokerService().isCurrentClusterAllowed(namespace, policies.get()))
                 .exceptionally(unknown -> true);
     }
 

@@ -17,6 +17,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.namespace.NamespaceEphemeralData;
 import org.apache.pulsar.client.api.transaction.TxnID;
+import org.apache.pulsar.common.policies.data.Policies;
+import org.apache.pulsar.metadata.api.MetadataStoreException;
 import org.apache.pulsar.transaction.coordinator.TransactionMetadataStore;
 import org.apache.pulsar.transaction.coordinator.TxnMeta;
 import org.junit.jupiter.api.BeforeEach;
@@ -38,6 +40,7 @@ class SkippedTopicTest {
         when(coordinator.getTxnMeta(FIRST)).thenReturn(completedFuture(transaction));
         when(broker.getLoadManager()).thenReturn(new AtomicReference<>());
         when(broker.getNamespaceService().getBundleAsync(any())).thenReturn(completedFuture(null));
+        givePolicies(completedFuture(Optional.of(new Policies())), true);
         acquireBundle();
         guard.begin(FIRST);
     }
@@ -72,6 +75,24 @@ class SkippedTopicTest {
         acquireBundle();
 
         assertThat(confirm(null, false)).isCompleted();
+    }
+
+    @Test
+    void waitsUnlessThePoliciesExcludeThisPulsarCluster() {
+        acquireBundle();
+
+        givePolicies(CompletableFuture.failedFuture(new MetadataStoreException("down")), false);
+        assertThat(confirm(null, true)).isCompletedExceptionally();
+        givePolicies(completedFuture(Optional.empty()), false);
+        assertThat(confirm(null, true)).isCompletedExceptionally();
+        givePolicies(completedFuture(Optional.of(new Policies())), false);
+        assertThat(confirm(null, true)).isCompleted();
+    }
+
+    private void givePolicies(CompletableFuture<Optional<Policies>> policies, boolean isAllowed) {
+        when(broker.getPulsarResources().getNamespaceResources().getPoliciesAsync(any()))
+                .thenReturn(policies);
+        when(broker.getBrokerService().isCurrentClusterAllowed(any(), any())).thenReturn(isAllowed);
     }
 
     private void acquireBundle() {

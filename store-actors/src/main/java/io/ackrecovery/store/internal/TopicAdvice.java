@@ -60,6 +60,20 @@ public record TopicAdvice(String topic, boolean hasPartitions) {
         return withStatistics("Load the topic, which shows the error if that fails. Then diagnose it again.");
     }
 
+    /**
+     * Follows {@link #toLoad}. If Pulsar refuses the lookup, no broker has a failed load to report.
+     *
+     * @param owner the broker that has the topic's bundle; empty if none has
+     */
+    public static Step forRefusedLookup(String owner) {
+        return Step.of((owner.isEmpty()
+                        ? "If the error is \"Namespace missing local cluster\", add this Pulsar cluster to the namespace"
+                                + " with pulsar-admin namespaces set-clusters."
+                        : "If the error is \"Can't find owner\" for minutes, an unload may hang: restart broker "
+                                + owner + ".")
+                + " Commits and aborts in this topic can wait until then.");
+    }
+
     public Step forNoSubscription() {
         return Step.of("Check the names that the consumers use.", AdminCommands.onTopic("topics subscriptions", topic));
     }

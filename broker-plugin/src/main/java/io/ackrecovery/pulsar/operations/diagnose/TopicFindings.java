@@ -77,9 +77,14 @@ record TopicFindings(Observations seen) {
             case CLOSING ->
                 new Draft(Cause.CLOSING, broker + " is unloading or deleting the topic.")
                         .step(TopicAdvice.whileClosing());
-            default ->
-                withBookies(notLoaded(failed, now), List.of())
+            default -> {
+                Draft draft = withBookies(notLoaded(failed, now), List.of())
                         .step(advice(partition).toLoad());
+                yield draft.cause == Cause.NOT_LOADED
+                        ? draft.step(
+                                TopicAdvice.forRefusedLookup(partition.owner().broker()))
+                        : draft;
+            }
         };
     }
 
