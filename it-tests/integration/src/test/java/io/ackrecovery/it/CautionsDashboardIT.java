@@ -69,7 +69,7 @@ class CautionsDashboardIT {
     /** Only the list of transactions is made up. The page asks the real broker what follows from their facts. */
     @ParameterizedTest
     @CsvFileSource(files = TABLES + "ends.csv")
-    void anEndFollowsItsCautions(String end, String names, String cautions) {
+    void anEndFollowsItsCautions(String end, String names, String cautions) throws Exception {
         List<String> facts = List.of(names.split(" ", -1));
         Ruling ruling = Ruling.of(
                 facts.stream().map(name -> Fact.named(name).orElseThrow()).collect(Collectors.toSet()));
@@ -91,10 +91,10 @@ class CautionsDashboardIT {
         open();
         browser.script("""
                 const real = fetch;
-                const report = JSON.stringify({count: 2, notKnown: [], transactions: %s});
-                window.fetch = (url, options) => (/hanging/.test(url) ? Promise.resolve(new Response(report)) : real(url, options));
+                const report = {count: 2, notKnown: [], transactions: %s};
+                window.fetch = (url, options) => (/hanging/.test(url) ? Promise.resolve(Response.json(report)) : real(url, options));
                 import("./assets/hanging.js").then((page) => page.watchHanging({headers: () => ({})}));
-                """.formatted(new ObjectMapper().valueToTree(transactions)));
+                """.formatted(new ObjectMapper().writeValueAsString(transactions)));
         Pause.until(() -> browser.text("#hanging").contains("'(0,901)'"));
 
         String shown = browser.text("#hanging");
@@ -115,7 +115,7 @@ class CautionsDashboardIT {
         assertThat(cautions(finding.substring(0, finding.indexOf("Preview the skip"))))
                 .isEqualTo(cautions);
 
-        Pause.until(() -> browser.text("#scroll").contains("stopped"));
+        Pause.until(() -> browser.text("#count").matches("[1-9].*"));
         browser.click("#health details li p button");
         Pause.until(() -> !browser.text("#preview-notes").isEmpty());
         assertThat(cautions(browser.text("#preview-notes"))).isEqualTo(cautions);
@@ -124,7 +124,7 @@ class CautionsDashboardIT {
         browser.click("#confirm-skip");
         Pause.until(() -> browser.text("#message").startsWith("Accepted"));
         assertThat(cautions(browser.text("#details"))).isEqualTo(cautions);
-        Pause.until(() -> browser.text("#details-phase").contains("recovered"));
+        Pause.until(() -> browser.text("#details-phase").contains("Recovered"));
         if (kind == LogKind.COORDINATOR) {
             assertDoubtsKeepTheirCautions();
         }
@@ -137,13 +137,16 @@ class CautionsDashboardIT {
 
         // An operator who comes later has not seen the skip.
         open();
-        Pause.until(() -> browser.text("#scroll").contains("coordinator"));
+        Pause.until(() -> {
+            browser.script("document.getElementById('scroll').scrollIntoView()");
+            return browser.text("#scroll").contains("coordinator");
+        });
         browser.script(
                 "[...document.querySelectorAll('#scroll .row')].find((row) => row.innerText.includes('coordinator')).click()");
         Pause.until(() -> browser.text("#details-doubt").contains("Commit"));
         assertThat(cautions(browser.text("#details"))).isEqualTo("STOP_CLIENTS NO_STOCK_BROKER");
 
-        browser.click("#details-doubt button");
+        browser.click("#details-doubt li:last-child button");
         Pause.until(() -> browser.text("#message").contains("has ended"));
         assertThat(cautions(browser.text("#details"))).isEqualTo("STOP_CLIENTS NO_STOCK_BROKER");
     }
@@ -181,28 +184,35 @@ class CautionsDashboardIT {
                 broker.broker().getAdminClient().topics().getSubscriptions(topic);
             }
             case TRANSACTION_BUFFER -> {
-                Transaction open = new HangingCases(broker).send(topic, HOUR);
-                long lost = Collections.max(broker.ledgersOf(topic));
+                new HangingCases(broker).send(topic, HOUR);
+                broker.unload(topic);
+                broker.client().produce(topic, 1);
+                long lost = broker.loaded(topic).getLastPosition().getLedgerId();
                 broker.unload(topic);
                 broker.client().produce(topic, 1);
                 broker.unload(topic);
                 broker.broker().getBookKeeperClient().deleteLedger(lost);
                 broker.broker().getAdminClient().topics().getSubscriptions(topic);
-                open.abort();
             }
             case COORDINATOR -> {
                 Coordinators coordinators = Coordinators.of(broker.broker());
                 new HangingCases(broker).send(topic, HOUR);
-                coordinators.unload(0);
-                coordinators.loadEventually(0);
-                coordinators.commit(coordinators.begin(0));
+                reload(coordinators);
+                coordinators.begin(0);
                 long lost = Collections.max(coordinators.ledgers(0));
-                coordinators.unload(0);
+                reload(coordinators);
                 broker.broker().getBookKeeperClient().deleteLedger(lost);
+                coordinators.unload(0);
                 coordinators.connect(0);
                 new RecoveryResource(broker, Coordinators.log(0)).await("stopped");
             }
         }
+    }
+
+    /** The coordinator then writes to a new ledger. */
+    private static void reload(Coordinators coordinators) throws Exception {
+        coordinators.unload(0);
+        coordinators.loadEventually(0);
     }
 
     private static void open() {
