@@ -54,7 +54,7 @@ public enum Caution {
     STOP_CLIENTS_FOR_JUMP(
             onEnd(end -> end.facts().isUnassigned() && !end.facts().has(NO_COORDINATOR)),
             "Stop transactional clients, and keep them stopped",
-            "until find-hanging and audit list no more such ids",
+            "until find-hanging and audit list no more unassigned ids",
             "At the first end, the coordinator's counter jumps past them, and Pulsar can then abort the others."
                     + " After a migration, start the clients with the service URL of this Pulsar cluster."),
 
