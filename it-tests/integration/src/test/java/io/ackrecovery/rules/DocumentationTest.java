@@ -35,6 +35,10 @@ class DocumentationTest {
     /** Finds the text of a log line up to its first argument, or to the end of its first clause. */
     private static final Pattern WARNING = Pattern.compile("\\.(?:warn|error)\\(\\s*\"((?:\\w+: )?[^\"{:;,.]+)");
 
+    private static final Pattern LISTED_LINES = Pattern.compile("(?m)^\\| (?:ERROR|WARN|INFO) \\| ([^|]+)\\|");
+    private static final Pattern CODE = Pattern.compile("(?<!logger )`([A-Z][^`]+)`");
+    private static final Pattern ARGUMENT = Pattern.compile("(?<= )(?:[A-Z]{2,}\\b|\\.{3})");
+
     @Test
     void theFailurePolicyPageMatchesTheCode() {
         String document = Project.read("docs/failure-policy.md");
@@ -129,6 +133,21 @@ class DocumentationTest {
                 .extracting(start -> start.group(1).strip())
                 .hasSizeGreaterThan(30)
                 .filteredOn(start -> !page.contains("`" + start))
+                .isEmpty();
+    }
+
+    /** Words in capitals stand for arguments. The text before the first of them must begin a string of the code. */
+    @Test
+    void theCodeHasEveryLogLineThatTheManualLists() throws IOException {
+        String strings = inSources(STRING).stream().map(MatchResult::group).collect(Collectors.joining("\n"));
+
+        assertThat(LISTED_LINES.matcher(Project.read("docs/monitoring.md")).results())
+                .flatExtracting(row -> CODE.matcher(row.group(1))
+                        .results()
+                        .map(line -> line.group(1))
+                        .toList())
+                .hasSizeGreaterThan(60)
+                .filteredOn(line -> !strings.contains("\"" + ARGUMENT.split(line)[0]))
                 .isEmpty();
     }
 
