@@ -14,7 +14,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.bookkeeper.mledger.ManagedLedgerException;
 import org.apache.bookkeeper.mledger.impl.ManagedLedgerFactoryImpl;
-import org.apache.commons.lang3.StringUtils;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.loadbalance.extensions.ExtensibleLoadManagerImpl;
 import org.apache.pulsar.broker.namespace.NamespaceEphemeralData;
@@ -156,8 +155,7 @@ public final class SkippedTopic {
     /** No broker acquires a namespace whose policies exclude this Pulsar cluster, although its topics still exist. */
     private CompletableFuture<Boolean> mayBeServed(String topic) {
         NamespaceName namespace = TopicName.get(topic).getNamespaceObject();
-        // The older form of a name has three parts, and can name its Pulsar cluster itself.
-        if (StringUtils.countMatches(namespace.toString(), '/') > 1) {
+        if (!isPlacedByPolicies(namespace.toString())) {
             return CompletableFuture.completedFuture(true);
         }
         return broker.getPulsarResources()
@@ -166,6 +164,12 @@ public final class SkippedTopic {
                 .thenApply(policies -> policies.isEmpty()
                         || broker.getBrokerService().isCurrentClusterAllowed(namespace, policies.get()))
                 .exceptionally(unknown -> true);
+    }
+
+    /** Pulsar 4.0 also has names of three parts. Unless the second is "global", it names the Pulsar cluster. */
+    static boolean isPlacedByPolicies(String namespace) {
+        String[] parts = namespace.split("/", -1);
+        return parts.length == 2 || parts[1].equalsIgnoreCase("global");
     }
 
     /** Runs twice for every transaction, where streams would cost more than the lookups. */

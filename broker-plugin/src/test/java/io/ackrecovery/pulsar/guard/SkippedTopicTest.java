@@ -23,6 +23,8 @@ import org.apache.pulsar.transaction.coordinator.TransactionMetadataStore;
 import org.apache.pulsar.transaction.coordinator.TxnMeta;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SkippedTopicTest {
 
@@ -87,6 +89,12 @@ class SkippedTopicTest {
         assertThat(confirm(null, true)).isCompletedExceptionally();
         givePolicies(completedFuture(Optional.of(new Policies())), false);
         assertThat(confirm(null, true)).isCompleted();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"public/default, true", "public/global/default, true", "public/east/default, false"})
+    void policiesDecideUnlessTheNameHasItsPulsarCluster(String namespace, boolean decide) {
+        assertThat(SkippedTopic.isPlacedByPolicies(namespace)).isEqualTo(decide);
     }
 
     private void givePolicies(CompletableFuture<Optional<Policies>> policies, boolean isAllowed) {
