@@ -105,7 +105,7 @@ final class CoordinatorStore extends MLTransactionLogImpl implements Coordinator
         Set<Guard> guards = BrokerSupervisions.guards(broker);
         Duration requestTimeout =
                 Duration.ofMillis(broker.getConfiguration().getTransactionBufferClientOperationTimeoutInMills());
-        givenUp = guards.contains(Guard.GIVEN_UP_END)
+        givenUp = guards.contains(Guard.GIVEN_UP_END) && Guard.GIVEN_UP_END.hasProviders(broker.getConfiguration())
                 ? Optional.of(new GivenUpEnd(requestTimeout, Ticker.system()))
                 : Optional.empty();
         store = new TransactionStore(id, this, timeouts, ids, maxActive, commits, givenUp);

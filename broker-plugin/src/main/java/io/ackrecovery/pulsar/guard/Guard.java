@@ -1,12 +1,14 @@
 package io.ackrecovery.pulsar.guard;
 
 import io.ackrecovery.pulsar.compat.Feature;
+import io.ackrecovery.pulsar.compat.Provider;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.apache.pulsar.broker.ServiceConfiguration;
 
 /** The guards, each of which is the class of the same name. Settings have the names, so they never change. */
 public enum Guard {
@@ -32,8 +34,7 @@ public enum Guard {
         names.forEach(name -> guards.remove(named(name)));
         guards.removeIf(Guard::isFixedInPulsar);
         if (!guards.contains(REPEATED_END)) {
-            // The aborts of these two guards could meet the aborts of the coordinators.
-            guards.removeAll(Set.of(LATE_ACK, ENDED_HOLDER));
+            guards.removeIf(Guard::needsRepeatedEnd);
         }
         return Collections.unmodifiableSet(guards);
     }
@@ -50,6 +51,18 @@ public enum Guard {
     /** Whether this release of Pulsar has corrected the defect, so that the guard would only add work. */
     public boolean isFixedInPulsar() {
         return this == SKIPPED_TOPIC && FixedInPulsar.SKIPPED_TOPIC;
+    }
+
+    /** Whether the guard ends transactions itself, so that a subscription can get the same end twice at once. */
+    private boolean needsRepeatedEnd() {
+        return this == LATE_ACK || this == ENDED_HOLDER || this == GIVEN_UP_END;
+    }
+
+    /** Whether the broker uses the providers of this guard and of the guard that it needs. */
+    public boolean hasProviders(ServiceConfiguration conf) {
+        return Stream.of(Provider.values())
+                        .anyMatch(provider -> provider.recovery() == recovery() && provider.isActive(conf))
+                && (!needsRepeatedEnd() || REPEATED_END.hasProviders(conf));
     }
 
     /** The recovery whose provider has this guard. */

@@ -1,7 +1,6 @@
 package io.ackrecovery.pulsar.runtime;
 
 import io.ackrecovery.pulsar.checkpoint.CheckpointSettings;
-import io.ackrecovery.pulsar.compat.Feature;
 import io.ackrecovery.pulsar.compat.Provider;
 import io.ackrecovery.pulsar.guard.Guard;
 import io.ackrecovery.store.internal.BudgetSize;
@@ -88,7 +87,6 @@ public final class ActiveFeatures implements BiFunction<ServiceConfiguration, Co
         List<Provider> providers = Stream.of(Provider.values())
                 .filter(provider -> provider.isActive(conf))
                 .toList();
-        List<Feature> recoveries = providers.stream().map(Provider::recovery).toList();
         List<String> fixed = Stream.of(Guard.values())
                 .filter(Guard::isFixedInPulsar)
                 .map(Guard::toString)
@@ -107,7 +105,7 @@ public final class ActiveFeatures implements BiFunction<ServiceConfiguration, Co
                 + " replayOnly=" + settings.replayOnly()
                 + " guards="
                 + list(settings.guards().active().stream()
-                        .filter(guard -> recoveries.contains(guard.recovery()))
+                        .filter(guard -> guard.hasProviders(conf))
                         .map(Guard::toString))
                 + " checkpoints=" + list(hasStores ? kinds(settings.checkpoints()) : Stream.empty())
                 + " keepIdleLogsClosed=" + (hasStores && settings.keepIdleLogsClosed())

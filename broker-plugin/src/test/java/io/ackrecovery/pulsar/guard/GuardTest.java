@@ -27,6 +27,8 @@ class GuardTest {
             "LeftoverParts",
             "Redeliveries",
             "SurroundedAnswer",
+            "TransactionCopy",
+            "TransactionReader",
             "package-info");
 
     @Test
@@ -45,9 +47,9 @@ class GuardTest {
     }
 
     @Test
-    void guardsThatAbortNeedRepeatedEnd() {
+    void guardsThatEndTransactionsNeedRepeatedEnd() {
         assertThat(Guard.allExcept(List.of("repeated-end")))
-                .doesNotContain(Guard.LATE_ACK, Guard.ENDED_HOLDER)
+                .doesNotContain(Guard.LATE_ACK, Guard.ENDED_HOLDER, Guard.GIVEN_UP_END)
                 .contains(Guard.LOGGED_REFUSAL);
     }
 

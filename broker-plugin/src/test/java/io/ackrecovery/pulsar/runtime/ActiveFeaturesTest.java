@@ -68,6 +68,16 @@ class ActiveFeaturesTest {
     }
 
     @Test
+    void givenUpEndIsOffWithPulsarsOwnSubscriptions() {
+        conf.setTransactionMetadataStoreProviderClassName(Provider.COORDINATORS.ownClass());
+        assertThat(with("ackRecoveryBrokerReplayOnly", "false")).contains("given-up-end");
+
+        conf.setTransactionPendingAckStoreProviderClassName(
+                new ServiceConfiguration().getTransactionPendingAckStoreProviderClassName());
+        assertThat(with("ackRecoveryBrokerReplayOnly", "false")).doesNotContain("given-up-end");
+    }
+
+    @Test
     void replayOnlyOverridesTheOtherSettings() {
         assertThat(with("ackRecoveryBrokerKeepIdleLogsClosed", "true")).endsWith("keepIdleLogsClosed=true");
         assertThat(with("ackRecoveryBrokerReplayOnly", "true"))

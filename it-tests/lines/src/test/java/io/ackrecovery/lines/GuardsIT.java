@@ -118,7 +118,7 @@ class GuardsIT {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void guardsAreTurnedOffByName(boolean half) throws Exception {
-        Set<String> some = Set.of("repeated-end", "late-ack", "ended-holder", "ignored-abort", "skipped-topic");
+        Set<String> some = Set.of("repeated-end", "late-ack", "ended-holder", "given-up-end", "ignored-abort");
         List<String> off =
                 guards.stream().filter(guard -> some.contains(guard) == half).toList();
 
