@@ -1,4 +1,4 @@
-# The seeds 1 to 200 on each Pulsar line, see docs/development/faults.md. About 60 hours of runners in total, so it is started by hand.
+# The seeds 1 to 200 on each Pulsar line, see docs/development/faults.md. About 90 hours of runners in total, so it is started by hand.
 name: Fault tests
 on:
   workflow_dispatch:

@@ -3,6 +3,7 @@ package io.ackrecovery.faults;
 import io.ackrecovery.faults.Event.History;
 import io.ackrecovery.faults.Event.What;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +46,7 @@ public final class Application {
 
     private final PulsarClient client;
     private final History history;
+    private final Commits commits;
     private final long seed;
 
     /** False if brokers forget acknowledged parts of a batch: they may then deliver these again. */
@@ -59,6 +61,7 @@ public final class Application {
     private Application(PulsarClient client, History history, long seed, boolean sendsBatches) {
         this.client = client;
         this.history = history;
+        commits = new Commits(client, history);
         this.seed = seed;
         this.sendsBatches = sendsBatches;
     }
@@ -97,10 +100,14 @@ public final class Application {
     }
 
     static PulsarClient client(String serviceUrl) throws PulsarClientException {
+        return client(serviceUrl, Duration.ofSeconds(15));
+    }
+
+    static PulsarClient client(String serviceUrl, Duration operationTimeout) throws PulsarClientException {
         return PulsarClient.builder()
                 .serviceUrl(serviceUrl)
                 .enableTransaction(true)
-                .operationTimeout(15, TimeUnit.SECONDS)
+                .operationTimeout((int) operationTimeout.toSeconds(), TimeUnit.SECONDS)
                 .connectionTimeout(3, TimeUnit.SECONDS)
                 .keepAliveInterval(5, TimeUnit.SECONDS)
                 .maxBackoffInterval(1, TimeUnit.SECONDS)
@@ -288,9 +295,7 @@ public final class Application {
     private boolean end(Transaction transaction, SplittableRandom random) throws Exception {
         int choice = random.nextInt(20);
         if (choice < 15) {
-            history.addTransaction(What.COMMITTING, name(transaction));
-            transaction.commit().get(15, TimeUnit.SECONDS);
-            history.addTransaction(What.COMMITTED, name(transaction));
+            commits.commit(transaction).get(15, TimeUnit.SECONDS);
             return true;
         }
         if (choice < 19) {

@@ -31,6 +31,8 @@ final class Checker {
         RESULT_LOST,
         /** A message that was sent in an aborted transaction is delivered. */
         RESULT_OF_ABORTED,
+        /** A message is delivered although the commit of its transaction has failed for good. The application would send it again. */
+        RESULT_OF_FAILED_COMMIT,
         /** Only a part of a transaction has taken effect. */
         HALF_COMMITTED,
         /** A coordinator has given two transactions the same id. */
@@ -41,6 +43,8 @@ final class Checker {
         NOT_SUBSCRIBED,
         /** A subscription refuses the cumulative acknowledgement of a transaction although all others have ended. */
         ACKNOWLEDGEMENT_REFUSED,
+        /** A request of a {@link PatientClient} fails or gets no answer although all servers work. */
+        NOT_SERVED,
         /** A lost ledger is not reported with its number. */
         LOSS_NOT_REPORTED,
         /** A recovery stops although its log has lost nothing. */
@@ -69,8 +73,10 @@ final class Checker {
     private final Map<String, Set<MessageKey>> sent = new HashMap<>();
     /** By transaction: when the application got the answer to its commit. */
     private final Map<String, Long> committed = new HashMap<>();
-    /** Transactions whose commit got no answer. */
+    /** Transactions whose commit was not confirmed. */
     private final Set<String> unknown = new HashSet<>();
+    /** Those of them whose commit has failed for good. */
+    private final Set<String> failed = new HashSet<>();
     /** By subscription and message: the committed and unknown transactions that have acknowledged it. */
     private final Map<String, Map<MessageKey, List<String>>> acknowledged = new HashMap<>();
     /** By subscription and transaction: the last message of a cumulative acknowledgement. */
@@ -87,6 +93,8 @@ final class Checker {
                 unknown.add(event.transaction());
             } else if (event.what() == What.COMMITTED) {
                 committed.put(event.transaction(), event.at());
+            } else if (event.what() == What.COMMIT_FAILED) {
+                failed.add(event.transaction());
             }
         }
         unknown.removeAll(committed.keySet());
@@ -179,7 +187,7 @@ final class Checker {
     private void checkResults(
             String where, String topic, Map<MessageKey, String> delivered, List<Violation> violations) {
         delivered.forEach((message, value) -> {
-            String transaction = value.substring(0, value.indexOf(' '));
+            String transaction = senderOf(value);
             if (!committed.containsKey(transaction) && !unknown.contains(transaction)) {
                 violations.add(new Violation(Rule.RESULT_OF_ABORTED, where, message.toString(), transaction));
             }
@@ -189,6 +197,20 @@ final class Checker {
                 addEffect(transaction, delivered.containsKey(message));
             }
         });
+    }
+
+    /** Compares the answers to commits with the results that a subscription delivers. It does not apply if an operator has ended transactions. */
+    List<Violation> checkAnswers(String subscription, Map<MessageKey, String> delivered) {
+        String where = Event.subscription(Application.RESULTS, subscription);
+        return delivered.entrySet().stream()
+                .filter(result -> failed.contains(senderOf(result.getValue())))
+                .map(result -> new Violation(
+                        Rule.RESULT_OF_FAILED_COMMIT, where, result.getKey().toString(), senderOf(result.getValue())))
+                .toList();
+    }
+
+    private static String senderOf(String result) {
+        return result.substring(0, result.indexOf(' '));
     }
 
     private synchronized void addEffect(String transaction, boolean tookEffect) {
@@ -264,7 +286,11 @@ final class Checker {
 
     /** What was checked, to show that it was not nothing. */
     String summary() {
-        return "%,d messages, %,d transactions committed, %d with an unknown outcome"
-                .formatted(sent.values().stream().mapToInt(Set::size).sum(), committed.size(), unknown.size());
+        return "%,d messages, %,d transactions committed, %d failed, %d with an unknown outcome"
+                .formatted(
+                        sent.values().stream().mapToInt(Set::size).sum(),
+                        committed.size(),
+                        failed.size(),
+                        unknown.size() - failed.size());
     }
 }

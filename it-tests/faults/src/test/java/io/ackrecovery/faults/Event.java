@@ -41,6 +41,10 @@ record Event(
         /** The application is about to commit a transaction. */
         COMMITTING,
         COMMITTED,
+        /** A commit has failed, with an exception that says that the transaction cannot be committed. */
+        COMMIT_FAILED,
+        /** Before that failure, the client has connected to the coordinator again. It then repeats the requests without an answer. */
+        RECONNECTED,
         /** The application is about to abort a transaction, or leaves it to its timeout. */
         ABORTING,
         /** A consumer was accepted. */

@@ -28,7 +28,9 @@ record Fault(Kind kind, int at, int seconds, List<String> targets, List<String> 
         UNLOAD_REPLAY,
         MOVE_BUNDLE,
         ROLLING_RESTART,
-        CHANGE_PROVIDER;
+        CHANGE_PROVIDER,
+        READ_ONLY,
+        HANG_BOOKIE;
 
         static Optional<Kind> named(String name) {
             return Arrays.stream(values())

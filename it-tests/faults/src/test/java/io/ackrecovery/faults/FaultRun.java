@@ -21,10 +21,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pulsar.client.admin.PulsarAdmin;
@@ -52,6 +54,7 @@ public final class FaultRun {
             "managedLedgerMaxEntriesPerLedger=200",
             "managedLedgerMinLedgerRolloverTimeMinutes=0",
             "numTransactionReplayThreadPoolSize=1",
+            StalledWrites.FEW_REQUESTS,
             "ackRecoveryCheckpointEnabled=true",
             "ackRecoveryCheckpointMinEntries=200",
             "ackRecoveryCheckpointInterval=2s");
@@ -64,6 +67,8 @@ public final class FaultRun {
     private final PulsarClient client;
     private final PulsarAdmin admin;
     private final History history;
+    /** What the {@link PatientClient}s have seen. */
+    private final History patientHistory;
 
     private FaultRun(PulsarCluster cluster, Options options) throws Exception {
         this.cluster = cluster;
@@ -72,6 +77,7 @@ public final class FaultRun {
         client = Application.client(cluster.serviceUrl());
         admin = cluster.admin();
         history = new History(folder.resolve("test.json"));
+        patientHistory = new History(folder.resolve("patient.json"));
     }
 
     public static void main(String[] arguments) throws Exception {
@@ -106,6 +112,7 @@ public final class FaultRun {
             } else if (options.drill() > 0) {
                 status = new Drill(cluster, options).run(plugin) ? 0 : 1;
             } else if (options.applications().isEmpty()) {
+                cluster.allowHanging();
                 cluster.startAll(
                         options.provider(),
                         plugin,
@@ -143,22 +150,25 @@ public final class FaultRun {
                 Boolean.toString(SeededSettings.storesBatchIndexes(options.brokerSettings())));
         say("The cluster runs with %,d idle subscriptions.", options.subscriptions());
 
-        if (options.release().isPresent()) {
-            new RollingUpgrade(cluster, admin).run(plugin);
-        } else {
-            injectAll(open, idle);
+        List<Violation> violations = new ArrayList<>();
+        try (PatientClient patient = new PatientClient(cluster.serviceUrl(), patientHistory)) {
+            patient.commitSteadily();
+            if (options.release().isPresent()) {
+                new RollingUpgrade(cluster, admin).run(plugin);
+            } else {
+                violations.addAll(injectAll(open, idle));
+            }
+            cluster.awaitReady();
         }
-        cluster.awaitReady();
         say("All servers run again.");
 
-        List<Violation> violations = new ArrayList<>();
         idle.notAccepting(RECOVERY)
                 .forEach(name -> violations.add(new Violation(Rule.NOT_SUBSCRIBED, name, "within " + RECOVERY, null)));
         violations.addAll(open.replayed().check());
         cluster.endApplication();
         violations.addAll(awaitEndOfTransactions());
 
-        List<Event> events = History.read(application);
+        List<Event> events = eventsOfClients();
         violations.addAll(check(new Checker(events), "with the running brokers"));
         for (String broker : PulsarCluster.BROKERS) {
             cluster.kill(broker);
@@ -178,29 +188,41 @@ public final class FaultRun {
         return violations;
     }
 
+    private List<Event> eventsOfClients() throws IOException {
+        List<Event> events = new ArrayList<>(History.read(folder.resolve("application.json")));
+        events.addAll(History.read(folder.resolve("patient.json")));
+        return events;
+    }
+
     /** If a fault ends late, the next pauses are shorter. The faults themselves are not. */
-    private void injectAll(LongTransaction open, IdleSubscriptions idle) throws Exception {
-        Faults faults = new Faults(cluster, admin, open.replayed(), open.damaged());
+    private List<Violation> injectAll(LongTransaction open, IdleSubscriptions idle) throws Exception {
+        Faults faults = new Faults(
+                cluster, admin, open.replayed(), open.damaged(), new StalledWrites(cluster, admin, patientHistory));
+        List<Violation> violations = new ArrayList<>();
         Measurements measurements = new Measurements(cluster, folder.resolve("seconds.json"), idle, open.damaged());
         try {
             long start = System.nanoTime();
             for (Fault fault : options.faults()) {
                 waitUntil(start + TimeUnit.SECONDS.toNanos(fault.at()));
-                inject(faults, fault);
+                inject(faults, fault, violations);
             }
             waitUntil(start + options.time().toNanos());
         } finally {
             measurements.end();
         }
+        return violations;
     }
 
-    private void inject(Faults faults, Fault fault) throws Exception {
+    private void inject(Faults faults, Fault fault, List<Violation> violations) throws Exception {
         say("%s, %d s", fault.name(), fault.seconds());
         history.add(What.FAULT, fault.name());
         try {
             faults.inject(fault);
         } catch (PulsarAdminException refused) {
             say("Not possible now: %s", firstLine(refused));
+        } catch (ExecutionException | TimeoutException unserved) {
+            unserved.printStackTrace();
+            violations.add(new Violation(Rule.NOT_SERVED, fault.name(), unserved.toString(), null));
         }
         if (fault.kind() != Fault.Kind.LOSE_LEDGER) {
             history.add(What.HEALED, fault.name());
@@ -233,7 +255,7 @@ public final class FaultRun {
         }
     }
 
-    /** Transactions of the application, without the {@link LongTransaction}. */
+    /** Transactions of the clients, without the {@link LongTransaction}. */
     private List<String> openTransactions() throws PulsarAdminException {
         // Pulsar cannot list a transaction unless its topics are loaded.
         admin.topics().getStats(ReplayedLog.TOPIC);
@@ -242,8 +264,7 @@ public final class FaultRun {
             admin.topics().getStats(topic);
         }
         return admin.transactions().getSlowTransactions(0, TimeUnit.SECONDS).values().stream()
-                .filter(transaction ->
-                        transaction.timeoutAt <= TimeUnit.SECONDS.toMillis(Application.TRANSACTION_SECONDS))
+                .filter(transaction -> transaction.timeoutAt <= StalledWrites.TRANSACTION_TIMEOUT.toMillis())
                 .map(transaction -> transaction.txnId)
                 .toList();
     }
@@ -273,8 +294,11 @@ public final class FaultRun {
 
     private List<Violation> check(Checker checker, String topic, String subscription) throws Exception {
         try (Consumer<String> consumer = subscribe(topic, subscription)) {
-            List<Violation> violations = new ArrayList<>(
-                    checker.check(topic, subscription, delivered(consumer, checker.expected(topic, subscription))));
+            Map<MessageKey, String> delivered = delivered(consumer, checker.expected(topic, subscription));
+            List<Violation> violations = new ArrayList<>(checker.check(topic, subscription, delivered));
+            if (topic.equals(Application.RESULTS)) {
+                violations.addAll(checker.checkAnswers(subscription, delivered));
+            }
             if (subscription.equals(Application.CUMULATIVE)) {
                 violations.addAll(checkAcceptsTransactions(consumer));
             }
@@ -355,7 +379,7 @@ public final class FaultRun {
 
     /** Returns whether all rules hold, apart from what known defects of Pulsar have broken. */
     private boolean report(List<Violation> violations) throws IOException {
-        KnownDefects defects = new KnownDefects(History.read(folder.resolve("application.json")), cluster.stockUntil());
+        KnownDefects defects = new KnownDefects(eventsOfClients(), cluster.stockUntil());
         for (String broker : PulsarCluster.BROKERS) {
             try (Stream<String> lines = cluster.logLines(broker)) {
                 defects.read(broker, lines);

@@ -18,12 +18,14 @@ final class Faults {
     private final PulsarAdmin admin;
     private final ReplayedLog replayed;
     private final DamagedLog damaged;
+    private final StalledWrites stalled;
 
-    Faults(PulsarCluster cluster, PulsarAdmin admin, ReplayedLog replayed, DamagedLog damaged) {
+    Faults(PulsarCluster cluster, PulsarAdmin admin, ReplayedLog replayed, DamagedLog damaged, StalledWrites stalled) {
         this.cluster = cluster;
         this.admin = admin;
         this.replayed = replayed;
         this.damaged = damaged;
+        this.stalled = stalled;
     }
 
     /**
@@ -74,6 +76,8 @@ final class Faults {
                 changeProvider();
                 changeProvider();
             }
+            case READ_ONLY -> stalled.makeReadOnly(fault);
+            case HANG_BOOKIE -> stalled.hang(fault);
         }
     }
 
@@ -81,7 +85,7 @@ final class Faults {
         void run() throws Exception;
     }
 
-    private static void repeatIfRefused(Command command) throws Exception {
+    static void repeatIfRefused(Command command) throws Exception {
         long end = System.nanoTime() + COMMAND_TIMEOUT.toNanos();
         while (true) {
             try {

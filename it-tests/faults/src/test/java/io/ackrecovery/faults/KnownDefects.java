@@ -37,7 +37,9 @@ final class KnownDefects {
         /** The last message of a batch is acknowledged while the batch is being read. All its messages are delivered. Nothing is logged. */
         WHOLE_BATCH,
         /** A ledger has one entry more than its topic has counted. The mark-delete position then skips the first entry of the next ledger. */
-        UNCOUNTED_ENTRY
+        UNCOUNTED_ENTRY,
+        /** The client repeats a commit, or a coordinator that was loaded meanwhile does. The slower attempt finds no transaction, and fails. */
+        REPEATED_COMMIT
     }
 
     private static final Pattern ABORTED_BY_TOPIC =
@@ -49,12 +51,18 @@ final class KnownDefects {
 
     private static final Pattern CLOSED_LEDGER = Pattern.compile("Closing ledger (?:.*ledgerId=)?(\\d+)");
 
+    private static final Pattern COORDINATOR = Pattern.compile("TransactionCoordinatorID\\(id=(\\d+)\\)");
+
     /** @param at milliseconds since 1970 */
     private record Rewind(String subscription, long at) {}
+
+    /** @param at milliseconds since 1970 */
+    private record Load(String coordinator, long at) {}
 
     private final List<Event> history;
     private final Map<String, Defect> byTransaction = new HashMap<>();
     private final List<Rewind> rewinds = new ArrayList<>();
+    private final List<Load> loads = new ArrayList<>();
     /** Ledgers whose writer has given up because it could not reach ZooKeeper. */
     private final Set<Long> abandoned = new HashSet<>();
     /** By transaction: when the application requested the commit. */
@@ -95,6 +103,8 @@ final class KnownDefects {
                                 timeOf(line))));
             } else if (line.contains("ERROR LedgerHandle") && line.contains("ZKException")) {
                 CLOSED_LEDGER.matcher(line).results().forEach(ledger -> abandoned.add(Long.valueOf(ledger.group(1))));
+            } else if (line.contains("Added new transaction meta store")) {
+                COORDINATOR.matcher(line).results().forEach(id -> loads.add(new Load(id.group(1), timeOf(line))));
             }
             ownership.read(broker, line);
             previous = line;
@@ -121,6 +131,9 @@ final class KnownDefects {
 
     Optional<Defect> causeOf(Violation violation) {
         Rule rule = violation.rule();
+        if (rule == Rule.RESULT_OF_FAILED_COMMIT) {
+            return wasRepeated(violation.transaction()) ? Optional.of(Defect.REPEATED_COMMIT) : Optional.empty();
+        }
         if ((rule == Rule.DELIVERED_AGAIN || rule == Rule.ACKNOWLEDGED_TWICE) && wasRewound(violation)) {
             return Optional.of(Defect.CURSOR_REWOUND);
         }
@@ -138,6 +151,18 @@ final class KnownDefects {
             return Optional.of(Defect.UNCOUNTED_ENTRY);
         }
         return Optional.ofNullable(byTransaction.get(violation.transaction()));
+    }
+
+    /** Whether the client has reconnected to the coordinator, or a broker has loaded it, between the commit and its failure. */
+    private boolean wasRepeated(String transaction) {
+        Map<What, Long> times = history.stream()
+                .filter(event -> transaction.equals(event.transaction()))
+                .collect(Collectors.toMap(Event::what, Event::at, Math::min));
+        return times.containsKey(What.RECONNECTED)
+                || loads.stream()
+                        .anyMatch(load -> transaction.startsWith("(" + load.coordinator() + ",")
+                                && times.get(What.COMMITTING) <= load.at()
+                                && load.at() <= times.get(What.COMMIT_FAILED));
     }
 
     /** A rewind undoes only earlier commits, and causes only later deliveries. */

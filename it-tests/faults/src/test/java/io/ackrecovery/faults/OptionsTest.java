@@ -28,7 +28,9 @@ class OptionsTest {
     @Test
     void aRunHasAllFaultsThatItsHostsAllow() {
         assertThat(Options.parse(true).kinds()).containsExactlyInAnyOrder(Kind.values());
-        assertThat(Options.parse(false).kinds()).contains(Kind.KILL).doesNotContain(Kind.PARTITION, Kind.FULL_DISK);
+        assertThat(Options.parse(false).kinds())
+                .contains(Kind.KILL, Kind.READ_ONLY, Kind.HANG_BOOKIE)
+                .doesNotContain(Kind.PARTITION, Kind.FULL_DISK);
     }
 
     @Test

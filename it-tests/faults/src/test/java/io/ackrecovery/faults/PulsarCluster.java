@@ -113,6 +113,7 @@ final class PulsarCluster implements AutoCloseable {
     private final Consumer<String> restarted;
     private final ScheduledExecutorService operator = Executors.newSingleThreadScheduledExecutor();
     private volatile List<String> bookieSettings = List.of();
+    private volatile Class<? extends DbLedgerStorage> ledgerStorage = DbLedgerStorage.class;
     private String[] application;
     private long providerChanged;
 
@@ -385,13 +386,44 @@ final class PulsarCluster implements AutoCloseable {
                         // Without isolation, this is the disk of the machine, which may be quite full.
                         Hosts.ISOLATED ? "0.70" : "0.90",
                         data(bookie),
-                        DbLedgerStorage.class.getName(),
+                        ledgerStorage.getName(),
                         String.join("\n", bookieSettings)));
     }
 
     /** Further lines of {@code bookkeeper.conf}, for the next start of each bookie. */
     void setBookieSettings(List<String> lines) {
         bookieSettings = lines;
+    }
+
+    /** Makes {@link #setHanging} possible. Call this before the bookies start. */
+    void allowHanging() throws IOException {
+        for (String bookie : BOOKIES) {
+            HangingStorage.install(folder.resolve(bookie));
+        }
+        ledgerStorage = HangingStorage.class;
+        // Each waiting write keeps the buffer in which it arrived. With 64 KiB each, the bookie runs out of memory.
+        setBookieSettings(List.of("byteBufAllocatorSizeMin=1024", "byteBufAllocatorSizeInitial=1024"));
+    }
+
+    void setHanging(String bookie, boolean hangs) throws IOException {
+        Path file = folder.resolve(bookie).resolve(HangingStorage.HANGS);
+        if (hangs) {
+            Files.createFile(file);
+        } else {
+            Files.deleteIfExists(file);
+        }
+    }
+
+    /** Returns when the bookie has registered its new state. A restart makes it writable. */
+    void setReadOnly(String bookie, boolean readOnly) {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(webUrl(bookie) + "/api/v1/bookie/state/readonly"))
+                .PUT(BodyPublishers.ofString("{\"readOnly\":" + readOnly + "}"))
+                .timeout(RECOVERY)
+                .build();
+        awaitRecovery()
+                .untilAsserted(() -> assertThat(
+                                HTTP.send(request, BodyHandlers.ofString()).body())
+                        .containsIgnoringWhitespaces("\"readOnly\":" + readOnly));
     }
 
     /** Returns the file that takes the space. Only if the hosts are isolated. */

@@ -20,6 +20,14 @@ final class Schedule {
     /** One in so many freezes and partitions outlasts the timeouts of brokers, most of which are 30 to 120 seconds. */
     private static final int LONG_OUTAGES = 5;
 
+    /** These bring their own transactions, whose answers no later fault may disturb. So they come last, once each. */
+    private static final List<Kind> LAST = List.of(Kind.READ_ONLY, Kind.HANG_BOOKIE);
+
+    private static final int READ_ONLY_SECONDS = 20;
+
+    /** A coordinator needs up to 30 s to replace the bookie, and then {@code given-up-end} waits for up to 60 s. */
+    private static final int HANG_SECONDS = 100;
+
     private static final List<String> TOPICS = Stream.concat(
                     Application.TOPICS.stream(), Stream.of(Application.RESULTS))
             .map(topic -> TopicName.get(topic).getLocalName())
@@ -37,7 +45,11 @@ final class Schedule {
     static List<Fault> of(long seed, Set<Kind> kinds, Duration time) {
         List<Kind> weighted = new ArrayList<>();
         EnumSet.copyOf(kinds).forEach(kind -> weighted.addAll(Collections.nCopies(weight(kind), kind)));
-        return new Schedule(seed, time).choose(weighted);
+        weighted.removeAll(LAST);
+        Schedule schedule = new Schedule(seed, time);
+        List<Fault> faults = schedule.choose(weighted);
+        LAST.stream().filter(kinds::contains).forEach(kind -> faults.add(schedule.append(kind)));
+        return faults;
     }
 
     /** Faults that can hit any host have more cases to cover. */
@@ -54,6 +66,12 @@ final class Schedule {
             now += fault.seconds();
         }
         return faults;
+    }
+
+    private Fault append(Kind kind) {
+        Fault fault = choose(kind);
+        now += fault.seconds() + pause();
+        return fault;
     }
 
     private static Set<Kind> excludedAfter(Kind kind) {
@@ -80,7 +98,16 @@ final class Schedule {
             case UNLOAD_REPLAY -> fault(kind, 5);
             case ROLLING_RESTART -> fault(kind, RESTART_SECONDS);
             case CHANGE_PROVIDER -> fault(kind, 2 * RESTART_SECONDS);
+            case READ_ONLY -> readOnly();
+            case HANG_BOOKIE -> fault(kind, HANG_SECONDS, anyOf(PulsarCluster.BOOKIES));
         };
+    }
+
+    /** One bookie stays writable, which is too few for any ledger. */
+    private Fault readOnly() {
+        List<String> bookies = new ArrayList<>(PulsarCluster.BOOKIES);
+        bookies.remove(anyOf(bookies));
+        return new Fault(Kind.READ_ONLY, now, READ_ONLY_SECONDS, bookies, List.of());
     }
 
     private Fault fault(Kind kind, int seconds, String... targets) {

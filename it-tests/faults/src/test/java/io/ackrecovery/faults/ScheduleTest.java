@@ -59,6 +59,19 @@ class ScheduleTest {
                 .doesNotContain(Kind.CHANGE_PROVIDER);
     }
 
+    @Test
+    void aRunEndsWithReadOnlyBookiesAndAHangThatLeaveTheOtherFaultsAsTheyWere() {
+        Set<Kind> others = EnumSet.complementOf(EnumSet.of(Kind.READ_ONLY, Kind.HANG_BOOKIE));
+        List<Fault> before = Schedule.of(7, others, TIME);
+        List<Fault> all = schedule(7);
+
+        assertThat(all).startsWith(before.toArray(Fault[]::new));
+        assertThat(all.subList(before.size(), all.size()))
+                .allMatch(fault -> fault.at() >= TIME.toSeconds())
+                .map(Fault::kind)
+                .containsExactly(Kind.READ_ONLY, Kind.HANG_BOOKIE);
+    }
+
     private static List<Fault> schedule(int seed) {
         return Schedule.of(seed, EnumSet.allOf(Kind.class), TIME);
     }
