@@ -312,10 +312,16 @@ abstract class BookKeeperLog implements PendingAckLog, Budgeted.View {
         }
         Ledger ledger = chain.ledger(start.ledgerId());
         Optional<Offloaded> copy = offloadedCopy(ledger);
-        return readLedger(ledger, copy, start, limits)
-                .exceptionallyCompose(failure -> FailureClassifier.unwrap(failure) instanceof LedgerLost lost
-                        ? skipOrReadOffloaded(lost, ledger, copy.isPresent(), start, limits)
-                        : CompletableFuture.failedFuture(failure));
+        int settings = copy.isPresent() ? TieredStorage.settingsOf(opener.config()) : 0;
+        return readLedger(ledger, copy, start, limits).exceptionallyCompose(failure -> {
+            if (!(FailureClassifier.unwrap(failure) instanceof LedgerLost lost)) {
+                return CompletableFuture.failedFuture(failure);
+            }
+            // An object that the old settings have not found may exist with the corrected ones.
+            return copy.isPresent() && settings != TieredStorage.settingsOf(opener.config())
+                    ? read(start, limits)
+                    : skipOrReadOffloaded(lost, ledger, copy.isPresent(), start, limits);
+        });
     }
 
     private LogPosition nextNeeded(LogPosition from) {

@@ -155,6 +155,18 @@ class OffloadSettingsTest {
         assertThat(corrected.opens()).isOne();
     }
 
+    @Test
+    void aLateAnswerOfTheOldEndpointIsNoLoss() {
+        logs.deleteLedger(written.get(0).ledgerId());
+        hangInARead();
+        CompletionStage<LogBatch> sent = read();
+        use(offloader.with(settings -> settings.setManagedLedgerOffloadServiceEndpoint("new")));
+
+        hang.completeExceptionally(new FileNotFoundException("404"));
+
+        assertThat(Answers.positions(Answers.of(sent).entries())).isEqualTo(written.subList(0, 3));
+    }
+
     private void use(LedgerOffloader next) {
         writer.managedLedger().setConfig(logs.config().setLedgerOffloader(next));
     }
