@@ -14,6 +14,7 @@ import org.apache.bookkeeper.client.api.LedgerEntry;
 import org.apache.bookkeeper.client.api.ReadHandle;
 import org.apache.bookkeeper.mledger.LedgerOffloader;
 import org.apache.bookkeeper.mledger.ManagedLedgerException.OffloadReadHandleClosedException;
+import org.apache.bookkeeper.mledger.OffloadedLedgerHandle;
 import org.apache.pulsar.common.policies.data.OffloadPoliciesImpl;
 
 /** Tiered storage in memory, as {@link OffloaderContract} describes it. */
@@ -33,6 +34,13 @@ public final class MemoryOffloader implements LedgerOffloader {
 
     /** The failure of reading an entry; null for success. */
     volatile Throwable readFailure;
+
+    /** After a failed read, Pulsar 5 looks for the bookies of any handle without this interface. */
+    private static class Handle extends FakeHandle implements OffloadedLedgerHandle {
+        Handle(long ledger, List<byte[]> payloads) {
+            super(ledger, payloads);
+        }
+    }
 
     public MemoryOffloader() {
         this(new ConcurrentHashMap<>());
@@ -97,7 +105,7 @@ public final class MemoryOffloader implements LedgerOffloader {
         if (!stored.containsKey(id)) {
             return CompletableFuture.failedFuture(new BKException.BKNoSuchLedgerExistsException());
         }
-        FakeHandle handle = new FakeHandle(ledger, stored.get(id)) {
+        FakeHandle handle = new Handle(ledger, stored.get(id)) {
             @Override
             CompletableFuture<LedgerEntries> entries(long first, long last) {
                 entriesPerCall.add(last - first + 1);

@@ -18,6 +18,9 @@ import io.netty.buffer.Unpooled;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.bookkeeper.mledger.ManagedLedger;
+import org.apache.bookkeeper.mledger.LedgerOffloader;
+import io.ackrecovery.log.bookkeeper.MemoryOffloader;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -192,6 +195,35 @@ class TransactionBufferIT {
         }
         TransactionClient.abort(open);
         assertThat(delivered(topic)).containsExactly(0, 2);
+    }
+
+    @Test
+    @Tag("slow")
+    void anUncountedMessageInTieredStorageIsHeldBack() throws Exception {
+        String topic = "persistent://public/default/buffer-uncounted-offloaded";
+        LedgerOffloader before = broker.broker().getDefaultOffloader();
+        Interception.setField(PulsarService.class, "defaultOffloader", broker.broker(), new MemoryOffloader());
+        try {
+            broker.client().subscribe(topic).close();
+            Transaction committed = broker.client().begin();
+            broker.client().produce(topic, committed, 0, 1);
+            TransactionClient.commit(committed);
+            Transaction open = broker.client().begin();
+            leaveUncountedMessage(topic, open, 1);
+            broker.client().produce(topic, 2, 1);
+            ManagedLedger ledgers = broker.loaded(topic).getManagedLedger();
+            ledgers.offloadPrefix(ledgers.getLastConfirmedEntry());
+
+            for (TransactionBufferProvider provider : List.of(ours, new TopicTransactionBufferProvider(), ours)) {
+                broker.broker().setTransactionBufferProvider(provider);
+                broker.unload(topic);
+                assertThat(delivered(topic)).containsExactly(0);
+            }
+            TransactionClient.abort(open);
+            assertThat(delivered(topic)).containsExactly(0, 2);
+        } finally {
+            Interception.setField(PulsarService.class, "defaultOffloader", broker.broker(), before);
+        }
     }
 
     /** A bookie stores the message, but its write fails. Without a producer, which would send it again. */

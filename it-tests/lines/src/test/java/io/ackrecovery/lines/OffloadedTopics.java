@@ -9,6 +9,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.util.Collections;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.apache.bookkeeper.mledger.ManagedLedger;
 import org.apache.pulsar.client.api.MessageId;
 import org.apache.pulsar.client.api.transaction.Transaction;
@@ -71,7 +72,7 @@ record OffloadedTopics(RunningBroker broker) {
     /** Message 4 ends the ledger, and message 5 stays on the bookies. */
     void offloadAndUnload(String topic) throws Exception {
         ManagedLedger log = broker.loaded(topic).getManagedLedger();
-        log.getConfig().setMaxEntriesPerLedger(2);
+        log.getConfig().setMaxEntriesPerLedger(2).setMinimumRolloverTime(0, TimeUnit.SECONDS);
         broker.client().produce(topic, 4, 2);
         offload(log);
         broker.unload(topic);
