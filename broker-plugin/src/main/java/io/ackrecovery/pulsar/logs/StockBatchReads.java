@@ -34,11 +34,16 @@ public final class StockBatchReads {
             ManagedLedgerConfig.class
                     .getMethod("setBatchReadEnabled", boolean.class)
                     .invoke(log.getConfig(), false);
+        } catch (ReflectiveOperationException absent) {
+            LOG.debug("This version of Pulsar has no batch reads", absent);
+            return;
+        }
+        try {
             Field supported = ManagedLedgerImpl.class.getDeclaredField("batchReadSupported");
             supported.setAccessible(true);
             supported.setBoolean(log, false);
-        } catch (ReflectiveOperationException | IllegalArgumentException absent) {
-            LOG.debug("This version of Pulsar has no batch reads", absent);
+        } catch (ReflectiveOperationException | IllegalArgumentException changed) {
+            LOG.warn("Cannot keep batch reads off for the repaired topic {}: {}", log.getName(), changed.toString());
         }
     }
 }
