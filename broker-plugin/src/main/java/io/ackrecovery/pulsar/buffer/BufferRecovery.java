@@ -1,9 +1,6 @@
 package io.ackrecovery.pulsar.buffer;
 
-import static io.ackrecovery.log.bookkeeper.BufferSnapshots.HAD_TRANSACTIONS;
-
 import io.ackrecovery.log.bookkeeper.TopicApprovals;
-import io.ackrecovery.log.internal.writes.LogProperties;
 import io.ackrecovery.pulsar.buffer.BufferStart.Source;
 import io.ackrecovery.pulsar.runtime.BrokerSupervision;
 import io.ackrecovery.pulsar.runtime.BrokerSupervisions;
@@ -22,8 +19,6 @@ import org.apache.pulsar.broker.transaction.buffer.AbortedTxnProcessor;
 import org.apache.pulsar.broker.transaction.buffer.impl.SupervisedTransactionBuffer;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.policies.data.TransactionBufferStats;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Recovers the transaction buffer of one topic. Pulsar's own processor reads and writes the snapshots. A topic without a snapshot never had
@@ -33,8 +28,6 @@ import org.slf4j.LoggerFactory;
  * them cannot be read. Since all of them are replayed already, it receives a position after all messages.
  */
 final class BufferRecovery implements AbortedTxnProcessor {
-    private static final Logger LOG = LoggerFactory.getLogger(BufferRecovery.class);
-
     /** See {@link io.ackrecovery.pulsar.logs.SkippedSnapshots}. */
     final AtomicBoolean snapshotSkipped = new AtomicBoolean();
 
@@ -202,16 +195,7 @@ final class BufferRecovery implements AbortedTxnProcessor {
                 || marked.getAndSet(true)) {
             return;
         }
-        LogProperties.set(topic.getManagedLedger(), HAD_TRANSACTIONS, "true").whenComplete((none, failure) -> {
-            if (failure != null) {
-                LOG.warn(
-                        "Cannot mark topic {} as one with transactions: if it loses its snapshot, that will not be noticed: {}",
-                        topic.getName(),
-                        Causes.text(failure));
-                marked.set(false);
-            }
-            new FenceWatch(topic).start();
-        });
+        new TransactionsMark(topic).store();
     }
 
     @Override

@@ -59,6 +59,12 @@ final class LostAnswers implements AfterEachCallback, AutoCloseable {
         losses.add(new Loss(kind, relay.loseAnswerTo(kind.and(condition))));
     }
 
+    /** Like {@link #lose}, but the broker gets an error. */
+    void fail(MetadataWrite kind, String path) {
+        losses.add(
+                new Loss(kind, relay.failAnswerTo(kind.and(write -> write.path().contains(path)))));
+    }
+
     /** Waits until all those answers are lost. */
     void await() {
         losses.forEach(loss -> assertThat(loss.lost()).as("%s", loss.of()).succeedsWithin(Pause.TIMEOUT));

@@ -56,6 +56,7 @@ import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.metadata.api.MetadataStore;
 import org.apache.pulsar.metadata.api.MetadataStoreConfig;
 import org.apache.pulsar.metadata.api.MetadataStoreFactory;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -141,15 +142,20 @@ class LostAnswersIT {
         assertThat(tested).map(write -> write.row).hasSameElementsAs(rows);
     }
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
     @Loses(HAD_TRANSACTIONS)
-    void theFirstTransactionOfATopicCommits() throws Exception {
-        String topic = TOPICS + "first";
+    void theFirstTransactionOfATopicCommits(boolean getsError) throws Exception {
+        String topic = TOPICS + "first-" + getsError;
         try (Consumer<Integer> consumer = client.subscribe(topic);
                 Producer<Integer> producer = client.producer(topic)) {
             ManagedLedger first = broker.loaded(topic).getManagedLedger();
             Transaction transaction = client.begin();
-            ANSWERS.lose(HAD_TRANSACTIONS, "/first");
+            if (getsError) {
+                ANSWERS.fail(HAD_TRANSACTIONS, first.getName());
+            } else {
+                ANSWERS.lose(HAD_TRANSACTIONS, first.getName());
+            }
 
             producer.newMessage(transaction).value(0).send();
             awaitFence(first);
@@ -159,10 +165,10 @@ class LostAnswersIT {
         }
     }
 
-    /** A replicator needs the topic, but would not load it. */
+    /** A former owner gets the same failure, and must not open the topic again. */
     @Test
     @Loses(HAD_TRANSACTIONS)
-    void aTopicOfAStockBrokerStaysLoaded() throws Exception {
+    void aTopicOfAStockBrokerIsClosedUntilAClientLoadsIt() throws Exception {
         String topic = TOPICS + "adopted";
         broker.withStockBuffers(() -> {
             client.subscribe(topic).close();
@@ -174,9 +180,10 @@ class LostAnswersIT {
         ManagedLedger first = SnapshotNamespace.load(broker, topic).getManagedLedger();
         awaitFence(first);
 
-        Pause.until(() ->
-                broker.broker().getBrokerService().getTopicReference(topic).isPresent()
-                        && broker.loaded(topic).getManagedLedger() != first);
+        Awaitility.await()
+                .atMost(Pause.TIMEOUT)
+                .during(Duration.ofSeconds(1))
+                .until(() -> !broker.broker().getBrokerService().getTopics().containsKey(topic));
         try (Consumer<Integer> consumer = client.subscribe(topic)) {
             assertThat(TransactionClient.delivered(consumer)).containsExactly(0);
         }

@@ -14,7 +14,7 @@ public final class LogProperties {
 
     /**
      * Durable when completed. If another broker has opened the log, or the answer is lost, this fails and Pulsar fences
-     * the log. The caller must then see that its owner is loaded again, because Pulsar may not notice.
+     * the log. The caller must then see that its owner is closed, because Pulsar may not notice.
      */
     public static CompletableFuture<Void> set(ManagedLedger log, String key, String value) {
         CompletableFuture<Void> stored = new CompletableFuture<>();

@@ -22,6 +22,7 @@ import org.apache.jute.InputArchive;
 import org.apache.jute.Record;
 import org.apache.pulsar.broker.ServiceConfiguration;
 import org.apache.zookeeper.ClientCnxn;
+import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.MultiOperationRecord;
 import org.apache.zookeeper.MultiResponse;
 import org.apache.zookeeper.OpResult;
@@ -47,7 +48,10 @@ public final class ZooKeeperRelay implements AutoCloseable {
     /** @param content one character for each byte */
     public record Write(Kind kind, String path, String content) {}
 
-    private record Loss(Predicate<Write> of, CompletableFuture<Write> lost) {}
+    private record Loss(Predicate<Write> of, boolean becomesError, CompletableFuture<Write> lost) {}
+
+    /** In an answer: after its length, the id of the request and that of the transaction. */
+    private static final int ERROR_OFFSET = 2 * Integer.BYTES + Long.BYTES;
 
     private final Queue<Write> writes = new ConcurrentLinkedQueue<>();
     private final Queue<Loss> losses = new ConcurrentLinkedQueue<>();
@@ -69,7 +73,15 @@ public final class ZooKeeperRelay implements AutoCloseable {
 
     /** Loses the answer to the next such write that succeeds, unless the result is cancelled first. */
     public CompletableFuture<Write> loseAnswerTo(Predicate<Write> write) {
-        Loss loss = new Loss(write, new CompletableFuture<>());
+        return add(new Loss(write, false, new CompletableFuture<>()));
+    }
+
+    /** Like {@link #loseAnswerTo}, but the broker gets an error, and its client does not repeat the write. */
+    public CompletableFuture<Write> failAnswerTo(Predicate<Write> write) {
+        return add(new Loss(write, true, new CompletableFuture<>()));
+    }
+
+    private CompletableFuture<Write> add(Loss loss) {
         losses.add(loss);
         return loss.lost();
     }
@@ -129,10 +141,17 @@ public final class ZooKeeperRelay implements AutoCloseable {
             }
             Awaited request = awaited.remove(header.getXid());
             if (request != null && header.getErr() == 0 && !(request.isBatch() && hasFailed(in))) {
+                boolean breaksConnection = false;
+                // One batch can have the writes of several losses.
                 for (Loss loss : losses) {
-                    request.writes().stream().filter(loss.of()).forEach(loss.lost()::complete);
+                    if (request.writes().stream().filter(loss.of()).anyMatch(loss.lost()::complete)) {
+                        breaksConnection |= !loss.becomesError();
+                        ByteBuffer.wrap(packet).putInt(ERROR_OFFSET, Code.SYSTEMERROR.intValue());
+                    }
                 }
-                throw new IOException("the answer is lost");
+                if (breaksConnection) {
+                    throw new IOException("the answer is lost");
+                }
             }
             notifications.write(packet);
             byte[] all = notifications.toByteArray();
