@@ -30,17 +30,17 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
-import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
-import org.apache.bookkeeper.mledger.ManagedLedgerFactory;
 import org.apache.bookkeeper.mledger.impl.ManagedLedgerFactoryImpl;
 import org.apache.pulsar.broker.PulsarService;
 import org.apache.pulsar.broker.service.BrokerServiceException.ServiceUnitNotReadyException;
 import org.apache.pulsar.client.api.transaction.TxnID;
 import org.apache.pulsar.common.api.proto.TxnAction;
 import org.apache.pulsar.common.naming.SystemTopicNames;
+import org.apache.pulsar.common.naming.TopicName;
 import org.apache.pulsar.transaction.coordinator.TransactionCoordinatorID;
 import org.apache.pulsar.transaction.coordinator.TransactionMetadataStore;
 import org.apache.pulsar.transaction.coordinator.TxnMeta;
@@ -60,12 +60,13 @@ final class CoordinatorLoadRequest implements LoadRequest {
     private final PulsarService broker;
     private final BrokerSupervision supervision;
     private final TransactionCoordinatorID id;
-    private final ManagedLedgerFactory factory;
-    private final ManagedLedgerConfig config;
+    private final CoordinatorSettings first;
     private final CoordinatorStore store;
     private final Supplier<CompletableFuture<TransactionMetadataStore>> stock;
     private final String log;
     private final OwnerCalls calls;
+    private final BooleanSupplier wasUnloaded;
+    private final AtomicBoolean wasPrepared = new AtomicBoolean();
     private final AtomicBoolean checksGivenUp = new AtomicBoolean();
     private final CompletableFuture<TransactionMetadataStore> answer = new CompletableFuture<>();
     /** The attempt that is opening the managed ledger, or has opened it. */
@@ -81,24 +82,27 @@ final class CoordinatorLoadRequest implements LoadRequest {
     /** The ledgers that count as lost if they are missing: those that were skipped, or that an attempt has seen. */
     private final Set<Long> used = ConcurrentHashMap.newKeySet();
 
-    /** @param stock creates the store with Pulsar's own provider, for logs that are not in BookKeeper */
+    /**
+     * @param first what the broker has looked up for this load, and the store was created with
+     * @param stock creates the store with Pulsar's own provider, for logs that are not in BookKeeper
+     */
     CoordinatorLoadRequest(
             PulsarService broker,
             BrokerSupervision supervision,
             TransactionCoordinatorID id,
-            ManagedLedgerFactory factory,
-            ManagedLedgerConfig config,
+            CoordinatorSettings first,
             CoordinatorStore store,
-            Supplier<CompletableFuture<TransactionMetadataStore>> stock) {
+            Supplier<CompletableFuture<TransactionMetadataStore>> stock,
+            BundleUnloads unloads) {
         this.broker = broker;
         this.supervision = supervision;
         this.id = id;
-        this.factory = factory;
-        this.config = config;
+        this.first = first;
         this.store = store;
         this.stock = stock;
         log = MLTransactionLogImpl.getMLTransactionLogName(id).getPersistenceNamingEncoding();
         calls = supervision.newCalls(log);
+        wasUnloaded = unloads.watch(broker, partition(), calls);
     }
 
     /** Asks the log's actor to load the log. Completes when the coordinator is ready. */
@@ -119,6 +123,11 @@ final class CoordinatorLoadRequest implements LoadRequest {
     /** Brokers can only ask asynchronously whether they own a coordinator, so this may return the result of the previous call. */
     @Override
     public Optional<Exception> closedReason() {
+        boolean hasLoaded = answer.isDone() && !answer.isCompletedExceptionally();
+        if (!hasLoaded && wasUnloaded.getAsBoolean()) {
+            return Optional.of(new CoordinatorNotFoundException(
+                    "The bundle of transaction coordinator " + id.getId() + " was unloaded"));
+        }
         confirmOwner()
                 .whenComplete(
                         (owned, failure) -> notOwned = Causes.unwrap(failure) instanceof ServiceUnitNotReadyException
@@ -135,37 +144,47 @@ final class CoordinatorLoadRequest implements LoadRequest {
 
     @Override
     public CompletableFuture<Void> confirmOwner() {
-        return Stages.call(() -> broker.getBrokerService()
-                .checkTopicNsOwnership(SystemTopicNames.TRANSACTION_COORDINATOR_ASSIGN
-                        .getPartition((int) id.getId())
-                        .toString()));
+        return Stages.call(() ->
+                broker.getBrokerService().checkTopicNsOwnership(partition().toString()));
+    }
+
+    /** The owner of this topic owns the coordinator. */
+    private TopicName partition() {
+        return SystemTopicNames.TRANSACTION_COORDINATOR_ASSIGN.getPartition((int) id.getId());
     }
 
     @Override
     public CompletionStage<Optional<LogOpener>> prepare() {
-        return factory instanceof ManagedLedgerFactoryImpl storage
+        return wasPrepared.getAndSet(true)
+                ? CoordinatorSettings.lookUp(broker, id, store.numbers()).thenCompose(this::opener)
+                : opener(first);
+    }
+
+    /** The store cannot change its factory, so another storage class needs a new load. */
+    private CompletableFuture<Optional<LogOpener>> opener(CoordinatorSettings settings) {
+        return settings.factory() instanceof ManagedLedgerFactoryImpl storage && storage == first.factory()
                 ? storage.getBookKeeper().thenApply(client -> {
                     ManagedLedgerLogs logs = new ManagedLedgerLogs(
                             storage,
                             client,
-                            name -> config,
+                            name -> settings.config(),
                             supervision.batches(),
                             () -> confirmOwner().thenApply(owned -> true));
-                    return Optional.of(abandoned -> open(logs, client, abandoned));
+                    return Optional.of(abandoned ->
+                            open(logs, client, abandoned).thenApply(parts -> new OpenCoordinatorLog(parts, settings)));
                 })
                 : CompletableFuture.completedFuture(Optional.empty());
     }
 
     /** One managed ledger at a time: each sets the store's transaction number as it opens, however late that is. */
-    private CompletionStage<OpenLog> open(ManagedLedgerLogs logs, BookKeeper client, Set<Long> abandoned) {
+    private CompletionStage<LogParts> open(ManagedLedgerLogs logs, BookKeeper client, Set<Long> abandoned) {
         Object attempt = new Object();
         return logs.openParts(log, abandoned, used, last -> checkLastLedger(client, last), () -> beginOpen(attempt))
                 .whenComplete((parts, failure) -> {
                     if (failure != null) {
                         opening.compareAndSet(attempt, null);
                     }
-                })
-                .thenApply(OpenCoordinatorLog::new);
+                });
     }
 
     private boolean beginOpen(Object attempt) {
@@ -274,8 +293,12 @@ final class CoordinatorLoadRequest implements LoadRequest {
 
     private void endAgain() {
         for (TxnMeta transaction : store.givenUp(supervision.clock().millis())) {
-            LOG.info("Ending transaction {} again, which the broker had given up", transaction.id());
             TxnStatus status = transaction.status();
+            if (status == TxnStatus.COMMITTED || status == TxnStatus.ABORTED) {
+                // A slow attempt has ended it since the check.
+                continue;
+            }
+            LOG.info("Ending transaction {} again, which the broker had given up", transaction.id());
             if (status == TxnStatus.OPEN) {
                 broker.getTransactionMetadataStoreService().endTransactionForTimeout(transaction.id());
             } else {
@@ -326,16 +349,20 @@ final class CoordinatorLoadRequest implements LoadRequest {
 
     private final class OpenCoordinatorLog implements OpenLog {
         private final LogParts parts;
+        private final CoordinatorSettings settings;
         private final CompletableFuture<LogPosition> firstBatch = new CompletableFuture<>();
         private final AtomicReference<CompletableFuture<Void>> closed = new AtomicReference<>();
 
-        OpenCoordinatorLog(LogParts parts) {
+        OpenCoordinatorLog(LogParts parts, CoordinatorSettings settings) {
             this.parts = parts;
+            this.settings = settings;
         }
 
         @Override
         public void provideStore() {
             opened = this;
+            // Only now: the writer may batch only if the cursor of this very attempt can delete parts of a batch.
+            first.writer().setBatchEnabled(settings.writer().isBatchEnabled());
             store.open(parts, CoordinatorLoadRequest.this).whenComplete((ready, failure) -> {
                 if (failure == null) {
                     answer.complete(ready);

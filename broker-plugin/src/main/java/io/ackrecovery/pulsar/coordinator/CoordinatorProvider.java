@@ -29,6 +29,7 @@ public final class CoordinatorProvider implements TransactionMetadataStoreProvid
     private static final Logger LOG = LoggerFactory.getLogger(CoordinatorProvider.class);
 
     private final TransactionMetadataStoreProvider stock;
+    private final BundleUnloads unloads = new BundleUnloads();
     private final AtomicBoolean reported = new AtomicBoolean();
 
     /** @param stock Pulsar's default provider, used if this version of Pulsar does not let us find the broker */
@@ -66,7 +67,14 @@ public final class CoordinatorProvider implements TransactionMetadataStoreProvid
             }
             CoordinatorStore store =
                     new CoordinatorStore(broker, id, factory, config, timeouts, recovered, maxActive, writer, timer);
-            return new CoordinatorLoadRequest(broker, supervision.get(), id, factory, config, store, stockStore)
+            return new CoordinatorLoadRequest(
+                            broker,
+                            supervision.get(),
+                            id,
+                            new CoordinatorSettings(factory, config, writer),
+                            store,
+                            stockStore,
+                            unloads)
                     .start();
         });
     }

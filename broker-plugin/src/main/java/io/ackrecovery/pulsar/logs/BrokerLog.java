@@ -111,8 +111,12 @@ public abstract class BrokerLog extends ExtensibleBehavior<BrokerLog.Command> {
     /** The result of {@link LoadRequest#prepare}. */
     record Prepared(LoadRequest load, Optional<LogOpener> opener, Throwable failure) implements Command {}
 
+    /** The result of {@link LoadRequest#prepare} for a later attempt. */
+    record PreparedAgain(LoadRequest load, Open open, Optional<LogOpener> opener, Throwable failure)
+            implements Command {}
+
     /** The result of {@link LoadRequest#confirmOwner}. */
-    record OwnerConfirmed(LoadRequest load, Open open, Throwable failure) implements Command {}
+    record OwnerConfirmed(LoadRequest load, Open open, LogOpener opener, Throwable failure) implements Command {}
 
     /** The result of {@link LogOpener#open}. May arrive after the load has ended. */
     record Opened(LoadRequest load, Open open, OpenLog log, Throwable failure) implements Command {}
@@ -207,6 +211,8 @@ public abstract class BrokerLog extends ExtensibleBehavior<BrokerLog.Command> {
             fail(requested.load(), HandleExceptions.closedUnderReplay(log));
         } else if (message instanceof Open open) {
             open.answer().completeExceptionally(new LogClosed("log " + log + " is not loaded", null));
+        } else if (message instanceof PreparedAgain prepared) {
+            refuse(log, prepared.open());
         } else if (message instanceof OwnerConfirmed confirmed) {
             refuse(log, confirmed.open());
         } else if (message instanceof Opened opened) {

@@ -28,7 +28,12 @@ public interface LoadRequest {
     /** Whether the broker now uses another owner of the same name. */
     boolean isReplaced();
 
-    /** Looks up how the broker stores the log; empty if it is not in BookKeeper. Read-only. */
+    /**
+     * Looks up how the broker stores the log. Read-only. Called once for each attempt to open the log, and must then find the
+     * policies and settings that a new load of a stock broker would find.
+     *
+     * @return empty if the log is not in BookKeeper, or has moved to a storage that this request cannot use
+     */
     CompletionStage<Optional<LogOpener>> prepare();
 
     /** Completes if this broker owns the topic or coordinator. Fails if it does not, or if the ownership cannot be checked. */

@@ -27,21 +27,25 @@ import org.apache.pulsar.broker.service.BrokerServiceException.ServiceUnitNotRea
  */
 final class Loading extends BrokerLog.WithRecovery {
 
-    private final LogOpener opener;
     private final Optional<Throwable> lastingFailure;
+
+    /** Serves only the first attempt, because an operator may change the log's policies to end a failure. */
+    private Optional<LogOpener> firstOpener;
+
     private int pendingOpens;
     private boolean replayRequested;
 
     /** The recovery's last unanswered request to open the log; null if there is none. */
     private Open pending;
 
-    private Loading(LogContext setup, LoadRequest load, LogOpener opener) {
+    private Loading(LogContext setup, LoadRequest load, Optional<LogOpener> opener) {
         super(setup, load, null);
-        this.opener = opener;
+        firstOpener = opener;
         lastingFailure = setup.takeLastingFailure();
     }
 
-    static Behavior<Command> enter(LogContext setup, LoadRequest load, LogOpener opener) {
+    /** @param opener empty if its lookup has failed */
+    static Behavior<Command> enter(LogContext setup, LoadRequest load, Optional<LogOpener> opener) {
         setup.cancelTimers();
         setup.startChecks();
         setup.recover(load);
@@ -52,6 +56,9 @@ final class Loading extends BrokerLog.WithRecovery {
     Behavior<Command> onMessage(Command message) {
         if (message instanceof Open open) {
             return onOpen(open);
+        }
+        if (message instanceof PreparedAgain prepared && prepared.load() == load) {
+            return onPreparedAgain(prepared);
         }
         if (message instanceof OwnerConfirmed confirmed && confirmed.load() == load) {
             return onOwnerConfirmed(confirmed);
@@ -103,9 +110,39 @@ final class Loading extends BrokerLog.WithRecovery {
         }
         pending = open;
         if (log == null) {
-            setup.pipe(load::confirmOwner, (none, failure) -> new OwnerConfirmed(load, open, failure));
+            firstOpener.ifPresentOrElse(opener -> confirmOwner(open, opener), () -> prepareAgain(open));
+            firstOpener = Optional.empty();
         }
         return answerIfRequested();
+    }
+
+    private void prepareAgain(Open open) {
+        setup.pipe(
+                () -> load.calls().call(load::prepare),
+                (opener, failure) -> new PreparedAgain(load, open, opener, failure));
+    }
+
+    private Behavior<Command> onPreparedAgain(PreparedAgain prepared) {
+        if (log != null) {
+            // An earlier attempt has opened the log meanwhile.
+            return this;
+        }
+        if (prepared.failure() != null) {
+            String what = "log " + setup.log() + " cannot be opened: the lookup of its policies has failed: "
+                    + Causes.text(prepared.failure());
+            prepared.open().answer().completeExceptionally(new LogUnavailable(what, prepared.failure()));
+        } else if (prepared.opener().isPresent()) {
+            confirmOwner(prepared.open(), prepared.opener().get());
+        } else {
+            Unloading unloading =
+                    unload(HandleExceptions.transientFailure("Log " + setup.log() + " has a new storage class", null));
+            return canHandleRetry() ? unloading : unloading.thenReload();
+        }
+        return this;
+    }
+
+    private void confirmOwner(Open open, LogOpener opener) {
+        setup.pipe(load::confirmOwner, (none, failure) -> new OwnerConfirmed(load, open, opener, failure));
     }
 
     private Behavior<Command> onOwnerConfirmed(OwnerConfirmed confirmed) {
@@ -115,7 +152,7 @@ final class Loading extends BrokerLog.WithRecovery {
         } else if (log == null) {
             pendingOpens++;
             setup.pipeThroughParent(
-                    () -> load.calls().call(() -> opener.open(open.abandoned())),
+                    () -> load.calls().call(() -> confirmed.opener().open(open.abandoned())),
                     (opened, failure) -> new Opened(load, open, opened, failure));
         }
         return this;

@@ -52,14 +52,16 @@ final class Preparing extends BrokerLog {
             return onFailure(prepared.failure());
         }
         if (prepared.failure() != null) {
-            return fail(prepared.failure());
+            // The first attempt repeats the lookup. Pulsar reports it with an exception that a handle would never
+            // retry.
+            return Loading.enter(setup, load, Optional.empty());
         }
         if (prepared.opener().isEmpty()) {
             setup.reportUnknownStorage();
             load.calls().run(load::useStockStore);
             return Unloaded.enter(setup);
         }
-        return Loading.enter(setup, load, prepared.opener().get());
+        return Loading.enter(setup, load, prepared.opener());
     }
 
     /** The owner, or its client, asks again after its own backoff. */

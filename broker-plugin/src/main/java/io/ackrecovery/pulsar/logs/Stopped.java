@@ -48,10 +48,10 @@ final class Stopped extends BrokerLog.WithRecovery {
         return stopped;
     }
 
-    /** Clients connect to a coordinator again and again. They get the same answer without I/O until an operator retries. */
+    /** Clients connect to a coordinator again and again. They get the same answer without I/O until an operator retries or unloads it. */
     @Override
     Behavior<Command> onLoad(LoadRequest next) {
-        if (setup.isCoordinator() && !retried) {
+        if (setup.isCoordinator() && !retried && load.closedReason().isEmpty()) {
             next.calls().run(() -> next.stopped(cause));
             return this;
         }

@@ -23,6 +23,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
 import org.apache.bookkeeper.mledger.ManagedLedgerFactory;
@@ -66,8 +67,8 @@ public record TopicLog(
     }
 
     /**
-     * Looks up the log and its configuration; empty if the log does not exist yet. Do not repeat this for a log: on a JVM with one or two
-     * processors, each lookup makes the broker start two threads.
+     * Looks up the log and its configuration; empty if the log does not exist yet. Repeat this only after a failure: on a JVM with one or
+     * two processors, each lookup runs on two new threads.
      */
     public CompletableFuture<Optional<TopicLog>> find() {
         return broker.getManagedLedgerConfig(logTopic)
@@ -125,14 +126,26 @@ public record TopicLog(
         return new TopicLog(broker, topic, logTopic, name, Optional.of(config));
     }
 
+    /** The same log, for which each use looks up the configuration again. */
+    public TopicLog withoutConfig() {
+        return new TopicLog(broker, topic, logTopic, name, Optional.empty());
+    }
+
     private ManagedLedgerFactory storage(TopicName name, ManagedLedgerConfig config) {
         return broker.getManagedLedgerFactoryForTopic(name, config.getStorageClassName());
     }
 
-    /** Passes on what opens this log, with the client of its storage; empty if it is not stored in BookKeeper. */
+    /**
+     * Passes on what opens this log, with the client of its storage; empty if it is not stored in BookKeeper.
+     *
+     * @param ofTopic looks up the configuration of the topic, if the log does not exist
+     */
     public <T> CompletableFuture<Optional<T>> logs(
-            BatchReads batches, BiFunction<ManagedLedgerLogs, BookKeeper, T> use) {
-        return ledgers().thenApply(found -> found.map(ledgers -> use.apply(logs(batches, ledgers), ledgers.client())));
+            BatchReads batches,
+            Supplier<CompletableFuture<ManagedLedgerConfig>> ofTopic,
+            BiFunction<ManagedLedgerLogs, BookKeeper, T> use) {
+        return ledgers(ofTopic)
+                .thenApply(found -> found.map(ledgers -> use.apply(logs(batches, ledgers), ledgers.client())));
     }
 
     private ManagedLedgerLogs logs(BatchReads batches, Ledgers ledgers) {
@@ -154,16 +167,16 @@ public record TopicLog(
     }
 
     private CompletableFuture<Optional<Ledgers>> ledgers() {
+        return ledgers(() -> broker.getManagedLedgerConfig(topic));
+    }
+
+    /** As in Pulsar, a new log gets the configuration of its topic, and an existing one that of its namespace. */
+    private CompletableFuture<Optional<Ledgers>> ledgers(Supplier<CompletableFuture<ManagedLedgerConfig>> ofTopic) {
         CompletableFuture<Optional<TopicLog>> found =
                 known.isPresent() ? CompletableFuture.completedFuture(Optional.of(this)) : find();
         return found.thenCompose(log -> log.flatMap(TopicLog::known)
                 .map(config -> ledgers(logTopic, config))
-                .orElseGet(() -> newLedgers()));
-    }
-
-    /** As in Pulsar, a new log gets the configuration of its topic. */
-    private CompletableFuture<Optional<Ledgers>> newLedgers() {
-        return broker.getManagedLedgerConfig(topic).thenCompose(config -> ledgers(topic, config));
+                .orElseGet(() -> ofTopic.get().thenCompose(config -> ledgers(topic, config))));
     }
 
     private CompletableFuture<Optional<Ledgers>> ledgers(TopicName name, ManagedLedgerConfig config) {

@@ -6,7 +6,9 @@ import io.ackrecovery.pulsar.logs.TopicLog;
 import io.ackrecovery.pulsar.pendingack.LogClaims.Claim;
 import io.ackrecovery.pulsar.runtime.BrokerSupervision;
 import io.ackrecovery.supervisor.policy.Causes;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.apache.pulsar.broker.service.BrokerServiceException.ServiceUnitNotReadyException;
 import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleImpl;
 import org.apache.pulsar.broker.transaction.pendingack.impl.PendingAckHandleState.State;
 
@@ -20,7 +22,7 @@ final class LogLookup {
         boolean mayStayClosed = recovery.brokerSettings().keepIdleLogsClosed() && live.isFirstLoad();
         return Stages.withTimeout(
                         recovery.settings().store().openTimeout(),
-                        Stages.call(log::find),
+                        find(log),
                         () -> HandleExceptions.transientFailure(
                                 "Could not check whether log " + log.name() + " exists: timed out", null))
                 .thenCompose(found -> found.map(existing -> isNeeded(existing, live, recovery, mayStayClosed))
@@ -28,6 +30,16 @@ final class LogLookup {
                         .thenApply(isNeeded -> found.filter(existing -> isNeeded)))
                 .thenApply(found -> recovery.found().keep(live, found))
                 .exceptionallyCompose(failure -> failUnlessLoading(live, Causes.unwrap(failure)));
+    }
+
+    /** Pulsar reports a failed lookup of policies with an exception that a handle would never retry. */
+    private static CompletableFuture<Optional<TopicLog>> find(TopicLog log) {
+        return Stages.call(log::find)
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        Causes.unwrap(failure) instanceof ServiceUnitNotReadyException notReady
+                                ? HandleExceptions.transientFailure(
+                                        "Could not look up the policies of log " + log.name(), notReady)
+                                : failure));
     }
 
     /**

@@ -49,6 +49,8 @@ final class SubscriptionLoadRequest implements LoadRequest {
     private final BrokerSupervision recovery;
     private final OwnerCalls calls;
     private final RunningCalls running;
+    private final NewLogConfig newLogConfig;
+    private final AtomicBoolean wasPrepared = new AtomicBoolean();
     private final AtomicBoolean awaitsReload = new AtomicBoolean();
     private final Supplier<CompletableFuture<PendingAckStore>> stock;
     private final HandleTarget target = new HandleTarget(Ticker.system());
@@ -73,6 +75,7 @@ final class SubscriptionLoadRequest implements LoadRequest {
         this.running = running;
         this.stock = stock;
         calls = recovery.newCalls(log.name());
+        newLogConfig = new NewLogConfig(subscription.topic());
     }
 
     String log() {
@@ -120,8 +123,10 @@ final class SubscriptionLoadRequest implements LoadRequest {
 
     @Override
     public CompletionStage<Optional<LogOpener>> prepare() {
-        return log.logs(
+        TopicLog current = wasPrepared.getAndSet(true) ? log.withoutConfig() : log;
+        return current.logs(
                 recovery.batches(),
+                newLogConfig::get,
                 (logs, client) -> abandoned -> logs.openParts(
                                 log(), abandoned, approved.ledgers(), last -> recoverEnd(client, last), this::awaitsLog)
                         .thenCompose(this::claim)

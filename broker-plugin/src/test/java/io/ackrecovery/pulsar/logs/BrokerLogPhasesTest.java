@@ -57,7 +57,8 @@ class BrokerLogPhasesTest {
         BrokerLog.Open open = new BrokerLog.Open(Set.of(), new CompletableFuture<>());
         List<Command> late = List.of(
                 new BrokerLog.Prepared(earlier, Optional.empty(), null),
-                new BrokerLog.OwnerConfirmed(earlier, open, null),
+                new BrokerLog.PreparedAgain(earlier, open, Optional.empty(), null),
+                new BrokerLog.OwnerConfirmed(earlier, open, null, null),
                 new BrokerLog.Opened(earlier, open, null, new IllegalStateException()),
                 new BrokerLog.ReplayRequested(earlier),
                 new BrokerLog.Unload(earlier, new CompletableFuture<>()),
