@@ -95,7 +95,7 @@ class BrokerLogPhasesTest {
         return switch (phase) {
             case UNLOADED -> Unloaded.enter(setup, load);
             case PREPARING -> Preparing.enter(setup, load);
-            case LOADING -> Loading.enter(setup, load, null);
+            case LOADING -> Loading.enter(setup, load, Optional.empty());
             case LOADED -> Loaded.enter(setup, load, null);
             case STOPPED -> Stopped.enter(setup, load, null, new IllegalStateException());
             case UNLOADING -> Unloading.enter(setup, load, null, 0).thenReload();
