@@ -13,12 +13,13 @@ controlled=(4.0.8 4.2.4 5.0.2)
 short_set=AcknowledgementsIT,AutoSkipIT,CompatibilityTableIT,FixturesLinkIT,LostLedgerIT,OutageIT,ParityIT,WebPortIT
 short_set+=,ExtensionPointsIT,InterceptorIT
 # In .ci/run on 4.2.
-slow_set=EndingIT,GuardsIT,RepairIT,RepairReadersIT,TakeoverIT,TenantsIT,ThrowingCallsIT
+slow_set=EndingIT,GivenUpEndIT,GuardsIT,RepairIT,RepairReadersIT,TakeoverIT,TenantsIT,ThrowingCallsIT
 # These depend on the version of Pulsar, so .ci/long has them on the oldest and the newest line instead of 4.2.
 version_set=AfterReplayIT,AppendsIT,BatchedCoordinatorIT,BrokerTrimmingIT,CheckpointTrimIT,CumulativeCommitIT,ExportIT
 version_set+=,ForeignSegmentIT,GuardCostsIT,GuardsIT,HeldLocksIT,IdleLogIT,InstalledRepairIT,PlainReplayIT,ReplacedSubscriptionIT
 version_set+=,SeekIT,SeekRepairIT,TopicRecoveryIT,UnavailableTopicIT,UnloadIT,WaitingRequestsIT
 version_set+=,LargeEntriesIT,LateBatchesIT,OrdinaryTopicsIT
+version_set+=,EarlyTerminationIT,FencedTopicIT,FreshStartIT,GivenUpEndIT,LostAnswersIT,RemediesIT,UnservedTopicIT
 
 source .ci/passes.sh
 
@@ -88,7 +89,8 @@ fault_test() {
   bin/fault-test --out "target/fault-test/$1" "${@:2}"
 }
 
-# Takes a line. This seed has ten of the twelve kinds of faults, and no stock brokers, whose defects would fail a change at random.
+# Takes a line. This seed has twelve of the fourteen kinds of faults, among them read-only bookies and the long hang.
+# It has no stock brokers, whose defects would fail a change at random.
 # It does not kill a broker while bookies are down: Pulsar then rewinds subscriptions, whose redeliveries the test could not check.
 test_faults() {
   fault_test "faults-$1" --pulsar "$1" --seed 25
