@@ -6,7 +6,7 @@
 
   <groupId>io.ackrecovery</groupId>
   <artifactId>ack-recovery</artifactId>
-  <version>1.6.0</version>
+  <version>1.7.0</version>
   <packaging>pom</packaging>
 
   <name>Ack Recovery</name>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.ackrecovery</groupId>
     <artifactId>ack-recovery-applications</artifactId>
-    <version>1.6.0</version>
+    <version>1.7.0</version>
   </parent>
 
   <artifactId>ack-recovery-application-spring</artifactId>
