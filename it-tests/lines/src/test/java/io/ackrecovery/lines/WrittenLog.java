@@ -44,7 +44,7 @@ record WrittenLog(String name, String topic, List<Long> ledgers, Callable<Waitin
             IntSupplier opens = opens(scene, log);
             AtomicReference<CompletableFuture<Void>> connect = new AtomicReference<>(coordinators.connect(0));
             Callable<Boolean> isServed = () -> {
-                if (connect.get().isCompletedExceptionally()) {
+                if (connect.get().isDone()) {
                     connect.set(coordinators.connect(0));
                 }
                 return scene.broker()
