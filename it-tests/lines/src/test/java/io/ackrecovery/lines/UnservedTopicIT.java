@@ -4,14 +4,12 @@ import static io.ackrecovery.it.support.DirectSubscription.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ackrecovery.it.support.BrokerCluster;
 import io.ackrecovery.it.support.Coordinators;
 import io.ackrecovery.it.support.OperatorShell;
 import io.ackrecovery.it.support.Pause;
 import io.ackrecovery.it.support.RunningBroker;
 import io.ackrecovery.it.support.TransactionClient;
-import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -171,9 +169,7 @@ class UnservedTopicIT {
     }
 
     private String stepsOfDiagnosis(RunningBroker broker) throws Exception {
-        JsonNode diagnosis = new ObjectMapper()
-                .readTree(URI.create(broker.api() + "/api/v1/diagnosis?topic=" + unserved)
-                        .toURL());
+        JsonNode diagnosis = new DiagnosisResource(broker).get("?topic=" + unserved);
         assertThat(diagnosis.findValuesAsText("command")).contains(LOAD + unserved);
         return diagnosis.findValues("steps").toString();
     }
