@@ -15,7 +15,8 @@ public enum Feature {
     BUFFER_RECOVERY("recovery of transaction buffers", null),
     STORING_WHILE_STOPPED("storing messages while a recovery has stopped", BUFFER_RECOVERY),
     SHARED_SNAPSHOT_READS("shared snapshot reads of topics without transactions", BUFFER_RECOVERY),
-    SNAPSHOT_AFTER_REPLAY("snapshots of idle topics after a replay", BUFFER_RECOVERY);
+    SNAPSHOT_AFTER_REPLAY("snapshots of idle topics after a replay", BUFFER_RECOVERY),
+    LASTING_SINGLE_READS("keeping batch reads of repaired topics off after an update of policies", BUFFER_RECOVERY);
 
     private final String text;
     private final @Nullable Feature partOf;

@@ -6,6 +6,7 @@ import static io.ackrecovery.pulsar.compat.Feature.COORDINATOR_METRICS;
 import static io.ackrecovery.pulsar.compat.Feature.COORDINATOR_RECOVERY;
 import static io.ackrecovery.pulsar.compat.Feature.DISPATCHER_DIAGNOSIS;
 import static io.ackrecovery.pulsar.compat.Feature.GATHERING;
+import static io.ackrecovery.pulsar.compat.Feature.LASTING_SINGLE_READS;
 import static io.ackrecovery.pulsar.compat.Feature.PENDING_ACK_METRICS;
 import static io.ackrecovery.pulsar.compat.Feature.PENDING_ACK_RECOVERY;
 import static io.ackrecovery.pulsar.compat.Feature.SHARED_SNAPSHOT_READS;
@@ -18,6 +19,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.apache.bookkeeper.common.util.OrderedScheduler;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.commons.lang3.reflect.TypeLiteral;
@@ -98,6 +100,7 @@ enum Member {
             Owner.BUFFER,
             "internalAppendBufferToTxn(TxnID, ByteBuf, long)",
             CompletableFuture.class),
+    BATCH_READS(LASTING_SINGLE_READS, Owner.MANAGED_LEDGER, "batchReadSupported", boolean.class),
     BUFFER_CONSTRUCTOR(
             BUFFER_RECOVERY,
             Owner.BUFFER,
@@ -108,6 +111,8 @@ enum Member {
     private static final class Owner {
         static final String BROKER = "org.apache.pulsar.broker.PulsarService";
         static final String ADMIN = "org.apache.pulsar.client.admin.internal.PulsarAdminImpl";
+        static final String MANAGED_LEDGER = "org.apache.bookkeeper.mledger.impl.ManagedLedgerImpl";
+        static final String LEDGER_CONFIG = "org.apache.bookkeeper.mledger.ManagedLedgerConfig";
         static final String TRANSACTION = "org.apache.pulsar.broker.transaction.";
         static final String HANDLE = TRANSACTION + "pendingack.impl.PendingAckHandleImpl";
         static final String STORE = TRANSACTION + "pendingack.impl.MLPendingAckStore";
@@ -150,7 +155,7 @@ enum Member {
 
     /** Whether the plug-in sets the field, so that a subtype would not do. */
     boolean isWritten() {
-        return this == MAX_INDEX_LAG || this == MAX_ACK_POSITION;
+        return this == MAX_INDEX_LAG || this == MAX_ACK_POSITION || this == BATCH_READS;
     }
 
     boolean isField() {
@@ -158,7 +163,8 @@ enum Member {
     }
 
     /**
-     * Only some releases let plain messages wait for a recovery. Pulsar 5 has a table of snapshots for each thread.
+     * Only some releases let plain messages wait for a recovery. Pulsar 5 has a table of snapshots for each thread,
+     * and batch reads.
      */
     boolean isNeeded(ClassLoader pulsar) {
         return switch (this) {
@@ -166,12 +172,22 @@ enum Member {
             case SNAPSHOT_THREADS, SNAPSHOT_TABLE_OF_THREAD, READ_LATEST_SNAPSHOT ->
                 hasClass(pulsar, Owner.PROCESSOR_SINCE_5);
             case STORE_WAITING_MESSAGE -> hasClass(pulsar, owner);
+            case BATCH_READS -> hasMethod(pulsar, Owner.LEDGER_CONFIG, "isBatchReadEnabled");
             default -> true;
         };
     }
 
     private static boolean hasClass(ClassLoader pulsar, String name) {
         return pulsar.getResource(name.replace('.', '/') + ".class") != null;
+    }
+
+    private static boolean hasMethod(ClassLoader pulsar, String owner, String name) {
+        try {
+            return Stream.of(Class.forName(owner, false, pulsar).getMethods())
+                    .anyMatch(method -> method.getName().equals(name));
+        } catch (ClassNotFoundException | LinkageError missing) {
+            return false;
+        }
     }
 
     @Override

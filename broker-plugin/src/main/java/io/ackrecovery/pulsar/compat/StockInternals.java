@@ -11,6 +11,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.apache.bookkeeper.common.util.OrderedScheduler;
+import org.apache.bookkeeper.mledger.ManagedLedger;
 import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.bookkeeper.mledger.impl.ManagedLedgerImpl;
@@ -129,6 +130,13 @@ public final class StockInternals {
             // Its cache parses nothing.
         } catch (ReflectiveOperationException failed) {
             throw new IllegalStateException("cannot call setPulsarMessageEntries of ManagedLedgerConfig", failed);
+        }
+    }
+
+    /** Overrules the setting for batch reads while the managed ledger is open. Does nothing if that feature is off. */
+    public static void forbidBatchReads(ManagedLedger log) {
+        if (PULSAR.has(Member.BATCH_READS) && log instanceof ManagedLedgerImpl) {
+            write(Member.BATCH_READS, log, false);
         }
     }
 

@@ -1,9 +1,8 @@
 package io.ackrecovery.pulsar.logs;
 
-import java.lang.reflect.Field;
+import io.ackrecovery.pulsar.compat.StockInternals;
 import org.apache.bookkeeper.mledger.ManagedLedger;
 import org.apache.bookkeeper.mledger.ManagedLedgerConfig;
-import org.apache.bookkeeper.mledger.impl.ManagedLedgerImpl;
 import org.apache.pulsar.broker.ServiceConfiguration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,14 +35,7 @@ public final class StockBatchReads {
                     .invoke(log.getConfig(), false);
         } catch (ReflectiveOperationException absent) {
             LOG.debug("This version of Pulsar has no batch reads", absent);
-            return;
         }
-        try {
-            Field supported = ManagedLedgerImpl.class.getDeclaredField("batchReadSupported");
-            supported.setAccessible(true);
-            supported.setBoolean(log, false);
-        } catch (ReflectiveOperationException | IllegalArgumentException changed) {
-            LOG.warn("Cannot keep batch reads off for the repaired topic {}: {}", log.getName(), changed.toString());
-        }
+        StockInternals.forbidBatchReads(log);
     }
 }

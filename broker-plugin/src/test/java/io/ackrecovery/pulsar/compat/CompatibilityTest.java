@@ -41,7 +41,13 @@ class CompatibilityTest {
     @ParameterizedTest
     @EnumSource(
             mode = EnumSource.Mode.EXCLUDE,
-            names = {"STORE_WAITING_MESSAGE", "SNAPSHOT_THREADS", "SNAPSHOT_TABLE_OF_THREAD", "READ_LATEST_SNAPSHOT"})
+            names = {
+                "STORE_WAITING_MESSAGE",
+                "SNAPSHOT_THREADS",
+                "SNAPSHOT_TABLE_OF_THREAD",
+                "READ_LATEST_SNAPSHOT",
+                "BATCH_READS"
+            })
     void aRemovedOrRetypedMemberHasTheReactionThatTheManualStates(Member member) throws IOException {
         String row = Files.readAllLines(Path.of("../docs/upgrading.md")).stream()
                 .filter(line -> line.startsWith("| " + member.feature + " |"))
