@@ -13,7 +13,7 @@ controlled=(4.0.8 4.2.4 5.0.2)
 short_set=AcknowledgementsIT,AutoSkipIT,CompatibilityTableIT,FixturesLinkIT,LostLedgerIT,OutageIT,ParityIT,WebPortIT
 short_set+=,ExtensionPointsIT,InterceptorIT
 # In .ci/run on 4.2.
-slow_set=EndingIT,GivenUpEndIT,GuardsIT,RepairIT,RepairReadersIT,TakeoverIT,TenantsIT,ThrowingCallsIT
+slow_set=EndingIT,GivenUpEndIT,GuardsIT,RemediesIT,RepairIT,RepairReadersIT,TakeoverIT,TenantsIT,ThrowingCallsIT
 # These depend on the version of Pulsar, so .ci/long has them on the oldest and the newest line instead of 4.2.
 version_set=AfterReplayIT,AppendsIT,BatchedCoordinatorIT,BrokerTrimmingIT,CheckpointTrimIT,CumulativeCommitIT,ExportIT
 version_set+=,ForeignSegmentIT,GuardCostsIT,GuardsIT,HeldLocksIT,IdleLogIT,InstalledRepairIT,PlainReplayIT,ReplacedSubscriptionIT
