@@ -55,9 +55,10 @@ record TransactionsMark(PersistentTopic topic) {
                 Causes.text(failure));
         if (attempt < MAX_ATTEMPTS) {
             after(BACKOFF.step(attempt), () -> {
-                if (!topic.isClosingOrDeleting()
-                        && !Topics.isFenced(topic)
-                        && !topic.getManagedLedger().isTerminated()) {
+                if (Topics.isFenced(topic) || topic.getManagedLedger().isTerminated()) {
+                    // A trim or termination has met the old version during the backoff.
+                    look(MAX_LOOKS);
+                } else if (!topic.isClosingOrDeleting()) {
                     write(attempt + 1);
                 }
             });
