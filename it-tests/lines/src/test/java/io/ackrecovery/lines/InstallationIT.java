@@ -139,9 +139,11 @@ class InstallationIT {
         certificates.expiringIn(Duration.ofHours(12), "node1");
         assertThat(check(0)).containsPattern("warning .*CN=node1 expires at 2");
         certificates.expiringIn(Duration.ofMinutes(-1), "node1");
-        assertThat(check(2))
-                .contains("The plug-in would start, but", "CN=node1 expired at 2")
-                .doesNotContain("would not start");
+        for (String output : List.of(check(2), checkOfBrokerArchive(2))) {
+            assertThat(output)
+                    .contains("The plug-in would start, but", "CN=node1 expired at 2", "The check has failed")
+                    .doesNotContain("would not start");
+        }
     }
 
     @Test
