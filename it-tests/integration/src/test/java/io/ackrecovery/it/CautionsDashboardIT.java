@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The cautions on the dashboard, in a real browser. */
 @Tag("long")
@@ -173,6 +174,26 @@ class CautionsDashboardIT {
         assertEachStepHasOneTransaction("#diagnose-result");
         assertThat(Accessibility.violations(browser)).isEmpty();
         broker.unload(topic);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "[]",
+                "[{cause: 'coordinator_full', summary: '1 is full.', details: ['Cause: its limit.'], steps: []}]"
+            })
+    void aLastingCautionOfThePulsarClusterIsAlwaysInView(String findings) throws Exception {
+        open();
+        browser.script(
+                """
+                const real = fetch;
+                const diagnosis = {findings: %s, checked: ["Examined 1 broker.", %s], incomplete: []};
+                window.fetch = (url, options) => (/diagnosis/.test(url) ? Promise.resolve(Response.json(diagnosis)) : real(url, options));
+                import("./assets/diagnose.js").then((page) => page.watchHealth({headers: () => ({})}, () => false));
+                """.formatted(findings, new ObjectMapper().writeValueAsString(Caution.DO_NOT_ADD_COORDINATOR.line())));
+
+        // The text of a page leaves out what is folded.
+        Pause.until(() -> browser.text("#health").contains(Caution.DO_NOT_ADD_COORDINATOR.line()));
     }
 
     private static void loseLedger(LogKind kind) throws Exception {

@@ -63,7 +63,8 @@ public enum Caution {
             "Do not add the id's coordinator with scale-transactionCoordinators",
             "as long as a topic retains the transaction's messages or remembers its abort",
             "That coordinator does not exist here. It would assign the id again, and the topic can hide the new"
-                    + " messages even after a confirmed commit."),
+                    + " messages even after a confirmed commit."
+                    + " After a migration, restart the clients with the service URL of this Pulsar cluster."),
 
     STOP_CLIENTS(
             step -> losesRecordsOfCoordinator(step) || (step instanceof End end && end.meetsLowWaterMark()),

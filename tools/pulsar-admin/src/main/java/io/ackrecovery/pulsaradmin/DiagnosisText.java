@@ -62,6 +62,9 @@ record DiagnosisText(Output out) {
                     .distinct()
                     .forEach(link -> out.wrap("  ", link));
         }
+        if (!blocks.isEmpty()) {
+            Cautions.lasting(diagnosis.path("checked")).forEach(out::paragraph);
+        }
     }
 
     private static boolean endsSeveralTransactions(List<JsonNode> block) {

@@ -365,6 +365,22 @@ class FindingsTest {
         return view;
     }
 
+    @Test
+    void aFindingDoesNotHideALastingCautionOfThePulsarCluster() throws Exception {
+        answer(
+                "GET diagnosis/cluster",
+                Map.of(
+                        "findings",
+                        List.of(Map.of("summary", "1 coordinator is full.")),
+                        "checked",
+                        List.of("Examined 2 brokers.", Caution.DO_NOT_ADD_COORDINATOR.line())));
+
+        String output = run("diagnose", Map.of());
+
+        assertThat(output).contains("1 coordinator is full.").doesNotContain("Examined");
+        assertThat(Printed.cautions(output)).isEqualTo("DO_NOT_ADD_COORDINATOR");
+    }
+
     private static void answer(String request, Object body) {
         broker.on(request, 200, JSON.valueToTree(body).toString());
     }

@@ -69,9 +69,9 @@ record ClusterExplainer(ClusterFacts seen, long now) {
                 .toList();
         return missing.isEmpty()
                 ? List.of()
-                : List.of(
-                        "An operator has ended a transaction with an id of coordinator " + Draft.list(missing) + ".",
-                        Caution.DO_NOT_ADD_COORDINATOR.line());
+                : List.of(Caution.DO_NOT_ADD_COORDINATOR.line()
+                        + " An operator has ended a transaction with an id of coordinator " + Draft.list(missing)
+                        + ".");
     }
 
     private int sum(ToIntFunction<BrokerFacts> number) {

@@ -6,6 +6,10 @@ import {historyItem} from "./history.js";
 import {command, request} from "./requests.js";
 import {recoveryUrl} from "./scope.js";
 
+/** A broker of release 1.6.0 or earlier does not say which cautions hold after a step, nor does one without the tools. */
+const CAUTIONS_NOT_KNOWN =
+  "This broker does not say what to avoid now. Start no client with transactions before you have read docs/hanging.md.";
+
 const EFFECTS = {
   may_stay_pending: "may stay pending: it began before the gap, and its end may be in the gap",
   in_doubt: "is open before the gap, and stays open unless it ends after the gap",
@@ -110,7 +114,7 @@ export class Details {
 
   async #cautionsOfDoubts() {
     const {ok, body} = await request(this.#access, "GET", "api/v1/ruling?facts=in_doubt");
-    return ok && body.advice ? body.advice.commit.cautions : [];
+    return ok && body.advice ? body.advice.commit.cautions : [CAUTIONS_NOT_KNOWN];
   }
 
   /** A caution stays until the dialog is closed, because it outlasts the skip and the last transaction in doubt. */
@@ -181,7 +185,8 @@ export class Details {
     const {preview, notes} = this.#preview;
     if (await this.#command("skip", {preview}, "Accepted: the recovery continues without the lost data.")) {
       this.#clearPreview();
-      this.#showCautions(lasting(notes));
+      const cautions = lasting(notes);
+      this.#showCautions(cautions.length === 0 && this.#recovery.kind === "transaction_coordinator" ? [CAUTIONS_NOT_KNOWN] : cautions);
     }
   }
 

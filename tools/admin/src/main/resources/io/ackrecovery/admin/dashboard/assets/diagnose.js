@@ -1,6 +1,6 @@
 // Shows what is wrong in the Pulsar cluster, and on request why the consumers of a topic get nothing.
 
-import {element, groups, IS_BROKER, link, MORE, paragraphs, step} from "./finding.js";
+import {element, groups, IS_BROKER, lasting, link, MORE, paragraphs, step} from "./finding.js";
 import {plural} from "./format.js";
 import {request} from "./requests.js";
 
@@ -101,8 +101,10 @@ function healthLines({findings, checked, incomplete}, open, previewSkip) {
     details.open = open.get(key) ?? findings.length === 1;
     return details;
   };
+  const cautions = lasting(checked);
   if (findings.length + incomplete.length === 0) {
-    return [line("healthy", [element("b", "Found nothing wrong in what was examined.")], paragraphs(checked))];
+    const examined = checked.filter((text) => !cautions.includes(text));
+    return [line("healthy", [element("b", "Found nothing wrong in what was examined.")], paragraphs(examined)), ...paragraphs(cautions)];
   }
   const lines = findings.map((found, index) => {
     const [cause, ...details] = found.details;
@@ -110,7 +112,8 @@ function healthLines({findings, checked, incomplete}, open, previewSkip) {
     return line(`${found.cause} ${earlier.length}`, [element("b", found.summary), " ", cause],
       explanation([found], details, (command) => skipButtons(found, command, previewSkip)));
   });
-  return [element("h2", `${plural(findings.length, "finding", "findings")} in the Pulsar cluster`), ...lines, ...paragraphs(incomplete)];
+  return [element("h2", `${plural(findings.length, "finding", "findings")} in the Pulsar cluster`), ...lines,
+    ...paragraphs([...cautions, ...incomplete])];
 }
 
 /**
