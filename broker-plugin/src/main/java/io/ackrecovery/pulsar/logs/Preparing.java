@@ -52,8 +52,7 @@ final class Preparing extends BrokerLog {
             return onFailure(prepared.failure());
         }
         if (prepared.failure() != null) {
-            // The first attempt repeats the lookup. Pulsar reports it with an exception that a handle would never
-            // retry.
+            // A handle would never retry after this exception, so the first attempt repeats the lookup.
             return Loading.enter(setup, load, Optional.empty());
         }
         if (prepared.opener().isEmpty()) {
