@@ -1,6 +1,7 @@
 package io.ackrecovery.lines;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ackrecovery.it.support.BrokerCluster;
@@ -14,7 +15,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.function.ThrowingConsumer;
 
 /**
  * Logs are retrying, and an operator uses a remedy of Pulsar. Where a stock broker then serves clients, the plug-in does so with its next
@@ -24,6 +27,8 @@ class RemediesIT {
 
     private static final Pattern SELECTED = Pattern.compile(System.getProperty("ackrecovery.it.remedies", ""));
 
+    private static final Duration ROW_TIMEOUT = Duration.ofMinutes(3);
+
     /** One attempt may have looked up its settings just before the remedy. */
     private static final int MAX_ATTEMPTS_AFTER_REMEDY = 2;
 
@@ -31,10 +36,15 @@ class RemediesIT {
         return Stream.concat(BookieRemedies.ALL.stream(), OffloadRemedies.all().stream());
     }
 
+    /** Each row has its own broker, because on Pulsar 4 an unload during a replay can block the replay thread for good. */
+    @Tag("control")
     @TestFactory
-    Stream<DynamicTest> onStock() throws Exception {
-        FaultScene scene = new FaultScene(BrokerCluster.STOCK, conf -> {});
-        return table(scene, false).onClose(scene::close);
+    Stream<DynamicTest> onStock() {
+        return table(row -> {
+            try (FaultScene scene = new FaultScene(BrokerCluster.STOCK, conf -> {})) {
+                playAndReset(row, scene, false);
+            }
+        });
     }
 
     @TestFactory
@@ -42,7 +52,8 @@ class RemediesIT {
         FaultScene scene = new FaultScene(BrokerCluster.OURS, conf -> {});
         DynamicTest advice =
                 DynamicTest.dynamicTest("each step for a full disk has a row", () -> assertStepsHaveRows(scene));
-        return Stream.concat(Stream.of(advice), table(scene, true)).onClose(scene::close);
+        return Stream.concat(Stream.of(advice), table(row -> playAndReset(row, scene, true)))
+                .onClose(scene::close);
     }
 
     /** The name of a row ends with that of its step, in lower case. */
@@ -57,15 +68,20 @@ class RemediesIT {
                 .allMatch(step -> rows().anyMatch(row -> row.name().endsWith(step)));
     }
 
-    private static Stream<DynamicTest> table(FaultScene scene, boolean isSupervised) {
-        return rows().filter(row -> SELECTED.matcher(row.name()).find())
-                .map(row -> DynamicTest.dynamicTest(row.name(), () -> {
-                    try {
-                        play(row, scene, isSupervised);
-                    } finally {
-                        scene.reset();
-                    }
-                }));
+    /** A send in a transaction has no timeout, and JUnit gives a dynamic test none either. */
+    private static Stream<DynamicTest> table(ThrowingConsumer<Remedy> test) {
+        return DynamicTest.stream(
+                rows().filter(row -> SELECTED.matcher(row.name()).find()),
+                Remedy::name,
+                row -> assertTimeoutPreemptively(ROW_TIMEOUT, () -> test.accept(row)));
+    }
+
+    private static void playAndReset(Remedy row, FaultScene scene, boolean isSupervised) throws Exception {
+        try {
+            play(row, scene, isSupervised);
+        } finally {
+            scene.reset();
+        }
     }
 
     private static void play(Remedy row, FaultScene scene, boolean isSupervised) throws Exception {
