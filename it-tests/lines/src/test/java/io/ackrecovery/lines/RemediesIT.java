@@ -2,6 +2,7 @@ package io.ackrecovery.lines;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ackrecovery.it.support.BrokerCluster;
@@ -36,11 +37,14 @@ class RemediesIT {
         return Stream.concat(BookieRemedies.ALL.stream(), OffloadRemedies.all().stream());
     }
 
-    /** Each row has its own broker, because on Pulsar 4 an unload during a replay can block the replay thread for good. */
+    /** Each row has its own broker, because a replay that is stuck blocks its thread for all later rows. */
     @Tag("control")
     @TestFactory
     Stream<DynamicTest> onStock() {
         return table(row -> {
+            assumeTrue(
+                    Release.isAtLeast("5.0.0") || !row.name().endsWith("an unload"),
+                    "on Pulsar 4, an unload can leave a replay waiting forever");
             try (FaultScene scene = new FaultScene(BrokerCluster.STOCK, conf -> {})) {
                 playAndReset(row, scene, false);
             }
