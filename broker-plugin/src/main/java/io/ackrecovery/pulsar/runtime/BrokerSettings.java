@@ -10,7 +10,6 @@ import io.ackrecovery.pulsar.checkpoint.CheckpointSettings;
 import io.ackrecovery.pulsar.cluster.DiscoverySettings;
 import io.ackrecovery.pulsar.compat.Compatibility;
 import io.ackrecovery.pulsar.compat.Feature;
-import io.ackrecovery.pulsar.compat.Provider;
 import io.ackrecovery.pulsar.guard.Guard;
 import io.ackrecovery.pulsar.guard.GuardSettings;
 import io.ackrecovery.store.RecoverySettings;
@@ -81,6 +80,11 @@ public record BrokerSettings(
 
     /** Also considers the settings of the broker's BookKeeper client. */
     static BrokerSettings read(ServiceConfiguration conf, Consumer<String> warnings) {
+        return read(conf, conf.getProperties(), warnings);
+    }
+
+    /** Takes the plug-in's own settings from {@code brokerConf}. */
+    static BrokerSettings read(ServiceConfiguration conf, Properties brokerConf, Consumer<String> warnings) {
         long seconds = ofClient(conf, "readEntryTimeoutSec", conf.getBookkeeperClientTimeoutInSeconds());
         Duration clientTimeout = Duration.ofSeconds(Math.min(seconds, MAX_READ_TIMEOUT.toSeconds()));
         long speculativeAfter = ofClient(
@@ -91,14 +95,8 @@ public record BrokerSettings(
         boolean batchReads = conf.isBookkeeperUseV2WireProtocol()
                 && BooleanUtils.toBoolean(batchesEnabled.toString().trim());
         BrokerSettings settings =
-                read(conf.getProperties(), batchReads, clientTimeout, Duration.ofMillis(speculativeAfter), warnings);
+                read(brokerConf, batchReads, clientTimeout, Duration.ofMillis(speculativeAfter), warnings);
         settings.access().warning(conf).ifPresent(warnings);
-        if (Provider.BUFFERS.isActive(conf) && conf.getMessagingProtocols().contains("kafka")) {
-            warnings.accept(
-                    "messagingProtocols has kafka: after a lost snapshot, the plug-in can hide committed messages of"
-                            + " Kafka transactions from Pulsar consumers. If Kafka producers use transactions, keep Pulsar's own "
-                            + Provider.BUFFERS.key() + "; see docs/guarantees.md#limits");
-        }
         if (conf.isLazyCursorRecovery()) {
             warnings.accept("lazyCursorRecovery=true lets Pulsar confirm a commit or abort that has not reached a"
                     + " subscription, also without the plug-in: set it to false;"

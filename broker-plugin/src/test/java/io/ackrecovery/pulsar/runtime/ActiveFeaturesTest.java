@@ -9,7 +9,6 @@ import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import org.apache.pulsar.broker.ServiceConfiguration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -102,20 +101,6 @@ class ActiveFeaturesTest {
         new ActiveFeatures().apply(conf, warnings::add);
 
         assertThat(warnings).hasSize(count).allMatch(line -> line.contains("set ackRecoveryAccessReads=authorized"));
-    }
-
-    @ParameterizedTest
-    @CsvSource({"kafka,true,1", "kafka,false,0", "amqp,true,0"})
-    void aKafkaProtocolHandlerWithOurBuffersIsAWarning(String protocol, boolean hasOurBuffers, int count) {
-        conf.setMessagingProtocols(Set.of("mqtt", protocol));
-        if (hasOurBuffers) {
-            conf.setTransactionBufferProviderClassName(Provider.BUFFERS.ownClass());
-        }
-        List<String> warnings = new ArrayList<>();
-
-        new ActiveFeatures().apply(conf, warnings::add);
-
-        assertThat(warnings).hasSize(count).allMatch(line -> line.contains(Provider.BUFFERS.key()));
     }
 
     @Test

@@ -99,7 +99,6 @@ class InstallationIT {
                         "additionalServlets is empty: delete the line",
                         "managedLedgerDefaultAckQuorum",
                         "warning  pulsar-admin would not start",
-                        "warning  messagingProtocols has kafka",
                         "warning  ackRecoveryBrokerReplayOnly=true turns off the guards")
                 .isEqualTo(checkOfBrokerArchive(2));
     }
