@@ -8,9 +8,11 @@ import io.ackrecovery.store.record.PendingAckRecord.IndividualAck;
 import io.ackrecovery.store.record.TopicPosition;
 import java.util.BitSet;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
 import org.apache.bookkeeper.mledger.ManagedCursor;
 import org.apache.bookkeeper.mledger.Position;
+import org.apache.bookkeeper.mledger.impl.ManagedCursorImpl;
 import org.apache.commons.lang3.ObjectUtils;
 
 /**
@@ -47,7 +49,20 @@ record SubscriptionCursor(ManagedCursor cursor) {
     /** The highest entry that is acknowledged completely. */
     TopicPosition highestAcknowledged() {
         Range<Position> last = cursor.getLastIndividualDeletedRange();
-        return last == null ? markDelete() : TopicPositions.fromPulsar(last.upperEndpoint());
+        return last == null
+                ? markDelete()
+                : ObjectUtils.max(markDelete(), TopicPositions.fromPulsar(last.upperEndpoint()));
+    }
+
+    /** What is acknowledged of the highest entry that has any acknowledgement. */
+    Optional<AckedPosition> highestWithParts() {
+        TopicPosition whole = highestAcknowledged();
+        return Optional.ofNullable(cursor instanceof ManagedCursorImpl stored ? stored.getBatchDeletedIndexes() : null)
+                .map(NavigableMap::lastEntry)
+                .map(batch -> TopicPositions.fromPulsar(batch.getKey()))
+                .filter(batch -> batch.compareTo(whole) > 0)
+                .flatMap(this::acknowledged)
+                .or(() -> acknowledged(whole));
     }
 
     /** What is acknowledged of an entry. Reads the ack set first: the cursor drops it after the last message. */
