@@ -53,6 +53,11 @@ public abstract class ForwardingLog implements PendingAckLog, Budgeted {
     }
 
     @Override
+    public boolean skipsOnlyUnreadable() {
+        return log.skipsOnlyUnreadable();
+    }
+
+    @Override
     public LogPosition end() {
         return log.end();
     }

@@ -36,6 +36,14 @@ public interface PendingAckLog {
     }
 
     /**
+     * Whether a replay reads every readable entry of a ledger that is approved as a whole. Otherwise it skips from the
+     * first failed read to the end of that ledger.
+     */
+    default boolean skipsOnlyUnreadable() {
+        return false;
+    }
+
+    /**
      * The last confirmed entry when the log was opened. A replay is complete when it has applied this entry. Before
      * {@link #first()} if there is nothing to replay. Entries appended later are not included.
      */

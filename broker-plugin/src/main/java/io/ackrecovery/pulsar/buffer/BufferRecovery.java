@@ -13,7 +13,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.apache.bookkeeper.mledger.Position;
 import org.apache.bookkeeper.mledger.PositionFactory;
-import org.apache.pulsar.broker.service.BrokerServiceException.ServiceUnitNotReadyException;
 import org.apache.pulsar.broker.service.persistent.PersistentTopic;
 import org.apache.pulsar.broker.transaction.buffer.AbortedTxnProcessor;
 import org.apache.pulsar.broker.transaction.buffer.impl.SupervisedTransactionBuffer;
@@ -69,7 +68,7 @@ final class BufferRecovery implements AbortedTxnProcessor {
             if (first instanceof BufferStart found && found.source() == Source.NO_TRANSACTIONS) {
                 completeWithoutTransactions();
             } else {
-                buffer.thenCompose(ready -> replay(start)).exceptionally(thrown -> {
+                buffer.thenAccept(ready -> replay(start)).exceptionally(thrown -> {
                     fail(thrown);
                     return null;
                 });
@@ -111,25 +110,9 @@ final class BufferRecovery implements AbortedTxnProcessor {
         return snapshot.hadTransactions() || losses.isSnapshotDiscarded();
     }
 
-    /**
-     * Starts the supervision if this is the broker's first recovery. That takes too long for the constructor of a topic. With an invalid
-     * setting, Pulsar's buffer replays the messages itself.
-     */
-    private CompletableFuture<Void> replay(CompletableFuture<BufferStart> start) {
-        Optional<BrokerSupervision> supervision =
-                BrokerSupervisions.active(topic.getBrokerService().getPulsar());
-        if (supervision.isPresent()) {
-            load(Optional.of(start), supervision.get());
-            return CompletableFuture.completedFuture(null);
-        }
-        return start.thenAccept(found -> {
-            switch (found.source()) {
-                case SNAPSHOT -> recovered.complete(found.after());
-                case LOST_SNAPSHOT, SKIPPED_SNAPSHOT ->
-                    fail(new ServiceUnitNotReadyException("The snapshot of " + topic.getName() + " is lost"));
-                case MISSING_SNAPSHOT, NO_TRANSACTIONS -> completeWithoutTransactions();
-            }
-        });
+    /** Starts the supervision if this is the broker's first recovery. That takes too long for the constructor of a topic. */
+    private void replay(CompletableFuture<BufferStart> start) {
+        load(Optional.of(start), BrokerSupervisions.of(topic.getBrokerService().getPulsar()));
     }
 
     /** @param from empty if the snapshot has to be read again */
