@@ -1,6 +1,7 @@
 package io.ackrecovery.pulsar.pendingack;
 
 import io.ackrecovery.log.bookkeeper.Stages;
+import io.ackrecovery.pulsar.checkpoint.LoadedCursors;
 import io.ackrecovery.pulsar.logs.HandleExceptions;
 import io.ackrecovery.pulsar.logs.TopicLog;
 import io.ackrecovery.pulsar.runtime.BrokerSupervision;
@@ -46,6 +47,7 @@ public final class PluginProvider
                 return stock.checkInitializedBefore(subscription);
             }
             CreationOrder.add(subscription);
+            LoadedCursors.add(subscription);
             Optional<Exception> reason = live.closedReason();
             if (reason.isPresent()) {
                 return CompletableFuture.failedFuture(reason.get());
