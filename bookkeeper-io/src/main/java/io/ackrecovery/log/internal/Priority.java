@@ -6,7 +6,7 @@ import java.util.Optional;
 /**
  * Which log goes first wherever reads queue: urgent logs, then the shortest log, then the log that was opened first.
  * Finishing one log after the other lets most of them serve early. Short means few bytes, because one entry of a topic
- * can be larger than a whole log of acknowledgements.
+ * can be larger than a whole log of acknowledgements. A window compares only the {@linkplain #group groups} of the logs.
  *
  * @param bytes an estimate of what storage must deliver for the whole log
  * @param number rises with each log
@@ -18,16 +18,23 @@ public record Priority(boolean urgent, long bytes, long number, Optional<String>
             .thenComparingLong(Priority::bytes)
             .thenComparingLong(Priority::number);
 
-    /** A large factor, so that only a few logs in a row can each be much shorter than the one before. */
-    private static final int MUCH_SHORTER = 8;
+    /** A large factor, because each group can add a quarter to a window. */
+    private static final int GROUP_FACTOR = 8;
 
     /** For a log other than a topic. */
     public Priority(boolean urgent, long bytes, long number) {
         this(urgent, bytes, number, Optional.empty());
     }
 
-    /** Whether this log must not wait for the reads of the other, which may be slow. See {@link Window}. */
-    boolean passes(Priority other) {
-        return bytes < other.bytes / MUCH_SHORTER || (urgent && !other.urgent);
+    /**
+     * The same number for logs of similar size, which wait for each other's reads in a {@link Window}. It is the logarithm
+     * of the bytes to the base {@link #GROUP_FACTOR}. Urgent logs have groups of their own, with negative numbers.
+     */
+    int group() {
+        int magnitude = 0;
+        for (long rest = bytes; rest >= GROUP_FACTOR; rest /= GROUP_FACTOR) {
+            magnitude++;
+        }
+        return urgent ? Integer.MIN_VALUE + magnitude : magnitude;
     }
 }

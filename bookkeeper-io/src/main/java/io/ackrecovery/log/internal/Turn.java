@@ -6,13 +6,16 @@ import java.util.Comparator;
 final class Turn {
     /**
      * Reads in advance get only the room that awaited reads leave. A bookie serves each ledger on one thread, so a
-     * window of several ledgers is also answered sooner.
+     * window of several ledgers is also answered sooner. Within a group, the oldest log goes first, so that shorter logs
+     * which keep coming cannot starve it.
      */
     static final Comparator<Turn> ORDER = Comparator.<Turn, Boolean>comparing(turn -> !turn.ticket.awaited)
-            .thenComparing(turn -> turn.ticket.priority, Priority.ORDER)
+            .thenComparingInt(turn -> turn.group)
+            .thenComparingLong(turn -> turn.ticket.priority.number())
             .thenComparingLong(turn -> turn.ticket.number);
 
     final Ticket ticket;
+    final int group;
     final Window window;
     final Read.Request request;
     final boolean isHedge;
@@ -31,15 +34,12 @@ final class Turn {
         this.ticket = ticket;
         this.window = window;
         this.isHedge = isHedge;
+        group = ticket.priority.group();
         request = ticket.read.requestTo(window.bookie);
     }
 
     long entries() {
         return request.entries();
-    }
-
-    boolean passes(Turn other) {
-        return ticket.priority.passes(other.ticket.priority);
     }
 
     /** Notes that the bookie has responded. Called for each entry, so it takes no lock. */

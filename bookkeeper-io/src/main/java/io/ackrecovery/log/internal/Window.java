@@ -6,25 +6,29 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import io.ackrecovery.log.internal.LedgerProbes.Probe;
 import io.ackrecovery.log.internal.Read.Result;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.function.ToLongFunction;
 
 /**
  * The reads of a node at one bookie, and what their answers say about it. Guarded by {@link ReadWindows}.
  *
- * <p>When the bookie falls silent, the reads in flight count as hanging. The cause can be one stuck thread, so hanging
- * reads leave a part of the window to the ledgers for which the bookie answers a {@link LedgerProbes probe}. An answer
- * to a hanging read shows that the bookie was only slow, and ends this state.
+ * <p>One rule admits reads. The reads <i>ahead</i> of a read are those in flight, and those that wait in front of it. <b>A
+ * read is sent if it fits into the window with all reads ahead, or into a quarter of the window with those of its
+ * {@linkplain Priority#group group}.</b> So the window serves its queue in order, but a group of slow logs, short or long,
+ * cannot hold up another group. The rule applies to entries, messages and bytes, each on its own. A read of any size fits
+ * if its group has none ahead.
  *
- * <p>A ledger can also be slow without hanging, and its reads then keep their room for long. So the reads of a log leave
- * the same part of the window to the logs that {@linkplain Priority#passes pass} it, such as much shorter ones.
+ * <p>When the bookie falls silent, the reads in flight count as hanging. The cause can be one stuck thread, so hanging
+ * reads count for no group. That leaves a quarter to the ledgers for which the bookie answers a {@link LedgerProbes probe}.
+ * An answer to a hanging read shows that the bookie was only slow, and ends this state.
  */
 final class Window {
     /** A bookie with Pulsar's settings refuses a read if 2,500 wait for one of its threads. */
@@ -62,8 +66,6 @@ final class Window {
 
     private long waitingWeight;
     private long weight;
-    private int messages;
-    private long bytes;
 
     /** The duration of the slowest recent answer, in nanoseconds. */
     private long latency;
@@ -106,58 +108,58 @@ final class Window {
                 && waiting.stream().allMatch(interleaving::lags);
     }
 
-    /**
-     * Moves the first waiting turn that is allowed and needs no probe into the window, if it fits. If it does not, only a
-     * turn that passes it can overtake it.
-     */
+    /** Moves the first waiting turn into the window that is allowed, needs no probe, and fits by the rule above. */
     Optional<Turn> admit(Predicate<Turn> isAllowed, int share, long maxBytes, long now) {
-        Turn blocked = null;
+        if (waiting.isEmpty()) {
+            return Optional.empty();
+        }
+        Load all = new Load();
+        Map<Integer, Load> groups = new HashMap<>();
+        for (Turn turn : inFlight) {
+            all.add(turn);
+            if (!hangs(turn)) {
+                groups.computeIfAbsent(turn.group, first -> new Load()).add(turn);
+            }
+        }
+        Turn refused = null;
         for (Turn turn : waiting) {
-            if ((blocked == null || turn.passes(blocked)) && !needsProbe(turn) && isAllowed.test(turn)) {
-                if (fits(turn, blocked != null, share, maxBytes)) {
+            if (refused != null && refused.group == turn.group) {
+                // It cannot fit either.
+                all.add(turn);
+            } else if (!needsProbe(turn) && isAllowed.test(turn)) {
+                Load ofGroup = groups.computeIfAbsent(turn.group, first -> new Load());
+                ofGroup.add(turn);
+                all.add(turn);
+                if (fits(all, ofGroup, limit.get(share), maxBytes)) {
                     begin(turn, share, now);
                     return Optional.of(turn);
                 }
-                blocked = turn;
+                refused = turn;
             }
         }
         return Optional.empty();
     }
 
-    /**
-     * A window that has only reads which the turn can pass has room for a read of any size.
-     *
-     * @param overtakes whether an earlier turn lacks room. This one then gets only the quarter, so as not to starve it
-     */
-    private boolean fits(Turn next, boolean overtakes, int share, long maxBytes) {
-        // Most turns need no look at the reads in flight.
-        if (!overtakes && fits(next, Bounds.USUAL, share, maxBytes)) {
-            return true;
-        }
-        List<Turn> passed = new ArrayList<>();
-        for (Turn turn : inFlight) {
-            if (next.passes(turn) || hangs(turn)) {
-                passed.add(turn);
-            }
-        }
-        return passed.size() == inFlight.size()
-                || (!passed.isEmpty() && fits(next, new Bounds(passed, overtakes), share, maxBytes));
+    /** Takes a read together with all reads ahead of it, and together with those of its group. */
+    private static boolean fits(Load all, Load ofGroup, long maxEntries, long maxBytes) {
+        return ofGroup.reads == 1
+                || ((all.entries <= maxEntries || ofGroup.entries <= maxEntries / READS)
+                        && (all.messages <= MAX_MESSAGES || ofGroup.messages <= MAX_MESSAGES / READS)
+                        && (all.bytes <= maxBytes || ofGroup.bytes <= maxBytes / READS));
     }
 
-    private boolean fits(Turn next, Bounds bounds, int share, long maxBytes) {
-        return weight + next.entries() <= bounds.of(limit.get(share), Turn::entries)
-                && messages + next.request.messages() <= bounds.of(MAX_MESSAGES, turn -> turn.request.messages())
-                && bytes + next.request.bytes() <= bounds.of(maxBytes, turn -> turn.request.bytes());
-    }
+    /** What some reads ask of a bookie. */
+    private static final class Load {
+        int reads;
+        long entries;
+        long messages;
+        long bytes;
 
-    /** Raises the bounds of the window so that the passed reads leave a quarter of each. */
-    private record Bounds(List<Turn> passed, boolean onlyQuarter) {
-        static final Bounds USUAL = new Bounds(List.of(), false);
-
-        long of(long usual, ToLongFunction<Turn> size) {
-            long withQuarter =
-                    passed.isEmpty() ? 0 : passed.stream().mapToLong(size).sum() + usual / READS;
-            return onlyQuarter ? withQuarter : Math.max(usual, withQuarter);
+        void add(Turn turn) {
+            reads++;
+            entries += turn.entries();
+            messages += turn.request.messages();
+            bytes += turn.request.bytes();
         }
     }
 
@@ -165,8 +167,6 @@ final class Window {
         remove(next);
         inFlight.add(next);
         weight += next.entries();
-        messages += next.request.messages();
-        bytes += next.request.bytes();
         next.sentAt = now;
         interleaving.onSent(next, now);
         next.testsLimit = weight >= limit.get(share) / (READS + 1);
@@ -286,8 +286,6 @@ final class Window {
         if (inFlight.remove(turn)) {
             hanging.remove(turn);
             weight -= turn.entries();
-            messages -= turn.request.messages();
-            bytes -= turn.request.bytes();
         }
         usedAt = now;
     }

@@ -371,16 +371,57 @@ class ReadWindowsTest {
         assertThat(unanswered("a")).hasSize(6);
     }
 
-    @ParameterizedTest(name = "urgent: {0}, {1} MiB next to urgent: {2}, 1024 MiB")
-    @CsvSource({"false, 127, false, 1", "false, 128, false, 0", "true, 2048, false, 1", "false, 127, true, 1"})
-    void aFullWindowHasAQuarterMoreForCoordinatorsAndMuchShorterLogs(
+    @ParameterizedTest(name = "urgent: {0}, {1} MiB next to urgent: {2}, 512 MiB")
+    @CsvSource({
+        "false, 64, false, 1",
+        "false, 128, false, 0",
+        "false, 1023, false, 0",
+        "false, 4096, false, 1",
+        "true, 512, false, 1",
+        "false, 512, true, 1",
+        "true, 512, true, 0"
+    })
+    void aFullWindowHasAQuarterMoreForLogsOfAnotherGroup(
             boolean urgent, long mebibytes, boolean othersAreUrgent, int quarters) {
         windows.limitBytes(8 << 20);
-        fill(List.of(windows.priority(othersAreUrgent, 1 << 30)), 1 << 20);
+        fill(List.of(windows.priority(othersAreUrgent, 512 << 20)), 1 << 20);
 
         fill(List.of(windows.priority(urgent, mebibytes << 20)), 1 << 20);
 
         assertThat(unanswered("a")).hasSize(8 + 2 * quarters);
+    }
+
+    @Test
+    void aLongLogGetsTheBytesThatWaitingShortLogsDoNotNeed() {
+        windows.limitBytes(8 << 20);
+        submit(30, "a");
+        int ofShortLogs = unanswered("a").size();
+
+        fill(List.of(windows.priority(false, 1 << 30)), 1 << 20);
+
+        assertThat(unanswered("a")).hasSize(ofShortLogs + 8);
+    }
+
+    @Test
+    void groupsDoNotRaiseEachOthersRoom() {
+        windows.limitBytes(8 << 20);
+        fill(List.of(windows.priority(false, 1 << 30), windows.priority(false, 100 << 20)), 1 << 20);
+
+        for (int read = 0; read < 50; read++) {
+            unanswered("a").get(0).answer().complete(Result.COMPLETE);
+            assertThat(unanswered("a")).hasSizeBetween(8, 8 + 2);
+        }
+    }
+
+    @Test
+    void laterLogsOfItsGroupDoNotOvertakeALongerLog() {
+        submit(8, "a");
+        Ticket longer = windows.submit(new TestRead(100, 0, 1, "a"), windows.priority(false, 500), true, HEDGE_AFTER);
+        submit(30, "a");
+
+        unanswered("a").get(0).answer().complete(Result.COMPLETE);
+
+        assertThat(longer.isUnsent()).isFalse();
     }
 
     @Test
@@ -501,19 +542,26 @@ class ReadWindowsTest {
 
     @Test
     void servesAwaitedReadsFirstThenCoordinatorsThenShortLogs() {
-        windows.submit(new TestRead(STOCK_LOAD, 0, 1, "a"), windows.priority(true, 1), true, HEDGE_AFTER);
+        windows.limitBytes(8 << 20);
+        // Each group has used its quarter.
+        Stream.of(
+                        windows.priority(false, 1),
+                        windows.priority(false, 10),
+                        windows.priority(false, 1_000),
+                        windows.priority(true, 1_000_000))
+                .forEach(log -> windows.submit(new StripedRead(2 << 20), log, true, HEDGE_AFTER));
         List<Read> expected =
-                Stream.<Read>generate(() -> new TestRead(1, 0, 1, "a")).limit(5).toList();
-        windows.submit(expected.get(4), windows.priority(true, 1), false, HEDGE_AFTER);
+                Stream.<Read>generate(() -> new TestRead(1, 1, 1, "a")).limit(5).toList();
+        windows.submit(expected.get(4), windows.priority(true, 1_000_000), false, HEDGE_AFTER);
         windows.submit(expected.get(3), windows.priority(false, 1_000), true, HEDGE_AFTER);
         windows.submit(expected.get(1), windows.priority(false, 10), false, HEDGE_AFTER)
                 .promote();
         windows.submit(expected.get(2), windows.priority(false, 10), true, HEDGE_AFTER);
         windows.submit(expected.get(0), windows.priority(true, 1_000_000), true, HEDGE_AFTER);
 
-        answer("a", ofMillis(5), Result.COMPLETE);
+        unanswered("a").get(0).answer().complete(Result.COMPLETE);
 
-        assertThat(unanswered("a")).extracting(Sent::read).isEqualTo(expected);
+        assertThat(unanswered("a")).extracting(Sent::read).endsWith(expected.toArray(Read[]::new));
     }
 
     @Test

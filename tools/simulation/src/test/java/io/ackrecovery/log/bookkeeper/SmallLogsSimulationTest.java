@@ -7,7 +7,9 @@ import io.ackrecovery.log.bookkeeper.SizedLogs.Storage;
 import io.ackrecovery.store.replay.RecordHandler;
 import io.ackrecovery.supervisor.status.Outcome;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -20,8 +22,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Small healthy logs arrive while large logs replay slowly from the same storage. Takes {@code -Dsimulation.seed} and
- * {@code -Dsimulation.seeds}.
+ * Small and large logs replay from the same storage, which is slow for one of the two kinds. Takes
+ * {@code -Dsimulation.seed} and {@code -Dsimulation.seeds}.
  */
 @Tag("I11")
 class SmallLogsSimulationTest {
@@ -30,6 +32,8 @@ class SmallLogsSimulationTest {
     private static final long BUDGET = 128 << 20;
 
     private static final int SMALL_LOGS = 4;
+    private static final int LARGE_LOGS = 6;
+    private static final int SLOW_LOGS = 24;
     private static final int MAX_LATENCY_MILLIS = 400;
     private static final Duration LIMIT = Duration.ofHours(1);
 
@@ -56,7 +60,7 @@ class SmallLogsSimulationTest {
 
     @ParameterizedTest(name = "-Dsimulation.seed={0}")
     @MethodSource("seeds")
-    void onBookiesTheyTakeAtMostAboutTwiceAsLongAsAlone(long seed) {
+    void onBookiesSmallLogsTakeAtMostAboutTwiceAsLongAsAlone(long seed) {
         Duration alone = timeOfSmallLogs(seed, Storage.BOOKIES, 0);
 
         for (int scale : List.of(1, 16)) {
@@ -69,10 +73,64 @@ class SmallLogsSimulationTest {
     /** A call cannot be cancelled, so each call of a small log may wait for the end of a slow one. */
     @ParameterizedTest(name = "-Dsimulation.seed={0}")
     @MethodSource("seeds")
-    void inTieredStorageTheirWaitDoesNotGrowWithTheOthers(long seed) {
+    void inTieredStorageTheWaitOfSmallLogsDoesNotGrowWithTheOthers(long seed) {
         Duration before = timeOfSmallLogs(seed, Storage.TIERED, 4);
 
         assertThat(timeOfSmallLogs(seed, Storage.TIERED, 16)).isLessThan(before.plusMillis(MAX_LATENCY_MILLIS));
+    }
+
+    @ParameterizedTest(name = "-Dsimulation.seed={0}")
+    @MethodSource("seeds")
+    void slowSmallLogsLeaveLargeOnesAtLeastAQuarterOfTheirSpeed(long seed) {
+        SplittableRandom random = new SplittableRandom(seed);
+        List<Shape> large = Stream.generate(
+                        () -> Shape.draw(random, new Range(8e6, 3e7), new Range(1e5, 2e6), Duration.ZERO))
+                .limit(LARGE_LOGS)
+                .toList();
+        Shape slow = slowSmallLog(random);
+
+        assertThat(timeBesideArrivals(seed, large, slow, SLOW_LOGS))
+                .isLessThan(
+                        timeBesideArrivals(seed, large, slow, 0).multipliedBy(4).plus(NOISE));
+    }
+
+    /** Such a log may wait for the slow logs that came before it, and for one slow answer before each of its reads. */
+    @ParameterizedTest(name = "-Dsimulation.seed={0}")
+    @MethodSource("seeds")
+    void slowSmallLogsThatKeepComingDoNotStarveASlightlyLongerOne(long seed) {
+        Shape slow = slowSmallLog(new SplittableRandom(seed));
+        Shape longer = new Shape(slow.entries() + 1, slow.entryBytes(), Duration.ZERO);
+        Duration ofEarlierLogs = timeBesideArrivals(seed, Collections.nCopies(SLOW_LOGS, slow), slow, 0);
+
+        assertThat(timeBesideArrivals(seed, List.of(longer), slow, SLOW_LOGS))
+                .isLessThan(ofEarlierLogs.multipliedBy(2));
+    }
+
+    private static Shape slowSmallLog(SplittableRandom random) {
+        Duration latency = Duration.ofMillis(random.nextInt(200, MAX_LATENCY_MILLIS));
+        return Shape.draw(random, new Range(1e5, 2e5), new Range(50, 100), latency);
+    }
+
+    /** @param slowLogs how many replay at any time: a new one follows each that ends */
+    private static Duration timeBesideArrivals(long seed, List<Shape> shapes, Shape slow, int slowLogs) {
+        try (SizedNode node = new SizedNode(seed, BUDGET)) {
+            List<String> running =
+                    new ArrayList<>(recover(node, Storage.BOOKIES, Collections.nCopies(slowLogs, slow), 1));
+            pass(node, Duration.ofSeconds(1));
+            long began = node.loop.nanos();
+
+            List<String> awaited = recover(node, Storage.BOOKIES, shapes, 1);
+            node.runUntil(
+                    () -> node.outcomes.keySet().containsAll(awaited),
+                    Duration.ofMinutes(2),
+                    () -> running.replaceAll(log -> node.outcomes.containsKey(log)
+                            ? recover(node, Storage.BOOKIES, List.of(slow), 1).get(0)
+                            : log));
+
+            assertThat(awaited).map(node.outcomes::get).hasOnlyElementsOfType(Outcome.Complete.class);
+            assertThat(node.failures).isEmpty();
+            return Duration.ofNanos(node.loop.nanos() - began);
+        }
     }
 
     /** @param scale multiplies the length of the large logs; 0 for none */
