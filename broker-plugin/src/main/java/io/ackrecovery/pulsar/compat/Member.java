@@ -50,6 +50,7 @@ enum Member {
     INDEX_LAG(PENDING_ACK_RECOVERY, Owner.STORE, "currentIndexLag", AtomicLong.class),
     MAX_INDEX_LAG(PENDING_ACK_RECOVERY, Owner.STORE, "maxIndexLag", long.class),
     MAX_ACK_POSITION(PENDING_ACK_RECOVERY, Owner.STORE, "maxAckPosition", Position.class),
+    SUBSCRIPTION_FENCED(PENDING_ACK_RECOVERY, Owner.SUBSCRIPTION, "isFenced", int.class),
     INDIVIDUAL_ACKS(
             CHECKPOINTS,
             Owner.HANDLE,

@@ -100,6 +100,11 @@ public final class StockInternals {
         return (Pair<TxnID, Position>) readNullable(Member.CUMULATIVE_ACK, handle);
     }
 
+    /** Whether Pulsar keeps consumers from the subscription, as while it deletes, unloads or resets it. */
+    public static boolean isFenced(PersistentSubscription subscription) {
+        return (int) read(Member.SUBSCRIPTION_FENCED, subscription) != 0;
+    }
+
     /** Without the lock that Pulsar's getter takes. Null before the first consumer, or if that feature is off. */
     public static @Nullable Dispatcher dispatcher(PersistentSubscription subscription) {
         return PULSAR.supports(Member.DISPATCHER.feature)
